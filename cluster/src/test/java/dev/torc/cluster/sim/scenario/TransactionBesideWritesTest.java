@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -139,15 +140,18 @@ class TransactionBesideWritesTest {
 
   @Test
   void anOperationThatSupersedesAllThatItFindsAtItsEndIsFoundOut() {
-    assertThat(IntStream.rangeClosed(1, SEEDS).mapToObj(seed -> run(seed, new SupersedesAll())))
-        .anyMatch(found -> found.containsKey(Invariant.NO_SIBLING_LOST));
+    assertThat(loses(IntStream.rangeClosed(1, SEEDS), SupersedesAll::new)).isTrue();
   }
 
   @Test
   void anOperationThatTakesALateCopyForItsLockIsFoundOut() {
     var seeds = IntStream.concat(IntStream.of(FINDS_LATE_LOCKS), IntStream.rangeClosed(1, 5 * SEEDS));
-    assertThat(seeds.mapToObj(seed -> run(seed, new TakesLateLocks())))
-        .anyMatch(found -> found.containsKey(Invariant.NO_SIBLING_LOST));
+    assertThat(loses(seeds, TakesLateLocks::new)).isTrue();
+  }
+
+  /** Whether a write is lost under one of the seeds. The first such seed is the last one that runs. */
+  private static boolean loses(IntStream seeds, Supplier<Mutant> mutant) {
+    return seeds.anyMatch(seed -> run(seed, mutant.get()).containsKey(Invariant.NO_SIBLING_LOST));
   }
 
   /** The invariants that do not hold under the seed. */
