@@ -8,10 +8,9 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.sim.workload.CollectionClients;
 import dev.torc.cluster.sim.workload.CollectionWorkload;
 import dev.torc.cluster.sim.workload.JudgedWorkload;
-import dev.torc.cluster.sim.workload.TransferWorkload;
-import dev.torc.cluster.sim.workload.PublicationWorkload;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -49,28 +48,19 @@ public final class CollectionSimulation {
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
-    var workload = clients.apply(cluster);
-    for (int i = 0; i < cluster.config().clients(); i++) {
-      workload.go();
-    }
-    var transfers = new TransferWorkload(cluster);
-    transfers.go();
-    var publications = new PublicationWorkload(cluster);
-    publications.go();
+    var collections = new CollectionClients(cluster, clients.apply(cluster));
+    collections.go(cluster.config().clients());
     var nemesis = new Nemesis(cluster);
     nemesis.go();
-    var keys = Stream.concat(workload.keys().stream(), PublicationWorkload.keys().stream()).toList();
-    cluster.useSlots(Stream.of(keys, TransferWorkload.keys(), QuietEnd.KEYS)
-        .flatMap(List::stream).map(Key::slot).toList());
+    var keys = collections.keys();
+    cluster.useSlots(Stream.concat(keys.stream(), QuietEnd.KEYS.stream()).map(Key::slot).toList());
     if (moves) {
       new TopologyChanges(cluster, nemesis).go();
     }
     kernel.runUntil(cluster.config().activeMillis());
-    int slot = workload.keys().getFirst().slot();
+    int slot = keys.getFirst().slot();
     new QuietEnd(cluster, List.of(), keys, List.of(new SlotRange(slot, slot))).run();
-    workload.check();
-    transfers.check();
-    publications.check();
+    collections.check();
     if (trace != null) {
       trace.addAll(kernel.trace());
     }

@@ -8,18 +8,12 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.sim.workload.HotKeyWorkload;
-import dev.torc.cluster.sim.workload.PlainReadWorkload;
-import dev.torc.cluster.sim.workload.ScanWorkload;
-import dev.torc.cluster.sim.workload.SessionWorkload;
-import dev.torc.cluster.sim.workload.StormWorkload;
-import dev.torc.cluster.sim.workload.StrongWorkload;
-import dev.torc.cluster.sim.workload.TransactionWorkload;
-import dev.torc.cluster.sim.workload.Workload;
-import dev.torc.cluster.version.Context;
+import dev.torc.cluster.sim.workload.CollectionClients;
+import dev.torc.cluster.sim.workload.StringClients;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One run of one seed: a time with faults, then the quiet end, then the verdict. */
@@ -29,17 +23,9 @@ public final class Simulation {
   private static final long TICK_MILLIS = 20;
   /** In one of so many seeds, replicas are also compared during the faults. */
   private static final long COMPARES_EVERY = 3;
-  /** In one of so many seeds, clients also read the keys of transactions without locks, alone and together. */
-  private static final long READS_WITHOUT_LOCKS_EVERY = 5;
-  /** In one of so many seeds, some clients send the same transaction at once. */
-  private static final long CROWDS_EVERY = 11;
-  private static final long FIRST_CROWDED = 9;
   /** In one of so many seeds, an operator also changes the users. */
   private static final long USERS_EVERY = 4;
-
-  /** In one of so many seeds, crowds of clients use one key through one node. */
-  private static final long HOT_KEY_EVERY = 8;
-  private static final long FIRST_HOT_KEY = 5;
+  private static final int CLIENTS_OF_COLLECTIONS = 3;
 
   /** @param broken the invariants that did not hold, with the first case of each */
   public record Result(long seed, Map<Invariant, String> broken, List<String> trace, long requests, long succeeded,
@@ -65,16 +51,24 @@ public final class Simulation {
 
   private Simulation() {}
 
-  /** Nodes leave and join, beside all other faults. */
+  /** Nodes leave and join, and clients use collections, beside all other faults and clients. */
   static Result run(long seed, boolean tracing) {
-    return run(seed, Mutant.NONE, tracing, true);
+    var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), Mutant.NONE, true);
+    return run(seed, cluster, true, Optional.of(CollectionClients.of(cluster)));
   }
 
-  /** @param moves whether nodes leave and join, so that slots move */
+  /**
+   * A run without collections, which is enough to find the mutants of the other parts.
+   *
+   * @param moves whether nodes leave and join, so that slots move
+   */
   public static Result run(long seed, Mutant mutant, boolean tracing, boolean moves) {
-    var config = SimConfig.of(seed);
-    var kernel = new SimKernel(seed, tracing);
-    var cluster = new SimCluster(kernel, config, mutant, moves);
+    var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), mutant, moves);
+    return run(seed, cluster, moves, Optional.empty());
+  }
+
+  private static Result run(long seed, SimCluster cluster, boolean moves, Optional<CollectionClients> collections) {
+    var kernel = cluster.kernel();
     kernel.trace(() -> cluster.config().toString());
     if (seed % COMPARES_EVERY == 0) {
       cluster.compare();
@@ -82,37 +76,13 @@ public final class Simulation {
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     keepTime(cluster);
-    var scans = new ScanWorkload(cluster);
-    var shared = new TreeMap<Key, Context>();
-    Workload workload = null;
-    for (int i = 0; i < cluster.config().clients(); i++) {
-      workload = new Workload(cluster, scans, shared);
-      workload.go();
-    }
-    var strong = new StrongWorkload(cluster, workload.keys());
-    for (int i = 0; i < cluster.config().clients(); i++) {
-      strong.go();
-    }
-    new SessionWorkload(cluster, workload.keys()).go();
-    boolean readsWithoutLocks = seed % READS_WITHOUT_LOCKS_EVERY == 0;
-    var transaction = new TransactionWorkload(cluster, readsWithoutLocks);
-    transaction.go();
-    if (seed % CROWDS_EVERY == FIRST_CROWDED) {
-      transaction.crowd();
-    }
-    new StormWorkload(cluster, workload.keys()).go();
-    if (seed % HOT_KEY_EVERY == FIRST_HOT_KEY) {
-      new HotKeyWorkload(cluster, workload.keys().getFirst()).go();
-    }
-    if (readsWithoutLocks) {
-      new PlainReadWorkload(cluster).go();
-    }
+    var strings = StringClients.go(cluster, seed);
+    collections.ifPresent(it -> it.go(CLIENTS_OF_COLLECTIONS));
     var nemesis = new Nemesis(cluster);
     nemesis.go();
-    var readKeys = readsWithoutLocks ? PlainReadWorkload.KEYS : List.<Key>of();
-    var keys = Stream.of(workload.keys(), StrongWorkload.KEYS, TransactionWorkload.KEYS, readKeys, scans.keys(),
-        QuietEnd.KEYS);
-    cluster.useSlots(keys.flatMap(List::stream).map(Key::slot).toList());
+    var others = new ArrayList<>(strings.otherKeys());
+    collections.ifPresent(it -> others.addAll(it.keys()));
+    cluster.useSlots(Stream.of(strings.keys(), others, QuietEnd.KEYS).flatMap(List::stream).map(Key::slot).toList());
     var changes = new TopologyChanges(cluster, nemesis);
     if (moves) {
       changes.go();
@@ -121,11 +91,9 @@ public final class Simulation {
       changes.makeUsers();
     }
     kernel.runUntil(cluster.config().activeMillis());
-    var others = Stream.of(StrongWorkload.KEYS, TransactionWorkload.KEYS, readKeys, scans.keys())
-        .flatMap(List::stream).toList();
-    new QuietEnd(cluster, workload.keys(), others, scans.ranges()).run();
-    strong.checkHistories();
-    transaction.check();
+    new QuietEnd(cluster, strings.keys(), others, strings.scans().ranges()).run();
+    strings.check();
+    collections.ifPresent(CollectionClients::check);
     return new Result(seed, cluster.violations().found(), kernel.trace(), cluster.clients().requests(),
         cluster.clients().succeeded(), cluster.clients().strong(), cluster.clients().strongSucceeded(),
         kernel.happened(), cluster.counts(), cluster.ring().epoch());

@@ -82,7 +82,7 @@ public final class Clients {
     var operation = new Operation(requests++, node, request, write, isForged, cluster.kernel().now(),
         cluster.isWell() && cluster.node(node).knowsItsPeers(), then);
     open.put(operation.id, operation);
-    if (!cluster.oracle().rests()) {
+    if (isFollowed(request)) {
       oracle.onStart(operation);
     }
     cluster.kernel().trace(() -> "client -> " + node + " #" + operation.id + " " + request);
@@ -102,11 +102,26 @@ public final class Clients {
         strong++;
         strongSucceeded += success;
       }
-      if (!cluster.oracle().rests()) {
+      if (isFollowed(operation.request)) {
         oracle.onOutcome(operation, outcome);
       }
       cluster.kernel().after(0, () -> operation.then.accept(outcome));
     }
+  }
+
+  /** Requests on collections and on counters that merge have judges of their own. */
+  private boolean isFollowed(Request request) {
+    var causal = cluster.oracle();
+    return switch (request) {
+      case Request.Read read -> causal.follows(read.key());
+      case Request.Strong strong -> causal.follows(strong.key());
+      case Request.ToReplica it -> causal.follows(it.key());
+      case Request.WriteElements write -> false;
+      case Request.ChangeElement change -> false;
+      case Request.Transfer transfer -> false;
+      case Request.Pop pop -> false;
+      default -> causal.followsAny();
+    };
   }
 
   static boolean isStrong(Request request) {

@@ -40,7 +40,7 @@ final class SimTasks {
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
         new HintedHandoff(limits(cluster), key -> 0, tally -> {}), catchUp,
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
-    if (cluster.oracle().rests()) {
+    if (!cluster.oracle().followsAll()) {
       tasks.add(new ElementSweep());
     }
     if (cluster.moves()) {

@@ -34,6 +34,8 @@ public final class CausalOracle {
   private final TreeMap<Long, Dot> applied = new TreeMap<>();
   private final TreeMap<Dot, Long> appliedAt = new TreeMap<>();
   private final TreeMap<Dot, VersionVector> proposed = new TreeMap<>();
+  /** Keys with a judge of their own. */
+  private final TreeSet<Key> leftOut = new TreeSet<>();
   private boolean rests;
 
   public CausalOracle(int nodes, SimKernel kernel, Violations violations) {
@@ -47,8 +49,22 @@ public final class CausalOracle {
     rests = true;
   }
 
-  public boolean rests() {
-    return rests;
+  /** These keys have a judge of their own, so this oracle records nothing of them and of their elements. */
+  public void leaveOut(List<Key> keys) {
+    leftOut.addAll(keys);
+  }
+
+  public boolean followsAll() {
+    return !rests && leftOut.isEmpty();
+  }
+
+  public boolean follows(Key key) {
+    return !rests && !key.isElement() && !leftOut.contains(key);
+  }
+
+  /** Whether it follows any key. */
+  public boolean followsAny() {
+    return !rests;
   }
 
   public KeyHistory of(Key key) {
@@ -78,7 +94,7 @@ public final class CausalOracle {
    * nothing else.
    */
   public void onAccept(AcceptorStep.Accept accept) {
-    if (rests) {
+    if (!follows(accept.key())) {
       return;
     }
     accept.results().locks().lock().flatMap(KeyLock::dot)
@@ -90,7 +106,7 @@ public final class CausalOracle {
   }
 
   public void onStep(int node, StoreStep.OnKey step, StoreAnswer answer, StoredRecord now) {
-    if (rests) {
+    if (!follows(step.key())) {
       return;
     }
     var history = of(step.key());
@@ -154,7 +170,7 @@ public final class CausalOracle {
    * @param held the records of all replicas now
    */
   public void onReaped(Key key, StoredRecord before, StoredRecord accepted, List<StoredRecord> held, long wallMillis) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     boolean same = held.stream()
@@ -191,7 +207,7 @@ public final class CausalOracle {
    * all hints for the key.
    */
   public void onHint(HintStep.OnKey step, StoreAnswer answer, StoredRecord before, StoredRecord after) {
-    if (rests) {
+    if (!follows(step.key())) {
       return;
     }
     var history = of(step.key());
@@ -221,7 +237,7 @@ public final class CausalOracle {
    * @param left the hint on its disk
    */
   public void onHintRolledBack(int node, Key key, StoredRecord held, StoredRecord left, boolean byRights) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     var history = of(key);
@@ -233,7 +249,7 @@ public final class CausalOracle {
   }
 
   public void onHintSynced(Key key, StoredRecord held) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     of(key).onDisk(of(key).covered(held.version()));
@@ -249,7 +265,7 @@ public final class CausalOracle {
    */
   public void onHintDropped(int node, List<Integer> receivers, List<Integer> holders, HintStep.Drop drop,
       StoredRecord held) {
-    if (rests) {
+    if (!follows(drop.key())) {
       return;
     }
     var history = of(drop.key());
@@ -296,7 +312,7 @@ public final class CausalOracle {
    * copy of a write.
    */
   public void onReleased(int node, Key key, StoredRecord record, List<Integer> owners) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     var history = of(key);
@@ -313,7 +329,7 @@ public final class CausalOracle {
    * @param held the siblings that any node holds, also as a hint or as an acceptor
    */
   public void onSettled(int node, Key key, StoredRecord after, Set<Dot> held) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     var history = of(key);
@@ -323,7 +339,7 @@ public final class CausalOracle {
 
   /** The disk was synced, so everything that the node held of the key is on disk. */
   public void onSynced(int node, Key key, BitSet seen) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     var disk = of(key).onDisk(node);
@@ -375,7 +391,7 @@ public final class CausalOracle {
 
   /** The node's record of the key went back to the state on its disk. */
   public void onRolledBack(int node, Key key, boolean byRights) {
-    if (rests) {
+    if (!follows(key)) {
       return;
     }
     var history = of(key);

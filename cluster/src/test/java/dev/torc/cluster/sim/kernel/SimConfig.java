@@ -105,6 +105,11 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
         && !partitions && !clogs && !storms;
   }
 
+  /** Whether the faults may take an acknowledged write, or hide it behind an earlier one. */
+  public boolean mayLoseWrites() {
+    return diskLoss || farJumps || sync != Sync.ALWAYS && (powerCuts || diskErrors);
+  }
+
   /** The same settings, but nodes may lose their disks. */
   public SimConfig losingDisks() {
     return with(true, farJumps, activeMillis);

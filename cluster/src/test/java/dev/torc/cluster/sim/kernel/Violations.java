@@ -1,19 +1,30 @@
 package dev.torc.cluster.sim.kernel;
 
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** The invariants that did not hold, each with its first case. */
 public final class Violations {
   private final SimKernel kernel;
   private final Map<Invariant, String> found = new EnumMap<>(Invariant.class);
+  private final Set<Invariant> excused = EnumSet.noneOf(Invariant.class);
 
   public Violations(SimKernel kernel) {
     this.kernel = kernel;
   }
 
+  /** The faults of this run may break the invariant. */
+  public void excuse(Invariant invariant) {
+    excused.add(invariant);
+  }
+
   public void report(Invariant broken, String what) {
+    if (excused.contains(broken)) {
+      return;
+    }
     kernel.trace(() -> "VIOLATION " + broken + ": " + what);
     found.putIfAbsent(broken, "at " + kernel.now() + " ms: " + what);
   }

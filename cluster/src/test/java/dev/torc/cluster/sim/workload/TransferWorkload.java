@@ -139,7 +139,7 @@ public final class TransferWorkload {
   private void check(long sum, long start) {
     long most = ElementPrograms.ALL - taken.stream().filter(it -> it.end < start).mapToLong(it -> it.amount).sum();
     boolean isExact = taken.stream().allMatch(it -> it.end < start);
-    cluster.violations().check(isExact ? sum == most : sum >= 0 && sum <= most, Invariant.TRANSACTION_IS_ATOMIC,
+    cluster.violations().check(isExact ? sum == most : sum >= 0 && sum <= most, Invariant.ELEMENTS_ARE_AS_WRITTEN,
         () -> "the sum is " + sum + " of " + most + (isExact ? "" : " or less"));
   }
 
