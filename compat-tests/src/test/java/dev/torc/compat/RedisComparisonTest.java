@@ -51,6 +51,16 @@ class RedisComparisonTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
+      "/redis/collections.txt"})
+  void collectionsAnswerTheSameAtTheLevelStrong(String resource) {
+    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+      assertThat(here.call("KV.LEVEL", "READ", "STRONG", "WRITE", "STRONG")).isEqualTo("OK");
+      assertSame(CommandScript.of(resource), there, here);
+    }
+  }
+
   @Test
   void repliesHaveTheTypesOfResp3() {
     try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {

@@ -37,6 +37,10 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
     return deleted.covers(record.version()) ? RecordHash.NONE : RecordHash.of(element, record);
   }
 
+  public Survey withSum(long newSum) {
+    return new Survey(isCounted, newSum, count, listed, next, changed);
+  }
+
   public long valueBytes() {
     return listed.stream().mapToLong(element -> element.record().valueBytes()).sum();
   }

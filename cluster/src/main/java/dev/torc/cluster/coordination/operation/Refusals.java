@@ -62,7 +62,7 @@ public final class Refusals {
 
   /** Elements have no level {@code strong}, except for changes that read first. */
   public static Outcome strongElements() {
-    return new Outcome.Refused(Reason.BAD_LEVEL, "commands on collections have no level strong; use quorum");
+    return new Outcome.Refused(Reason.BAD_LEVEL, "KV. commands on elements have no level strong; use quorum, or HGET and HSET");
   }
 
   public static Outcome differingElements() {

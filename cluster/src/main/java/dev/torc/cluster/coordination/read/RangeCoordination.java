@@ -33,7 +33,8 @@ import java.util.TreeSet;
  * Each element with an acknowledged value is in the result, because one of R replicas has that value in its list.
  *
  * <p>
- * The outcome has one {@link Survey}, of the merged elements. A page may be short without being the last one.
+ * The outcome has one {@link Survey}, of the merged elements. A page may be short without being the last one. Only the
+ * number of all elements comes with their sum.
  */
 public final class RangeCoordination extends Coordination {
   private static final int SURVEY = 0;
@@ -50,8 +51,9 @@ public final class RangeCoordination extends Coordination {
   private final TreeSet<Bytes> apart = new TreeSet<>();
   private int attempts;
   private boolean isRepaired;
-  /** While all elements are read: how many there are so far. */
+  /** While all elements are read: how many there are so far, and their sum. */
   private long counted;
+  private long sum;
   /** The first page. Its version covers no element that was added after the begin. */
   private Outcome.Found firstPage;
 
@@ -96,6 +98,7 @@ public final class RangeCoordination extends Coordination {
     if (!surveys.isEmpty() && isCounting && range.needsSum()) {
       survey(context);
     } else if (!surveys.isEmpty() && !isCounting && surveys.stream().mapToLong(Survey::sum).distinct().count() == 1) {
+      sum = surveys.getFirst().sum() ^ sum(found.record());
       finish(found, merge.with(surveys.getFirst()), context);
     } else if (attempts < ATTEMPTS && (surveys.isEmpty() || range.needsSum()
         || merge.isOpen(surveys, attempts < ATTEMPTS_FOR_CHANGES))) {
@@ -120,6 +123,7 @@ public final class RangeCoordination extends Coordination {
   private void onPage(Outcome.Found found, EventContext context) {
     firstPage = firstPage == null ? found : firstPage;
     counted += RangeMerge.count(range, found.record(), context.now().wallMillis());
+    sum ^= sum(found.record());
     if (found.lastPlace() < Key.LAST_PLACE) {
       page(found.lastPlace() + 1, context);
     } else if (range.limit() == 0) {
@@ -132,9 +136,20 @@ public final class RangeCoordination extends Coordination {
     }
   }
 
+  /** What the elements in this record of the key add to the sum. */
+  private long sum(StoredRecord record) {
+    var deleted = record.deleted(0);
+    long added = 0;
+    for (var element : record.elements()) {
+      added ^= Survey.hash(read.key().element(element.id()), element.record(), deleted);
+    }
+    return added;
+  }
+
   private void finish(Outcome.Found found, Survey merged, EventContext context) {
     StoredRecord own = found.record().withElements(List.of());
-    finish(new Outcome.Found(own, found.replicas(), found.staleMillis(), found.lastPlace(), List.of(merged)), context);
+    var survey = range.isWhole() ? merged.withSum(sum) : merged;
+    finish(new Outcome.Found(own, found.replicas(), found.staleMillis(), found.lastPlace(), List.of(survey)), context);
   }
 
   private void finish(Outcome outcome, EventContext context) {

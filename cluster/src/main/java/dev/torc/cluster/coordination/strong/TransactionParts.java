@@ -7,11 +7,13 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ProgramInput;
 import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -50,6 +52,8 @@ final class TransactionParts {
     Reading(ProgramInput.Part part) {
       this.part = part;
     }
+
+    boolean isOfAll() { return part.selected() instanceof Selected.Range range && range.isWhole(); }
   }
 
   private final List<Part> parts = new ArrayList<>();
@@ -112,7 +116,14 @@ final class TransactionParts {
     return true;
   }
 
+  /**
+   * A single strong operation may have changed an element until it is locked. So the number and the sum of the elements
+   * of its collection are read again after that.
+   */
   void add(ProgramResult.Lacks lacks) {
+    var collections = new TreeSet<>(lacks.elements().stream().map(Key::collection).toList());
+    readings.stream().filter(it -> it.isOfAll() && collections.contains(it.part.key()))
+        .forEach(it -> it.found = Optional.empty());
     lacks.keys().forEach(this::add);
     lacks.elements().forEach(key -> add(new Register(key, replicas(key))));
     lacks.parts().forEach(part -> readings.add(new Reading(part)));

@@ -44,14 +44,27 @@ final class MemberReads {
       case MemberRange.ByScore range -> select(key, bounds(range), selection, by, reply, then);
       case MemberRange.ByLex range when isEverything(range) ->
         select(key, new Bounds(Optional.empty(), Optional.empty()), selection, by, reply, then);
-      case MemberRange.ByLex range -> first(key, by, reply, first -> {
-        if (first.isEmpty()) {
-          then.accept(List.of());
+      case MemberRange.ByLex range -> select(key, range, selection, by, reply, then);
+    }
+  }
+
+  /** Members with one score are in the order of their names. If the scores differ, all members are read. */
+  private void select(Bytes key, MemberRange.ByLex range, Selection selection, ConnectionTerms by,
+      Consumer<RespValue> reply, Consumer<List<ScoredMember>> then) {
+    first(key, by, reply, first -> {
+      if (first.isEmpty()) {
+        then.accept(List.of());
+        return;
+      }
+      double score = first.get().score();
+      read(key, new Span(Optional.of(after(score)), Optional.empty(), false, 1), 0, by, reply, higher -> {
+        if (higher.isEmpty()) {
+          select(key, bounds(range, score), selection, by, reply, then);
         } else {
-          select(key, bounds(range, first.get().score()), selection, by, reply, then);
+          read(key, everything(false), 0, by, reply, all -> then.accept(selection.of(all)));
         }
       });
-    }
+    });
   }
 
   /** Positions count from the begin or from the end. If one does each, all members are read. */

@@ -1,14 +1,12 @@
 package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.version.Dot;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespVersion;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.SocketAddress;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -41,7 +39,7 @@ public final class ClientSession {
   String lastCommand = NO_COMMAND;
   /** As CLIENT LIST shows the client's channels, patterns and shard channels. */
   private String listens = NOWHERE;
-  private Map<Key, List<Dot>> watched = Map.of();
+  private Map<Key, WatchedKey> watched = Map.of();
   long lastActiveMillis;
 
   ClientSession(long id, String address, String localAddress, Identity identity, long nowMillis) {
@@ -122,12 +120,12 @@ public final class ClientSession {
     return listens.equals(NOWHERE) ? "normal" : "pubsub";
   }
 
-  /** The keys that the next transaction depends on, each with the dots of the values that the client may have seen. */
-  public Map<Key, List<Dot>> watched() {
+  /** The keys that the next transaction depends on, each with what the client may have seen of it. */
+  public Map<Key, WatchedKey> watched() {
     return watched;
   }
 
-  public void watch(Map<Key, List<Dot>> newWatched) {
+  public void watch(Map<Key, WatchedKey> newWatched) {
     watched = newWatched;
   }
 

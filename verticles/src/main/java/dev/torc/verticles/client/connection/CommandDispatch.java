@@ -122,8 +122,8 @@ final class CommandDispatch {
       }
     };
     Runnable start = read == 0
-        ? () -> loop.handler().run(command, connection, terms, answer)
-        : () -> replies.start(read, () -> loop.handler().run(command, connection, terms, reply -> {
+        ? () -> loop.handler().run(words, command, connection, terms, answer)
+        : () -> replies.start(read, () -> loop.handler().run(words, command, connection, terms, reply -> {
           replies.onRead(read);
           answer.accept(reply);
         }), () -> answer.accept(OutcomeReplies.NO_ROOM));

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
@@ -23,6 +24,12 @@ public interface CommandHandler {
    * @param by the terms of the connection when the command came
    */
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply);
+
+  /** The same for a command that may run on another node, which gets its words. */
+  default void run(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    run(command, connection, by, reply);
+  }
 
   /**
    * Whether the next command of the connection waits for this one. A command may wait for an element. Or it may change

@@ -24,7 +24,7 @@ final class CollectionPrograms {
   };
 
   boolean uses(Program program) {
-    return program.steps().stream().anyMatch(step -> switch (step) {
+    return program.watched().values().stream().anyMatch(seen -> seen.sum().isPresent()) || program.steps().stream().anyMatch(step -> switch (step) {
       case Program.Words command -> GROUPS.contains(CommandTable.find(command.words()).group());
       case Program.Script script -> scripts.get(script.text()) != null;
       case Program.Later later -> false;

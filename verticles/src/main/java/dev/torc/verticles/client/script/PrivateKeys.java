@@ -20,7 +20,6 @@ import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.ItemName;
@@ -30,6 +29,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Level;
+import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.loop.Requests;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -169,14 +169,13 @@ final class PrivateKeys implements Requests {
     return written().stream().flatMap(Optional::stream).mapToLong(content -> content.value().size()).sum();
   }
 
-  /** The dots of the live values of a key. An expired value counts as none. So its removal is no change. */
-  List<Dot> live(Key key) {
-    return live(record(key), wallMillis);
-  }
-
-  static List<Dot> live(StoredRecord record, long wallMillis) {
-    return record.siblings().stream().filter(sibling -> sibling.content().isLive(wallMillis)).map(Sibling::dot)
-        .toList();
+  boolean isUnchanged(Key key, WatchedKey seen) {
+    if (!seen.dots().equals(WatchedKey.dots(record(key), wallMillis))) {
+      return false;
+    }
+    return seen.sum().isEmpty() || value(key).filter(Content::isCollection)
+        .map(it -> part(key, Selected.Range.count(it.collection().type())).surveys().getFirst())
+        .filter(survey -> survey.sum() == seen.sum().getAsLong()).isPresent();
   }
 
   @Override

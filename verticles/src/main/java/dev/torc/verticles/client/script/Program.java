@@ -8,10 +8,12 @@ import dev.torc.cluster.wire.MalformedException;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.connection.WatchedKey;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
@@ -26,17 +28,16 @@ import java.util.function.Supplier;
  * @param keys all keys that the program may use, each once, in their order. The first one is the primary of a
  *   transaction
  * @param isTransaction whether the reply is an array with the reply of each step. Otherwise there is one step
- * @param watched for each watched key the dots of the live values that the client has seen. If a key has others,
- *   nothing runs
+ * @param watched what the client has seen of each watched key. If a key has changed, nothing runs
  * @param isInSession whether the client's node must know all keys, because the client reads its own writes
  * @param seed of what its commands choose at random
  */
 record Program(RespVersion version, int database, List<Key> keys, boolean isTransaction, List<Step> steps,
-    Map<Key, List<Dot>> watched, boolean isInSession, long seed) {
+    Map<Key, WatchedKey> watched, boolean isInSession, long seed) {
 
   /** With a new seed. */
   Program(RespVersion version, int database, List<Key> keys, boolean isTransaction, List<Step> steps,
-      Map<Key, List<Dot>> watched, boolean isInSession) {
+      Map<Key, WatchedKey> watched, boolean isInSession) {
     this(version, database, keys, isTransaction, steps, watched, isInSession,
         ThreadLocalRandom.current().nextLong());
   }
@@ -94,9 +95,11 @@ record Program(RespVersion version, int database, List<Key> keys, boolean isTran
     out.varint(steps.size());
     steps.forEach(step -> write(step, texts, out));
     out.varint(watched.size());
-    watched.forEach((key, dots) -> {
-      out.key(key).varint(dots.size());
-      dots.forEach(dot -> out.i64(dot.actor()).i64(dot.hlc()));
+    watched.forEach((key, seen) -> {
+      out.key(key).varint(seen.dots().size());
+      seen.dots().forEach(dot -> out.i64(dot.actor()).i64(dot.hlc()));
+      out.bool(seen.sum().isPresent());
+      seen.sum().ifPresent(out::i64);
     });
     out.bool(isInSession).i64(seed);
     return Bytes.of(out.toArray());
@@ -149,11 +152,12 @@ record Program(RespVersion version, int database, List<Key> keys, boolean isTran
     return texts.get(place);
   }
 
-  private static Map<Key, List<Dot>> watched(ByteReader in) {
-    var watched = new TreeMap<Key, List<Dot>>();
+  private static Map<Key, WatchedKey> watched(ByteReader in) {
+    var watched = new TreeMap<Key, WatchedKey>();
     for (int i = in.count(2); i > 0; i--) {
       var key = in.key();
-      watched.put(key, list(in, () -> new Dot(in.i64(), in.i64())));
+      var dots = list(in, () -> new Dot(in.i64(), in.i64()));
+      watched.put(key, new WatchedKey(dots, in.bool() ? OptionalLong.of(in.i64()) : OptionalLong.empty()));
     }
     return watched;
   }

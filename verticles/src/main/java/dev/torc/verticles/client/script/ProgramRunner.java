@@ -133,10 +133,10 @@ final class ProgramRunner {
   }
 
   private Ended start(Program program, PrivateKeys keys, long mostNanos) {
-    if (!program.watched().entrySet().stream().allMatch(seen -> seen.getValue().equals(keys.live(seen.getKey())))) {
-      return Ended.without(RespValue.NIL_ARRAY, program);
-    }
     try {
+      if (!program.watched().entrySet().stream().allMatch(seen -> keys.isUnchanged(seen.getKey(), seen.getValue()))) {
+        return Ended.without(RespValue.NIL_ARRAY, program);
+      }
       return run(program, new ProgramRun(keys, node), keys, SystemClock.nanos() + mostNanos);
     } catch (PrivateKeys.UndeclaredKey undeclared) {
       return new Ended(new ChangeResult.Lacks(undeclared.key()), false, false);

@@ -1,9 +1,17 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.change.Change;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Access;
+import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
@@ -12,6 +20,7 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.request.Levels;
 import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
 import java.util.List;
@@ -24,6 +33,8 @@ import java.util.function.Consumer;
  */
 public final class ScriptCommands implements CommandHandler {
   private final CommandHandler others;
+  private final Requests requests;
+  private final Levels levels;
   private final ProgramThreads threads;
   private final StoredScripts scripts;
   private final FunctionCommands functions;
@@ -35,6 +46,8 @@ public final class ScriptCommands implements CommandHandler {
   public ScriptCommands(CommandHandler others, NodeState node, Scripts scripts, ProgramThreads threads,
       Requests requests, Context context) {
     this.others = others;
+    this.requests = requests;
+    this.levels = node.levels();
     this.threads = threads;
     this.scripts = new StoredScripts(scripts, threads, requests, context);
     this.functions = new FunctionCommands(threads.functions(), threads, requests, context,
@@ -42,8 +55,36 @@ public final class ScriptCommands implements CommandHandler {
     this.calls = new ScriptCalls(this.scripts, functions);
     this.programs = new ProgramRequests(requests, KeyCommands.over(requests, node, node.notifications()), threads,
         context, node.config());
-    this.transactions = new Transactions(this, new CommandParser(node.config().client().maxKeyBytes()), requests,
-        programs, calls);
+    this.transactions = new Transactions(this, new CommandParser(node.config().client().maxKeyBytes()),
+        new Watches(requests, levels), programs, calls);
+  }
+
+  /** At the level STRONG, a command on a collection is a transaction of its own. */
+  @Override
+  public void run(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    if (mayUseElements(command) && isStrong(command, by) && requests.format() >= Change.Run.FORMAT) {
+      send(new Program.Words(words), command, connection, by, reply);
+    } else {
+      run(command, connection, by, reply);
+    }
+  }
+
+  /** A command that waits is no program. It removes its element by a strong operation at each level. */
+  private static boolean mayUseElements(Command command) {
+    return command instanceof CollectionCommand && !BlockingCommand.waits(command) || command instanceof DataCommand.Dump
+        || command instanceof DataCommand.MemoryUsage || command instanceof StrongCommand.Restore;
+  }
+
+  /** A command that writes may also read. */
+  private boolean isStrong(Command command, ConnectionTerms by) {
+    for (var key : command.keys()) {
+      if (levels.read(key, by).level() instanceof Level.Strong
+          || command.access() != Access.READ && levels.write(key, by).level() instanceof Level.Strong) {
+        return true;
+      }
+    }
+    return false;
   }
 
   @Override
@@ -63,16 +104,19 @@ public final class ScriptCommands implements CommandHandler {
   }
 
   private void call(Command call, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
-    var session = connection.session();
-    calls.find(call, session.identity().user().name(), script -> {
-      var keys = List.copyOf(new TreeSet<>(call.keys().stream().map(by::key).toList()));
-      programs.send(new Program(session.version(), by.database(), keys, false, List.of(script), Map.of(),
-          by.session().isPresent()), by,
-          (answer, messages) -> {
-            messages.forEach(message -> run(message.publish(), connection, by, receivers -> {}));
-            reply.accept(answer);
-          });
-    }, reply);
+    calls.find(call, connection.session().identity().user().name(), script -> send(script, call, connection, by, reply),
+        reply);
+  }
+
+  /** Has the nodes of the command's keys run a program of one step. */
+  private void send(Program.Step step, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    var keys = List.copyOf(new TreeSet<>(command.keys().stream().map(by::key).toList()));
+    programs.send(new Program(connection.session().version(), by.database(), keys, false, List.of(step), Map.of(),
+        by.session().isPresent()), by, (answer, messages) -> {
+          messages.forEach(message -> run(message.publish(), connection, by, receivers -> {}));
+          reply.accept(answer);
+        });
   }
 
   /** Called once a second on one event loop of the node. */

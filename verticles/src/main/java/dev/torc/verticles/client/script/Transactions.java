@@ -1,9 +1,6 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.version.Dot;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
@@ -11,7 +8,6 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
-import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.ServerCommand;
@@ -27,17 +23,13 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.connection.KeyspaceScope;
-import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.client.request.ProgramReply;
-import dev.torc.verticles.loop.Requests;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -49,16 +41,16 @@ import java.util.stream.IntStream;
 final class Transactions {
   private final CommandHandler others;
   private final CommandParser parser;
-  private final Requests requests;
+  private final Watches watches;
   private final ProgramRequests programs;
   private final ScriptCalls calls;
 
   /** @param others runs all commands but those of this class */
-  Transactions(CommandHandler others, CommandParser parser, Requests requests, ProgramRequests programs,
+  Transactions(CommandHandler others, CommandParser parser, Watches watches, ProgramRequests programs,
       ScriptCalls calls) {
     this.others = others;
     this.parser = parser;
-    this.requests = requests;
+    this.watches = watches;
     this.programs = programs;
     this.calls = calls;
   }
@@ -66,7 +58,8 @@ final class Transactions {
   void run(TransactionCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case TransactionCommand.Exec exec -> exec(exec, connection, by, reply);
-      case TransactionCommand.Watch watch -> watch(watch.keys().stream().map(by::key).toList(), connection, reply);
+      case TransactionCommand.Watch watch ->
+        watches.watch(watch.keys().stream().map(by::key).toList(), connection.session(), reply);
       case TransactionCommand.Discard discard -> forget(connection, reply);
       case TransactionCommand.Unwatch unwatch -> forget(connection, reply);
       case TransactionCommand.Multi multi -> throw new IllegalArgumentException("the connection answers it");
@@ -76,30 +69,6 @@ final class Transactions {
   private static void forget(ClientConnection connection, Consumer<RespValue> reply) {
     connection.session().watch(Map.of());
     reply.accept(RespValue.OK);
-  }
-
-  /** Each key is remembered as it was when it was watched first. */
-  private void watch(List<Key> watched, ClientConnection connection, Consumer<RespValue> reply) {
-    var seen = new TreeMap<>(connection.session().watched());
-    var keys = new LinkedHashSet<>(watched).stream().filter(key -> !seen.containsKey(key)).toList();
-    if (keys.isEmpty()) {
-      reply.accept(RespValue.OK);
-      return;
-    }
-    var failed = new ArrayList<Outcome>();
-    int[] missing = {keys.size()};
-    requests.requestAll(keys.stream().map(key -> new Request.Read(key, Level.QUORUM)).toList(),
-        (outcome, place) -> {
-          if (outcome instanceof Outcome.Found found) {
-            seen.put(keys.get(place), PrivateKeys.live(found.record(), SystemClock.now().wallMillis()));
-          } else {
-            failed.add(outcome);
-          }
-          if (--missing[0] == 0) {
-            connection.session().watch(seen);
-            reply.accept(failed.isEmpty() ? RespValue.OK : OutcomeReplies.error(failed.getFirst()));
-          }
-        });
   }
 
   private void exec(TransactionCommand.Exec exec, ClientConnection connection, ConnectionTerms by,
@@ -121,7 +90,7 @@ final class Transactions {
     boolean mayUseKeys = !used.isEmpty() || commands.stream().anyMatch(ScriptCalls::isCall);
     var foreign = IntStream.range(0, commands.size()).filter(place -> !isForPrograms(commands.get(place))).findFirst();
     if (watched.isEmpty() && commands.size() == 1 || !mayUseKeys || used.isEmpty() && foreign.isPresent()) {
-      runInTurn(commands, connection, by, reply);
+      runInTurn(exec.commands(), commands, connection, by, reply);
     } else if (foreign.isPresent()) {
       reply.accept(RespValue.error("EXECABORT Transaction discarded: "
           + exec.commands().get(foreign.getAsInt()).getFirst().text()
@@ -194,7 +163,7 @@ final class Transactions {
       this.reply = reply;
     }
 
-    void begin(List<Key> keys, Map<Key, List<Dot>> watched) {
+    void begin(List<Key> keys, Map<Key, WatchedKey> watched) {
       InTurn.run(commands.size(), this::prepare, () -> programs.send(
           new Program(connection.session().version(), by.database(), keys, true, steps, watched,
               by.session().isPresent()),
@@ -261,12 +230,12 @@ final class Transactions {
   }
 
   /** Commands without keys, or a single one. */
-  private void runInTurn(List<Command> commands, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
+  private void runInTurn(List<List<Bytes>> words, List<Command> commands, ClientConnection connection,
+      ConnectionTerms by, Consumer<RespValue> reply) {
     var terms = new ConnectionTerms[] {by};
     var replies = new ArrayList<RespValue>();
-    InTurn.run(commands.size(), (place, next) -> others.run(BlockingCommand.inTransaction(commands.get(place)),
-        connection, terms[0], answer -> {
+    InTurn.run(commands.size(), (place, next) -> others.run(words.get(place),
+        BlockingCommand.inTransaction(commands.get(place)), connection, terms[0], answer -> {
           replies.add(answer);
           terms[0] = KeyCommands.after(commands.get(place), terms[0]);
           next.run();

@@ -64,7 +64,7 @@ class KvFieldTest extends SharedNode {
     assertThat(client.askAll("KV.GET cart FIELD a MAXSTALE 5", "KV.SET cart 1 FIELD a KEEPTTL", "KV.GET cart FIELD",
         "KV.SET cart 1 FIELD a LEVEL STRONG"))
         .containsExactly("-ERR FIELD is not allowed with AFTER or MAXSTALE", "-ERR FIELD is not allowed with KEEPTTL",
-            "-ERR syntax error", "-ERR commands on collections have no level strong; use quorum");
+            "-ERR syntax error", "-ERR KV. commands on elements have no level strong; use quorum, or HGET and HSET");
   }
 
   private static String context(String reply) {
