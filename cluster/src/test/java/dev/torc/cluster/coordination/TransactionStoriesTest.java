@@ -6,6 +6,8 @@ import dev.torc.cluster.change.Age;
 import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.change.LockChange;
+import dev.torc.cluster.change.LockResult;
+import dev.torc.cluster.change.Register;
 import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.change.TransactionId;
 import dev.torc.cluster.message.Format;
@@ -225,6 +227,37 @@ class TransactionStoriesTest {
     assertThat(early).isEmpty();
   }
 
+  /** Otherwise two transactions could each wait for a key of the other. */
+  @Test
+  void aTransactionHoldsNoLockWhileItWaitsForAnOlderOne() {
+    var older = holdA(Age.OLDEST);
+    long move = nodes.start(other, MOVE_A_TO_B);
+    nodes.run();
+    assertThat(holders(B)).isZero();
+    result(third, new Request.Strong(A, LockChange.Settle.release(older), Terms.of(Level.STRONG)));
+    for (int i = 0; i < ThreeNodes.TIMEOUT / 20; i++) {
+      nodes.pass(10);
+    }
+    assertThat(nodes.outcome(move)).isInstanceOf(Outcome.Changed.class);
+  }
+
+  @Test
+  void aTransactionAbortsAYoungerOneAtOnce() {
+    holdA(Age.YOUNGEST);
+    long move = nodes.start(other, MOVE_A_TO_B);
+    nodes.run();
+    assertThat(nodes.outcome(move)).isInstanceOf(Outcome.Changed.class);
+  }
+
+  /** A transaction of another process locks the key A as its primary, and has no deadline. */
+  private TransactionId holdA(Age age) {
+    put(A, "1");
+    var id = new TransactionId(1, 1);
+    var lock = new LockChange.Lock(id, age, new Register(A, 0), Long.MAX_VALUE / 2, List.of());
+    assertThat(result(third, new Request.Strong(A, lock, Terms.of(Level.STRONG)))).isInstanceOf(LockResult.Locked.class);
+    return id;
+  }
+
   /** Another node aborts the transaction while it locks its keys. Its next attempt must not be taken for the first. */
   @Test
   void eachAttemptHasANewId() {
@@ -242,15 +275,16 @@ class TransactionStoriesTest {
     put(A, "1");
     put(B, "2");
     var ids = new ArrayList<TransactionId>();
+    var aborts = new ArrayList<Long>();
     nodes.dieAt(step -> {
       if (locks(B).test(step)) {
         var lock = ((AcceptorStep.Accept) step).results().locks().lock().orElseThrow();
         if (!ids.contains(lock.transaction())) {
           ids.add(lock.transaction());
         }
-      } else if (locks(A).test(step) && ids.size() == 1) {
+      } else if (locks(A).test(step) && aborts.isEmpty()) {
         var abort = new LockChange.Resolve(ids.getFirst(), Age.OLDEST);
-        nodes.start(third, new Request.Strong(B, abort, Terms.of(Level.STRONG)));
+        aborts.add(nodes.start(third, new Request.Strong(B, abort, Terms.of(Level.STRONG))));
       }
       return false;
     });

@@ -82,6 +82,14 @@ class CollectionTransactionTest extends SharedNode {
         .isEqualTo("['1']");
   }
 
+  /** The transaction locks such a key itself, and keeps its other locks. */
+  @Test
+  void aScriptOnSeveralKeysReadsAndWritesAnUndeclaredKeyOfItsSlot() {
+    client.ask("SET {own}found 41");
+    assertThat(client.ask(eval("return redis.call('incr', '{own}found')", "2 {own}a {own}b"))).isEqualTo(":42");
+    assertThat(client.ask("GET {own}found")).isEqualTo("'42'");
+  }
+
   @Test
   void aWatchedCollectionStopsATransactionOnceItHasChanged() {
     client.askAll("HSET watched a 1", "WATCH watched");
