@@ -38,6 +38,7 @@ final class ThreeNodes {
   private final TreeMap<Long, Outcome> outcomes = new TreeMap<>();
   private final Ring ring;
   private Predicate<StoreStep> deadly = NEVER;
+  private Predicate<StoreStep> dropped = NEVER;
   private Moment now = new Moment(10_000, 1_000_000);
   private long requests;
 
@@ -83,6 +84,11 @@ final class ThreeNodes {
   /** The first node that asks for such a step dies. Its last effects are lost. */
   void dieAt(Predicate<StoreStep> step) {
     deadly = step;
+  }
+
+  /** No store answers such steps. */
+  void dropEach(Predicate<StoreStep> step) {
+    dropped = step;
   }
 
   boolean isDead(int node) {
@@ -157,7 +163,7 @@ final class ThreeNodes {
   }
 
   private void store(int node, Effect.Store store) {
-    if (!isDead[node]) {
+    if (!isDead[node] && !dropped.test(store.step())) {
       var answer = stores.get(node).perform(List.of(store.step()), now).getFirst();
       perform(node, coordinators.get(node).onStored(store.ticket(), answer, now));
     }

@@ -100,6 +100,20 @@ class TransactionStoriesTest {
     assertThat(read(other, B)).hasValue("1");
   }
 
+  /** The next attempt finds the result when it has locked the keys. Then it cannot release its locks in time. */
+  @Test
+  void aResultThatWasFoundStaysTheAnswerAtTheTimeout() {
+    put(A, "1");
+    var attempts = new ArrayList<TransactionId>();
+    nodes.dropEach(step -> {
+      if (locks(A).test(step)) {
+        attempts.add(((AcceptorStep.Accept) step).results().locks().lock().orElseThrow().transaction());
+      }
+      return settling(A).test(step) && attempts.stream().distinct().count() > 1;
+    });
+    assertThat(dies(proposer, settling(A))).isEqualTo(DONE);
+  }
+
   @Test
   void ifItsCoordinatorDiesBeforeTheDecisionTheNextReplicaBeginsAgainAtOnce() {
     put(A, "1");

@@ -107,8 +107,8 @@ public final class TransactionCoordination extends Coordination implements Trans
   private int outstanding;
   private int attempts;
   private long giveUpSteadyMillis;
-  /** The answer of a transaction that ends without being committed; empty if it starts again. */
-  private Optional<Outcome> refusal = Optional.empty();
+  /** The answer if this attempt is not to be committed: a refusal, or the result of an earlier attempt. */
+  private Optional<Outcome> early = Optional.empty();
   private boolean hasFailed;
   private TransactionParts parts;
   /** The transactions that this attempt also decides. */
@@ -307,7 +307,7 @@ public final class TransactionCoordination extends Coordination implements Trans
   /** The reason may be a key of another transaction. Then this one tries again without that. */
   private void onRefused(Outcome refused) {
     hasFailed = true;
-    refusal = others.isEmpty() ? Optional.of(refused) : Optional.empty();
+    early = others.isEmpty() ? Optional.of(refused) : Optional.empty();
   }
 
   private void onAllLocked(EventContext context) {
@@ -350,7 +350,7 @@ public final class TransactionCoordination extends Coordination implements Trans
       }
     }
     mayHaveWritten = false;
-    if (refusal.isPresent()) {
+    if (early.isPresent()) {
       release(context);
     } else {
       read(context);
@@ -370,7 +370,7 @@ public final class TransactionCoordination extends Coordination implements Trans
     if (phase == Phase.JOINED) {
       conclude(outcome, context);
     } else {
-      refusal = Optional.of(outcome);
+      early = Optional.of(outcome);
     }
   }
 
@@ -581,8 +581,8 @@ public final class TransactionCoordination extends Coordination implements Trans
   }
 
   private void onReleased(EventContext context) {
-    if (refusal.isPresent()) {
-      conclude(mayHaveWritten ? unconfirmed(context) : refusal.get(), context);
+    if (early.isPresent()) {
+      conclude(mayHaveWritten ? unconfirmed(context) : early.get(), context);
       return;
     }
     var oldest = parts.placesOf(part -> part.blocker != null).stream()
@@ -634,7 +634,11 @@ public final class TransactionCoordination extends Coordination implements Trans
         LockChange.Settle.release(transaction), asked.terms().timeoutMillis(), new ReplyTarget.None(), context));
   }
 
+  /** If this attempt has found the result of an earlier one, that stays the answer. */
   private Outcome undone(EventContext context) {
+    if (early.isPresent() && !(early.get() instanceof Outcome.Refused)) {
+      return early.get();
+    }
     return mayHaveWritten || done != null && done.writes()
         ? unconfirmed(context)
         : Refusals.contention(within(context));
