@@ -111,6 +111,10 @@ public sealed interface StoreStep
       var told = small
           ? new StoreAnswer.Held(current)
           : new StoreAnswer.HeldVersion(current.version(), current.siblings().size());
+      // Locks are lost with the promises. Without them, the read could miss a transaction that has happened.
+      if (withLocks && context.wholeness(key.slot()).lacksPromises()) {
+        return new Applied(current, new StoreAnswer.CatchingUp(told, context.awaitsSalvage(key.slot())));
+      }
       var unsettled = withLocks ? context.unsettled(key) : Unsettled.NONE;
       return new Applied(current, StoreAnswer.CatchingUp.unless(key.slot(), context,
           StoreAnswer.HeldUnsettled.of(told, unsettled)));

@@ -85,6 +85,21 @@ public abstract class SlotContract extends AcceptorContract {
     assertThat(((Queried) one(store, query("b"))).accepted()).isEqualTo(B3);
   }
 
+  /** The locks of transactions come back with the promises. */
+  @Test
+  void aReadThatNeedsTheLocksIsMarkedUntilThePromisesAreBack() {
+    var store = store();
+    int slot = key("a").slot();
+    var withLocks = new StoreStep.Fetch(key("a"), StoreStep.Fetch.NO_LIMIT, true);
+    var absent = new Held(StoredRecord.EMPTY);
+    one(store, new SlotStep.Gain(slot, true, 1));
+    one(store, new SlotStep.Complete(slot, 1, false));
+    assertThat(one(store, fetch("a"))).isEqualTo(absent);
+    assertThat(one(store, withLocks)).isEqualTo(new StoreAnswer.CatchingUp(absent));
+    one(store, new SlotStep.Complete(slot, 1, true));
+    assertThat(one(store, withLocks)).isEqualTo(absent);
+  }
+
   @Test
   void afterALossAnswersAreMarkedUntilTheSlotIsComplete() {
     var store = store();
