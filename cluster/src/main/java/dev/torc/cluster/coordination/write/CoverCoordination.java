@@ -32,6 +32,7 @@ final class CoverCoordination extends Coordination {
     context.open(new Request.Read(write.key(), write.terms().at(level), ReadBound.NONE), new ReplyTarget.Part(this));
   }
 
+  /** The first write is applied. So the client gets no refusal, which would say that nothing is. */
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (outcome instanceof Outcome.Found found) {
@@ -39,11 +40,12 @@ final class CoverCoordination extends Coordination {
       var content = found.record().superseding(write.content());
       var again = new Request.Write(write.key(), content, false, seen, write.terms());
       var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-      context.open(new WriteCoordination(again, replicas, target(), context));
-    } else {
-      context.reply(this,
-          new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated"));
+      context.open(new WriteCoordination(again, replicas, new ReplyTarget.Part(this), context));
+      return;
     }
+    context.reply(this, outcome instanceof Outcome.Refused
+        ? new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")
+        : outcome);
     context.end(this);
   }
 
@@ -53,7 +55,7 @@ final class CoverCoordination extends Coordination {
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 
-  /** The read has the same timeout, and its outcome ends this operation. */
+  /** The outcome of a part ends this operation. */
   @Override
   public void onTimeout(EventContext context) {}
 }
