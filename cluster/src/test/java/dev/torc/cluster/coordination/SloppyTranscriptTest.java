@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Outcome;
@@ -231,16 +232,28 @@ class SloppyTranscriptTest extends Transcript {
         "write level sloppy needs 2 nodes for the key's 3 replicas, 0 of these and 1 fallbacks can be reached")));
   }
 
+  /** A fallback counts, so its answer could complete the read before a second replica is repaired. */
   @Test
-  void aSessionFindsItsWriteAtAFallback() {
+  void whileAllReplicasAreUpASessionFirstWaitsForItsWrite() {
     live(SECOND, THIRD, FOURTH, FIFTH);
     var bound = new ReadBound(Context.of(MINE.version()), ReadBound.ANY_AGE, false);
     ask(new Request.Read(KEY, Terms.of(Level.SLOPPY), bound));
     stores(1, held(NOTHING));
-    says(answers(2, held(NOTHING)), send(THIRD, 3, fetchIfSmall()), send(FOURTH, 4, fetchKept(LARGE)),
-        send(FIFTH, 5, fetchKept(LARGE)));
-    says(answers(5, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), store(6, merge(MINE)),
-        send(SECOND, 7, merge(MINE)));
+    says(answers(2, held(NOTHING)), send(THIRD, 3, fetchIfSmall()));
+    now = now.plus(500);
+    assertThat(Bundles.apart(coordinator.onTick(now))).anyMatch(effect -> effect instanceof Effect.Send it
+        && it.to().equals(FOURTH));
+  }
+
+  @Test
+  void aSessionFindsItsWriteAtAFallback() {
+    live(SECOND, FOURTH, FIFTH);
+    var bound = new ReadBound(Context.of(MINE.version()), ReadBound.ANY_AGE, false);
+    ask(new Request.Read(KEY, Terms.of(Level.SLOPPY), bound));
+    stores(1, held(NOTHING));
+    says(answers(2, held(NOTHING)), send(FOURTH, 3, fetchKept(LARGE)), send(FIFTH, 4, fetchKept(LARGE)));
+    says(answers(4, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), store(5, merge(MINE)),
+        send(SECOND, 6, merge(MINE)));
     assertThat(coordinator.open()).isOne();
   }
 

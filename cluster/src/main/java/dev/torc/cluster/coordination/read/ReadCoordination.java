@@ -435,9 +435,19 @@ public final class ReadCoordination extends Coordination {
   private void askAll(EventContext context) {
     askRest(context);
     if (!asksAgain) {
-      askFallbacks(sources.size(), context);
+      askForHints(context);
       asksAgain = true;
       context.wakeAfter(this, ASK_AGAIN_MILLIS);
+    }
+  }
+
+  /**
+   * A fallback may hold what the client has seen. But it also counts. So while all replicas are up, they first get the
+   * time of a write that is on its way.
+   */
+  private void askForHints(EventContext context) {
+    if (order.live() < order.size() || context.now().steadyMillis() - startedAt >= context.config().hintAfterMillis()) {
+      askFallbacks(2 * order.size() - sources.size(), context);
     }
   }
 
@@ -457,6 +467,7 @@ public final class ReadCoordination extends Coordination {
         fetch(i, false, context);
       }
     }
+    askForHints(context);
     context.wakeAfter(this, ASK_AGAIN_MILLIS);
   }
 
