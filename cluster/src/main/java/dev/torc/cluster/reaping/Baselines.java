@@ -17,6 +17,7 @@ import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.Past;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.cluster.wire.RecordCodec;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -37,6 +38,8 @@ import java.util.function.ToIntFunction;
 public final class Baselines implements BackgroundTask {
   private static final int ROUNDS = 3;
   private static final int PAGE_BYTES = 64 << 10;
+  /** A page may have a thousand keys. Requests of clients would wait behind the steps of all of them. */
+  private static final int KEYS_AT_ONCE = 32;
 
   private final ReapingConfig config;
   private final ToIntFunction<Key> replicasOf;
@@ -86,6 +89,8 @@ public final class Baselines implements BackgroundTask {
   /** One look at all slots. Answers that arrive after its end are ignored. */
   private final class Round {
     private final List<SlotRange> ranges;
+    /** The keys of the page that no replica has been asked about yet. */
+    private final ArrayDeque<Key> waiting = new ArrayDeque<>();
     private int range;
     private ScanPoint from;
     private long hlc;
@@ -151,15 +156,13 @@ public final class Baselines implements BackgroundTask {
         return;
       }
       from = page.next();
-      var keys = new ArrayList<Key>();
       for (var kept : page.records()) {
         pace.onBytes(kept.record().size());
         if (isLong(kept)) {
-          keys.add(kept.key());
+          waiting.add(kept.key());
         }
       }
-      atWork = 1 + keys.size();
-      keys.forEach(key -> review(key, context));
+      atWork = 1;
       onDone(context);
     }
 
@@ -205,7 +208,12 @@ public final class Baselines implements BackgroundTask {
     }
 
     private void onDone(TaskContext context) {
-      if (--atWork > 0 || isOver()) {
+      atWork--;
+      while (!isOver() && atWork < KEYS_AT_ONCE && !waiting.isEmpty()) {
+        atWork++;
+        review(waiting.remove(), context);
+      }
+      if (atWork > 0 || isOver()) {
         return;
       }
       if (from.isEnd()) {
