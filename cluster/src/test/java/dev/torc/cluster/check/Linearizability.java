@@ -37,6 +37,11 @@ public final class Linearizability {
   /** Each takes about 200 bytes, or more if the states are large. */
   private static final long CONFIGURATIONS = 500_000;
   private static final long STEPS = 50_000_000;
+  /**
+   * An unknown call nearly always takes effect soon, or never. So if there are too many orders, a second search tries
+   * only so many of the latest ones at each place. It can find an order, but cannot exclude one.
+   */
+  private static final int LATEST_UNKNOWN = 8;
 
   private Linearizability() {}
 
@@ -45,14 +50,23 @@ public final class Linearizability {
    * {@link Undecided}.
    */
   public static <S, I, O> Verdict<I, O> check(Model<S, I, O> model, List<Call<I, O>> calls) {
-    return check(model, calls, new Budget(CONFIGURATIONS, STEPS));
+    var verdict = check(model, calls, new Budget(CONFIGURATIONS, STEPS));
+    return verdict instanceof Undecided
+        && check(model, calls, LATEST_UNKNOWN, new Budget(CONFIGURATIONS, STEPS)) instanceof Linearizable<I, O> found
+            ? found
+            : verdict;
   }
 
   static <S, I, O> Verdict<I, O> check(Model<S, I, O> model, List<Call<I, O>> calls, Budget budget) {
+    return check(model, calls, Integer.MAX_VALUE, budget);
+  }
+
+  private static <S, I, O> Verdict<I, O> check(Model<S, I, O> model, List<Call<I, O>> calls, int latest,
+      Budget budget) {
     var sorted = calls.stream().sorted(Comparator.comparingLong(Call::invoked)).toList();
     DeadEnd<I, O> deepest = null;
     for (int unknownInARow = 1;; unknownInARow *= 2) {
-      var search = new Search<>(model, sorted, unknownInARow, budget);
+      var search = new Search<>(model, sorted, unknownInARow, latest, budget);
       switch (search.run()) {
         case FOUND -> {
           return new Linearizable<>(search.order());

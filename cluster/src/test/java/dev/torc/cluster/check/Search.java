@@ -54,6 +54,7 @@ final class Search<S, I, O> {
 
   private final Model<S, I, O> model;
   private final int longestRow;
+  private final int latest;
   private final Budget budget;
   private final List<Call<I, O>> known;
   private final List<Call<I, O>> unknown;
@@ -68,8 +69,12 @@ final class Search<S, I, O> {
   private int deepest;
   private DeadEnd<I, O> deadEnd;
 
-  /** @param calls sorted by invocation */
-  Search(Model<S, I, O> model, List<Call<I, O>> calls, int longestRow, Budget budget) {
+  /**
+   * @param calls sorted by invocation
+   * @param latest how many unknown calls are tried at each place, counted back from the last one that has begun
+   */
+  Search(Model<S, I, O> model, List<Call<I, O>> calls, int longestRow, int latest, Budget budget) {
+    this.latest = latest;
     this.model = model;
     this.longestRow = longestRow;
     this.budget = budget;
@@ -200,8 +205,9 @@ final class Search<S, I, O> {
     var variant = node.variant();
     boolean isLongest = variant.row() == longestRow;
     int end = isLongest && isCutOff ? 0 : timeline.unknownNow();
-    for (int call = 0; call < end; call++) {
-      if (variant.used().has(call) || twins[call] >= 0 && !variant.used().has(twins[call])) {
+    int first = Math.max(0, end - latest);
+    for (int call = first; call < end; call++) {
+      if (variant.used().has(call) || twins[call] >= first && !variant.used().has(twins[call])) {
         continue;
       }
       var after = step(variant.state(), unknown.get(call));

@@ -1,11 +1,14 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.check.Call;
 import dev.torc.cluster.check.Model;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
 
 /**
  * Some keys as one object, each with a string or nothing. Its operations are the commands on one or several of these
@@ -65,6 +68,23 @@ final class TransactionModel implements Model<List<Optional<Bytes>>, Transaction
   public boolean changesNothing(Op op, Result result) {
     return op instanceof Op.Read || op instanceof Op.ReadAll || result instanceof Result.NoSuchKey
         || result instanceof Result.Done(var yes) && !yes;
+  }
+
+  /** Values that no answer shows cannot be told apart. */
+  @Override
+  public UnaryOperator<Op> looks(List<Call<Op, Result>> calls) {
+    var shown = new TreeSet<String>();
+    for (var call : calls) {
+      if (call.output().orElse(null) instanceof Result.Found(var value) && value.isPresent()) {
+        shown.addAll(List.of(value.get().text().split(" ")));
+      }
+    }
+    UnaryOperator<Bytes> seen = value -> shown.contains(value.text()) ? value : Bytes.EMPTY;
+    return op -> switch (op) {
+      case Op.GetAndPut(var key, var value) -> new Op.GetAndPut(key, seen.apply(value));
+      case Op.MSetNx(var places, var values) -> new Op.MSetNx(places, values.stream().map(seen).toList());
+      default -> op;
+    };
   }
 
   private static Transition apply(List<Optional<Bytes>> state, Op op) {
