@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 /** The parts of one run, connected. */
 public final class SimCluster {
   private static final Map<Integer, Ring> RINGS = new TreeMap<>();
+  /** In one of so many seeds, nodes have room for few hints only. */
+  private static final int FEW_HINTS_EVERY = 4;
 
   private final SimKernel kernel;
   private final SimConfig config;
@@ -229,6 +231,11 @@ public final class SimCluster {
    */
   public boolean compares() {
     return compares;
+  }
+
+  /** Whether nodes give up hints. A write that only hints hold may then be lost. */
+  public boolean hasFewHints() {
+    return kernel.stream("hints", 0).nextInt(FEW_HINTS_EVERY) == 0;
   }
 
   /** The greatest timeout of a request. */

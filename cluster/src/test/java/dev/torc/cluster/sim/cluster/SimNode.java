@@ -35,6 +35,7 @@ public final class SimNode {
    */
   private static final long LEASE_MILLIS = 2_000;
   private static final long LOOKS_MILLIS = 1_000;
+  private static final int FULL_QUEUE_STEPS = 2 * SimConfig.MAX_OPEN;
   private static final long LONGEST_RUN_MILLIS = 31;
 
   private final SimCluster cluster;
@@ -224,11 +225,20 @@ public final class SimNode {
       return;
     }
     if (up) {
-      whenAwake(() -> receive(envelope));
+      whenAwake(() -> receiveIfRoom(envelope));
     } else if (SimNetwork.isAsk(envelope.message()) && cluster.kernel().happens(0.5)) {
       for (var ask : SimNetwork.parts(envelope.message())) {
         cluster.kernel().after(1, () -> cluster.node(envelope.from()).onUndelivered(ask.id()));
       }
+    }
+  }
+
+  /** While the queue of its store is full, a node does not read from its peers. */
+  private void receiveIfRoom(SimNetwork.Envelope envelope) {
+    if (disk.queued() < FULL_QUEUE_STEPS) {
+      receive(envelope);
+    } else {
+      cluster.kernel().after(1, () -> onArrival(envelope));
     }
   }
 

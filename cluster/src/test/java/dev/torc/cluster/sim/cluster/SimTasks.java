@@ -1,7 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
-import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.reaping.Baselines;
 import dev.torc.cluster.reaping.ElementSweep;
@@ -21,8 +20,6 @@ import java.util.function.Supplier;
 
 /** The background tasks of a node, with intervals that fit the simulation. */
 final class SimTasks {
-  /** In one of so many seeds, nodes have room for few hints only. */
-  private static final int FEW_HINTS_EVERY = 4;
   /** Longer version vectors are shortened. */
   private static final int MOST_ENTRIES = 2;
 
@@ -38,7 +35,7 @@ final class SimTasks {
     var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), ceiling, state -> {});
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
-        new HintedHandoff(limits(cluster), key -> 0, tally -> {}), catchUp,
+        new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}), catchUp,
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
     if (!cluster.oracle().followsAll()) {
       tasks.add(new ElementSweep());
@@ -51,10 +48,5 @@ final class SimTasks {
           new MoveWatch(counts, SimLinks.NOTICE_MILLIS, cluster.mutant().watch(progress))));
     }
     return tasks;
-  }
-
-  private static HintLimits limits(SimCluster cluster) {
-    boolean few = cluster.kernel().stream("hints", 0).nextInt(FEW_HINTS_EVERY) == 0;
-    return few ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS;
   }
 }

@@ -84,7 +84,8 @@ public final class CounterWorkload implements JudgedWorkload {
 
   private void add(int node, int key, boolean isStrong) {
     long by = 1L << 2 * count(key, CounterOp.Kind.ADD);
-    var level = onlyCounts ? LEVELS.get((int) cluster.kernel().between(0, LEVELS.size() - 1)) : Level.QUORUM;
+    var drawn = onlyCounts ? LEVELS.get((int) cluster.kernel().between(0, LEVELS.size() - 1)) : Level.QUORUM;
+    var level = drawn.countsHints() && cluster.hasFewHints() ? Level.ONE : drawn;
     ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong
         ? new Request.Strong(key(key), new Change.Add(by, true), Terms.of(Level.STRONG))
         : Request.Write.blind(key(key), Content.adding(by), level), this::go);

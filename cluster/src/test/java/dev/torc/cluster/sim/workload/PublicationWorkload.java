@@ -19,6 +19,7 @@ import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -26,6 +27,10 @@ import java.util.stream.IntStream;
 /**
  * Clients that replace a hash as a whole, while others read it. They copy another hash over it, or write all fields at
  * once. Each reader must see all fields of one generation, and none that was replaced before.
+ *
+ * <p>
+ * One write of all fields promises less than a copy. If its messages are lost, another operation may bring the record
+ * of the key to a replica before the fields. So until such a write is acknowledged or repaired, fields may be missing.
  */
 public final class PublicationWorkload {
   private static final Key BOARD = Key.of(Bytes.of("published"));
@@ -42,6 +47,9 @@ public final class PublicationWorkload {
   private final SimCluster cluster;
   /** By their numbers. The end of one whose outcome is not known is {@link #NEVER}. */
   private final TreeMap<Integer, Generation> generations = new TreeMap<>();
+  /** The numbers of those that are one write. */
+  private final TreeSet<Integer> direct = new TreeSet<>();
+  private boolean isRepaired;
 
   public PublicationWorkload(SimCluster cluster) {
     this.cluster = cluster;
@@ -85,6 +93,9 @@ public final class PublicationWorkload {
     var writes = IntStream.range(first, first + FIELDS).mapToObj(field -> new ElementWrite(id(field), content))
         .toList();
     boolean isCopied = cluster.kernel().happens(0.5);
+    if (!isCopied) {
+      direct.add(number);
+    }
     var request = new Request.WriteElements(isCopied ? source : BOARD, HASH, writes, true, Terms.of(Level.QUORUM));
     ask(node, request, outcome -> {
       if (outcome instanceof Outcome.Replaced && isCopied) {
@@ -93,6 +104,9 @@ public final class PublicationWorkload {
         end(number);
         later(next -> write(next, source));
       } else {
+        if (outcome instanceof Outcome.Refused) {
+          direct.remove(number);
+        }
         later(next -> write(next, source));
       }
     });
@@ -137,11 +151,12 @@ public final class PublicationWorkload {
 
   private void judge(List<Integer> values, long start) {
     var ended = generations.values().stream().filter(it -> it.end < start).toList();
+    var open = direct.stream().filter(number -> !isRepaired && generations.get(number).end >= start).toList();
     if (values.isEmpty()) {
-      check(ended.isEmpty(), "the hash is lost", values);
+      check(ended.isEmpty() || !open.isEmpty(), "the hash is lost", values);
       return;
     }
-    check(values.size() == FIELDS && values.stream().distinct().count() == 1, "a part of a generation", values);
+    check((values.size() == FIELDS || open.contains(values.getFirst())) && values.stream().distinct().count() == 1, "a part of a generation", values);
     var read = generations.get(values.getFirst());
     check(ended.stream().noneMatch(later -> read.end < later.start), "an older generation is back", values);
   }
@@ -156,6 +171,7 @@ public final class PublicationWorkload {
 
   /** Runs after all faults end, when the replicas are equal. */
   public void check() {
+    isRepaired = true;
     for (int node = 0; node < cluster.nodes().size(); node++) {
       read(node, () -> {});
     }
