@@ -7,6 +7,7 @@ import dev.torc.cluster.coordination.element.ElementsCoordination;
 import dev.torc.cluster.coordination.element.OfferCoordination;
 import dev.torc.cluster.coordination.element.Offers;
 import dev.torc.cluster.coordination.element.PopCoordination;
+import dev.torc.cluster.coordination.element.Publications;
 import dev.torc.cluster.coordination.element.TransferCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
@@ -51,6 +52,7 @@ final class Operations {
 
   private final Proposer proposer;
   private final Offers offers = new Offers();
+  private final Publications publications = new Publications();
   private final CoalescedWrites writes;
 
   Operations(Proposer proposer, CoalescedWrites writes) {
@@ -63,7 +65,7 @@ final class Operations {
     return switch (asked) {
       case Request.WriteElements write -> new ElementsCoordination(write, target);
       case Request.ChangeElement change -> new ElementChangeCoordination(change, target);
-      case Request.Transfer transfer -> new TransferCoordination(transfer, target);
+      case Request.Transfer transfer -> new TransferCoordination(transfer, publications, target);
       case Request.Read read when read.selected() instanceof Selected.Range range ->
         new RangeCoordination(read, range, target);
       case Request.Read read when read.selected() != Selected.NONE ->

@@ -12,7 +12,7 @@ import dev.torc.protocol.collection.ValueType;
  * removes them before they are seen. The write that shows them notes them as it notes strong operations
  * ({@link CollectionState#strong}), so that the next deletion of the key covers them.
  *
- * @param mark has a random actor and the time at which the publication began
+ * @param mark has the time at which the publication began, and an actor that no other open publication has
  */
 public record Publication(Dot mark) {
   public Publication {
@@ -24,6 +24,28 @@ public record Publication(Dot mark) {
   /** @param random a positive number that no other publication has */
   public static Publication begin(long random, long hlc) {
     return new Publication(new Dot(random, hlc));
+  }
+
+  /** A later one with the same actors, at this time if possible. */
+  public Publication next(long hlc) {
+    return begin(mark.actor(), Math.max(hlc, mark.hlc() + 1));
+  }
+
+  /** Whether the record of a key names the actors of this one. */
+  public boolean isKnownTo(StoredRecord key) {
+    return deletedBy(key).indexOf(mark.actor()) >= 0;
+  }
+
+  /** Whether the record of a key has deleted all values that the actors of this one have shown there. */
+  public boolean isOverIn(StoredRecord key) {
+    long actor = dot().actor();
+    return deletedBy(key).hlcOf(actor) >= key.written().hlcOf(actor);
+  }
+
+  /** Only what writes have deleted. What an expiry or a concurrent write hides may be visible again later. */
+  private static VersionVector deletedBy(StoredRecord key) {
+    return key.siblings().stream().map(it -> it.content().collection().deleted()).reduce(VersionVector.EMPTY,
+        VersionVector::merge);
   }
 
   /** The dot of all hidden values. Writing one of them again changes nothing. */

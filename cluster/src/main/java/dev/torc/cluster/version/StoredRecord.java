@@ -334,11 +334,11 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
         expirySetMillis, state.origin())).withExpiry(expiresAtMillis, wallMillis);
   }
 
-  /** The record of an element with a further value that readers do not see yet. */
+  /** The record of an element with a value that readers do not see yet. It replaces earlier ones of its actor. */
   public StoredRecord hiding(Publication publication, Content value) {
     return version.covers(publication.dot())
         ? this
-        : update(VersionVector.EMPTY, publication.dot(), publication.hidden(value));
+        : update(VersionVector.of(publication.dot()), publication.dot(), publication.hidden(value));
   }
 
   /**

@@ -10,6 +10,7 @@ final class Replay {
 
         SimConfig[...]            the settings of the seed: nodes, clients, allowed faults
         client -> 1 #5 REQUEST    a client sends request 5 to node 1
+        client: PROGRAM -> ...    a client gets the outcome of its transaction on hashes
         1 Reply[request=5, ...]   node 1 answers request 5; -1 is a request without a client
         1 Begin[...]              node 1 starts a request of its own
         1 Send[to=...1002, ...]   node 1 sends a message to node 2

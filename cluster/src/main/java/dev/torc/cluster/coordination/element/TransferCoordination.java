@@ -53,8 +53,9 @@ public final class TransferCoordination extends Coordination {
   private static final int PAGE = 1;
   private static final int SHOW = 2;
   private static final int REMOVE = 3;
+  private static final int DESTINATION = 4;
   /** The first of {@link #MOST_WRITES} parts. */
-  private static final int COPY = 4;
+  private static final int COPY = 5;
   /** How many pages are written at a time. */
   private static final int MOST_WRITES = 4;
   /** The numbers of parts grow by this with each attempt. So answers to an earlier attempt are ignored. */
@@ -65,6 +66,7 @@ public final class TransferCoordination extends Coordination {
   private static final int MOST_ATTEMPTS = 5;
 
   private final Request.Transfer asked;
+  private final Publications publications;
   private int attempts;
   private Publication publication;
   /** The record of the source when the copy began. */
@@ -81,9 +83,10 @@ public final class TransferCoordination extends Coordination {
   private boolean hasElements;
   private Outcome.Changed shown;
 
-  public TransferCoordination(Request.Transfer asked, ReplyTarget target) {
+  public TransferCoordination(Request.Transfer asked, Publications publications, ReplyTarget target) {
     super(target, Request.Transfer.MOST_MILLIS);
     this.asked = asked;
+    this.publications = publications;
   }
 
   @Override
@@ -111,6 +114,7 @@ public final class TransferCoordination extends Coordination {
     }
     switch (number % PARTS) {
       case SOURCE -> onSource(outcome, context);
+      case DESTINATION -> onDestination(outcome, context);
       case PAGE -> onPage(outcome, context);
       case SHOW -> onShown(outcome, context);
       case REMOVE -> onRemoved(outcome, context);
@@ -131,11 +135,20 @@ public final class TransferCoordination extends Coordination {
       finish(new Outcome.Refused(Reason.CONTENTION, "the source has got another type of value"), context);
     } else {
       held = visible.get();
-      long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis())) + 1;
-      publication = Publication.begin(asked.random() + attempts, hlc);
-      nextPlace = 0;
-      go(context);
+      context.open(new Request.Read(asked.to().key(), terms(asked.to(), Level.QUORUM), ReadBound.NONE),
+          part(DESTINATION));
     }
+  }
+
+  private void onDestination(Outcome outcome, EventContext context) {
+    if (!(outcome instanceof Outcome.Found found)) {
+      finish(outcome, context);
+      return;
+    }
+    long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis())) + 1;
+    publication = publications.begin(found.record(), Publication.begin(asked.random() + attempts, hlc));
+    nextPlace = 0;
+    go(context);
   }
 
   /** Reads a page while those before it are written. */
@@ -218,9 +231,11 @@ public final class TransferCoordination extends Coordination {
   }
 
   private void onShown(Outcome outcome, EventContext context) {
-    if (asked.moves() && outcome instanceof Outcome.Changed it && it.result() instanceof ChangeResult.Done done
-        && done.isDone()) {
+    if (outcome instanceof Outcome.Changed it && it.result() instanceof ChangeResult.Done done && done.isDone()) {
       shown = it;
+      publications.onShown(publication);
+    }
+    if (asked.moves() && shown != null) {
       context.open(new Request.Write(asked.from().key(), source.superseding(Content.TOMBSTONE), false,
           Causality.after(Context.of(source.version())), terms(asked.from(), Level.QUORUM)),
           part(REMOVE));

@@ -45,15 +45,21 @@ class TransferTest {
 
   @Test
   void readersSeeTheOldMembersOrAllNewOnes() {
-    assertThat(seenDuringCopy(Mutant.NONE)).containsExactly("3 [old]", MEMBERS + " [new]");
+    assertThat(seenDuringCopy(Mutant.NONE, 1)).containsExactly("3 [old]", MEMBERS + " [new]");
     assertThat(done()).isTrue();
     assertThat(members(FROM)).isEmpty();
-    assertThat(seenDuringCopy(new CollectionMutants.HidesNothing())).hasSizeGreaterThan(2);
+  }
+
+  /** Under some seeds, one slow read lasts as long as the copy. */
+  @Test
+  void readersOfACopyThatHidesNothingSeeAPart() {
+    assertThat(IntStream.rangeClosed(1, 10)
+        .anyMatch(seed -> seenDuringCopy(new CollectionMutants.HidesNothing(), seed).size() > 2)).isTrue();
   }
 
   /** How many members readers see, and with which values. */
-  private Set<String> seenDuringCopy(Mutant mutant) {
-    begin(mutant);
+  private Set<String> seenDuringCopy(Mutant mutant, long seed) {
+    begin(mutant, seed);
     write(TO, IntStream.of(-1, 1, 2), "old");
     write(FROM, IntStream.range(0, MEMBERS), "new");
     moved.clear();
@@ -128,12 +134,31 @@ class TransferTest {
     assertThat(members(TO)).isEqualTo(Map.of(name(20), "later"));
   }
 
-  private void begin() {
-    begin(Mutant.NONE);
+  /** Two pairs of actors take turns. */
+  @Test
+  void aKeyThatIsReplacedAgainAndAgainDoesNotGrow() {
+    begin();
+    var sizes = new TreeSet<Integer>();
+    for (int round = 0; round < 12; round++) {
+      write(FROM, IntStream.of(0, 1 + round % 3), "value" + round);
+      moved.clear();
+      transfer(true, false);
+      awaitEnd();
+      assertThat(members(TO)).isEqualTo(Map.of(name(0), "value" + round, name(1 + round % 3), "value" + round));
+      var records = cluster.node(0).disk().store().records();
+      var element = records.get(TO.element(Element.id(TYPE, Bytes.of(name(0)))));
+      sizes.add(Math.max(element.siblings().size(), element.version().size()));
+      sizes.add(records.get(TO).written().size() / 2);
+    }
+    assertThat(sizes.last()).isEqualTo(2);
   }
 
-  private void begin(Mutant mutant) {
-    cluster = new SimCluster(new SimKernel(1, false), SimConfig.calm(3, SimConfig.Sync.ALWAYS, 600_000), mutant);
+  private void begin() {
+    begin(Mutant.NONE, 1);
+  }
+
+  private void begin(Mutant mutant, long seed) {
+    cluster = new SimCluster(new SimKernel(seed, false), SimConfig.calm(3, SimConfig.Sync.ALWAYS, 600_000), mutant);
     cluster.oracle().of(TO);
     cluster.oracle().rest();
     cluster.nodes().forEach(SimNode::start);
@@ -143,7 +168,8 @@ class TransferTest {
   }
 
   private void transfer(boolean moves, boolean onlyIfAbsent) {
-    var request = new Request.Transfer(new Register(FROM, 0), new Register(TO, 0), moves, onlyIfAbsent, 7);
+    var request = new Request.Transfer(new Register(FROM, 0), new Register(TO, 0), moves, onlyIfAbsent,
+        cluster.kernel().between(1, 1L << 60));
     cluster.clients().ask(0, request, -1, false, moved::add);
   }
 

@@ -1,0 +1,41 @@
+package dev.torc.cluster.coordination.element;
+
+import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.version.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The publications that one coordinator has completed. A later one takes over the actors of one of them.
+ *
+ * <p>
+ * Each actor stays in the version vectors of the key and of its elements. With new actors each time, these would grow
+ * without a limit if an application renames a new collection onto one key every minute. A publication supersedes the
+ * earlier values of its actor. So it takes over only an actor that no other copy uses, and whose values in this key are
+ * deleted.
+ */
+public final class Publications {
+  private static final int MOST = 64;
+
+  private final List<Publication> completed = new ArrayList<>();
+
+  /**
+   * Prefers an actor that the key knows already.
+   *
+   * @param destination as a quorum holds it
+   * @param fresh for the case that no actor is free
+   */
+  Publication begin(StoredRecord destination, Publication fresh) {
+    var free = completed.stream().filter(it -> it.isOverIn(destination)).toList();
+    var earlier = free.stream().filter(it -> it.isKnownTo(destination)).findFirst().or(() -> free.stream().findFirst());
+    earlier.ifPresent(completed::remove);
+    return earlier.map(it -> it.next(fresh.mark().hlc())).orElse(fresh);
+  }
+
+  /** Only for one that is shown. Another one may have left hidden values, which a later mark would show. */
+  void onShown(Publication publication) {
+    if (completed.size() < MOST) {
+      completed.add(publication);
+    }
+  }
+}
