@@ -19,14 +19,20 @@ public final class Publications {
 
   private final List<Publication> completed = new ArrayList<>();
 
+  /** A read that begins now finds what these have done. */
+  List<Publication> completed() {
+    return List.copyOf(completed);
+  }
+
   /**
    * Prefers an actor that the key knows already.
    *
+   * @param before those that were completed when the read of the destination began
    * @param destination as a quorum holds it
    * @param fresh for the case that no actor is free
    */
-  Publication begin(StoredRecord destination, Publication fresh) {
-    var free = completed.stream().filter(it -> it.isOverIn(destination)).toList();
+  Publication begin(List<Publication> before, StoredRecord destination, Publication fresh) {
+    var free = before.stream().filter(it -> completed.contains(it) && it.isOverIn(destination)).toList();
     var earlier = free.stream().filter(it -> it.isKnownTo(destination)).findFirst().or(() -> free.stream().findFirst());
     earlier.ifPresent(completed::remove);
     return earlier.map(it -> it.next(fresh.mark().hlc())).orElse(fresh);

@@ -68,6 +68,7 @@ public final class TransferCoordination extends Coordination {
   private final Request.Transfer asked;
   private final Publications publications;
   private int attempts;
+  private List<Publication> completed;
   private Publication publication;
   /** The record of the source when the copy began. */
   private StoredRecord source;
@@ -135,6 +136,7 @@ public final class TransferCoordination extends Coordination {
       finish(new Outcome.Refused(Reason.CONTENTION, "the source has got another type of value"), context);
     } else {
       held = visible.get();
+      completed = publications.completed();
       context.open(new Request.Read(asked.to().key(), terms(asked.to(), Level.QUORUM), ReadBound.NONE),
           part(DESTINATION));
     }
@@ -146,7 +148,7 @@ public final class TransferCoordination extends Coordination {
       return;
     }
     long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis())) + 1;
-    publication = publications.begin(found.record(), Publication.begin(asked.random() + attempts, hlc));
+    publication = publications.begin(completed, found.record(), Publication.begin(asked.random() + attempts, hlc));
     nextPlace = 0;
     go(context);
   }

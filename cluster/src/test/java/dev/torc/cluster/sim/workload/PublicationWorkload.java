@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
  * once. Each reader must see all fields of one generation, and none that was replaced before.
  *
  * <p>
- * One write of all fields promises less than a copy. If its messages are lost, another operation may bring the record
- * of the key to a replica before the fields. So until such a write is acknowledged or repaired, fields may be missing.
+ * One write of all fields promises less than a copy. If its messages are lost, the record of the key and the fields may
+ * reach a replica one by one. So until such a write is acknowledged or repaired, readers may see a part of it.
  */
 public final class PublicationWorkload {
   private static final Key BOARD = Key.of(Bytes.of("published"));
@@ -156,7 +156,10 @@ public final class PublicationWorkload {
       check(ended.isEmpty() || !open.isEmpty(), "the hash is lost", values);
       return;
     }
-    check((values.size() == FIELDS || open.contains(values.getFirst())) && values.stream().distinct().count() == 1, "a part of a generation", values);
+    if (values.stream().anyMatch(open::contains)) {
+      return;
+    }
+    check(values.size() == FIELDS && values.stream().distinct().count() == 1, "a part of a generation", values);
     var read = generations.get(values.getFirst());
     check(ended.stream().noneMatch(later -> read.end < later.start), "an older generation is back", values);
   }
