@@ -199,6 +199,10 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
                 && !it.content().collection().deleted().covers(sibling.dot())).isPresent()) {
           return true;
         }
+        // That deletion may never reach the other replicas, which still hold what it has deleted.
+        if (incoming.deletesLessThan(sibling)) {
+          return true;
+        }
       }
       return false;
     }

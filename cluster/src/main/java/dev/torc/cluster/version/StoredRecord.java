@@ -163,6 +163,18 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return present.hasCollection() ? state.deleted() : version.merge(state.deleted());
   }
 
+  /** Whether this is the record of a plain write, and another plain write has deleted further elements or counts. */
+  public boolean deletesLessThan(Sibling other) {
+    var content = other.content();
+    boolean deletesAny = content.collection() != CollectionState.NOTHING || content.counter() != Counter.NONE;
+    if (!deletesAny || content.isCount() || version.covers(other.dot()) || hasCounts()
+        || latest().filter(it -> !it.content().isCollection()).isEmpty()) {
+      return false;
+    }
+    var counts = siblings.stream().map(it -> it.content().counter()).reduce(Counter.NONE, Counter::join);
+    return !deleted(0).covers(content.collection().deleted()) || !counts.join(content.counter()).equals(counts);
+  }
+
   /** All writes to the key and its elements that this record knows of. */
   public VersionVector written() {
     var written = version;

@@ -64,6 +64,22 @@ class CollectionBesideDeletionTest {
     assertThat(fields()).isEmpty();
   }
 
+  /** The replica that acknowledges the second deletion has no field any more. Another one still has. */
+  @Test
+  void aDeletionRemovesWhatAnUnconfirmedOneHasHidden() {
+    begin(Mutant.NONE);
+    part(true);
+    write(OTHER, "a", "1", Level.QUORUM);
+    cluster.network().cut(OTHER, 2);
+    cluster.network().cut(2, OTHER);
+    ask(OTHER, Request.Write.blind(KEY, Content.TOMBSTONE, Level.ONE));
+    cluster.network().mend(APART, OTHER);
+    cluster.network().mend(OTHER, APART);
+    ask(APART, Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    part(false);
+    assertThat(fields()).isEmpty();
+  }
+
   @Test
   void aFieldStaysBesideADeletionOfTheKeyThatHasNotSeenIt() {
     begin(Mutant.NONE);
