@@ -28,8 +28,6 @@ public final class ElementSweep implements BackgroundTask {
   private static final int PAGE = 200;
   private static final long IDLE_MILLIS = 1_000;
   private static final long TIMEOUT_MILLIS = 5_000;
-  /** No value has expired at this time. An expired key deletes its elements when its own record says so. */
-  private static final long BEGINNING = 0;
 
   /** A copy of a collection has ended after this time. Its elements that are still hidden will never be seen. */
   private static final long FORGOTTEN_AFTER_MILLIS = 60 * 60_000;
@@ -69,7 +67,7 @@ public final class ElementSweep implements BackgroundTask {
 
   private void onFound(Key key, StoreAnswer answer, TaskContext context) {
     if (answer.content() instanceof StoreAnswer.Held held) {
-      var deleted = held.record().deleted(BEGINNING);
+      var deleted = held.record().deletedForGood();
       long forgottenHlc = Hlc.atMillis(Math.max(0, context.now().wallMillis() - FORGOTTEN_AFTER_MILLIS));
       for (var element : held.record().elements()) {
         var collapsed = element.record().collapse(deleted).withoutForgotten(deleted, forgottenHlc);

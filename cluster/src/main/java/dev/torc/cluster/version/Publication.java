@@ -33,19 +33,13 @@ public record Publication(Dot mark) {
 
   /** Whether the record of a key names the actors of this one. */
   public boolean isKnownTo(StoredRecord key) {
-    return deletedBy(key).indexOf(mark.actor()) >= 0;
+    return key.deletedForGood().indexOf(mark.actor()) >= 0;
   }
 
   /** Whether the record of a key has deleted all values that the actors of this one have shown there. */
   public boolean isOverIn(StoredRecord key) {
     long actor = dot().actor();
-    return deletedBy(key).hlcOf(actor) >= key.written().hlcOf(actor);
-  }
-
-  /** Only what writes have deleted. What an expiry or a concurrent write hides may be visible again later. */
-  private static VersionVector deletedBy(StoredRecord key) {
-    return key.siblings().stream().map(it -> it.content().collection().deleted()).reduce(VersionVector.EMPTY,
-        VersionVector::merge);
+    return key.deletedForGood().hlcOf(actor) >= key.written().hlcOf(actor);
   }
 
   /** The dot of all hidden values. Writing one of them again changes nothing. */

@@ -163,6 +163,18 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return present.hasCollection() ? state.deleted() : version.merge(state.deleted());
   }
 
+  /**
+   * The part of {@link #deleted} that writes have stored. An expiry may be removed. And of two concurrent replacements
+   * the earlier one counts again if a deletion has seen only the later one.
+   */
+  public VersionVector deletedForGood() {
+    var deleted = hasCollection() ? VersionVector.EMPTY : version;
+    for (var sibling : siblings) {
+      deleted = deleted.merge(sibling.content().collection().deleted());
+    }
+    return deleted;
+  }
+
   /** Whether this is the record of a plain write, and another plain write has deleted further elements or counts. */
   public boolean deletesLessThan(Sibling other) {
     var content = other.content();
