@@ -70,7 +70,7 @@ class HotKeys {
       var random = new SplittableRandom(i);
       var own = new ArrayList<Long>();
       times.add(own);
-      threads.add(Thread.ofPlatform().start(() -> {
+      threads.add(new Thread(() -> {
         try {
           while (System.nanoTime() < endNanos) {
             var key = "key:" + (random.nextInt(100) < percent ? 0 : random.nextInt(keys));
@@ -88,6 +88,7 @@ class HotKeys {
         }
       }));
     }
+    threads.forEach(Thread::start);
     for (var thread : threads) {
       thread.join();
     }

@@ -140,7 +140,7 @@ class Locks {
       var random = new SplittableRandom(i);
       var own = new ArrayList<Long>();
       times.add(own);
-      threads.add(Thread.ofPlatform().start(() -> {
+      threads.add(new Thread(() -> {
         try {
           while (System.nanoTime() < endNanos) {
             var key = "lock:" + random.nextInt(keys);
@@ -158,6 +158,7 @@ class Locks {
         }
       }));
     }
+    threads.forEach(Thread::start);
     for (var thread : threads) {
       thread.join();
     }

@@ -21,7 +21,7 @@ public final class Strangers {
     var channels = new ArrayList<SocketChannel>(count);
     for (int i = 0; i < count; i++) {
       channels.add(SocketChannel.open(node));
-      channels.getLast().write(ByteBuffer.wrap(HALF));
+      channels.get(channels.size() - 1).write(ByteBuffer.wrap(HALF));
     }
     System.out.println("open " + count);
     while (System.in.read() >= 0) {
