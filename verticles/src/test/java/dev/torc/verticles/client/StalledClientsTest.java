@@ -134,6 +134,17 @@ class StalledClientsTest {
     }
   }
 
+  /** The second command begins to wait when the client has left. An element that it got then would be lost. */
+  @Test
+  void aClientThatEndsSendingWaitsForNoElement() {
+    try (var node = start(Map.of()); var client = node.connect(); var other = node.connect()) {
+      client.sendRaw("BLPOP jobs 0\r\nBLPOP jobs 0\r\n");
+      client.endSending();
+      assertThat(client.read(2)).containsExactly("nil[]", "nil[]");
+      assertThat(other.askAll("RPUSH jobs first", "LPOP jobs")).containsExactly(":1", "'first'");
+    }
+  }
+
   @Test
   void aClientThatEndsSendingAfterGarbageOrHalfACommandGetsWhatCameBefore() {
     try (var node = start(Map.of()); var garbage = node.connect(); var half = node.connect()) {

@@ -52,7 +52,7 @@ public final class CommandRunner implements CommandHandler {
     var waits = new WaitCommands(shell, requests.levels(), node.config().engine().fsync() == WriteSync.ALWAYS);
     var policies = new PolicyCommands(shell, node.shared(), cluster, vertx.getOrCreateContext());
     var users = new AclCommands(node.shared(), vertx.getOrCreateContext(), node.clients().denials());
-    var blocking = new Waits(vertx.getOrCreateContext(), node.clients().blocked(), node.notifications().arrivals());
+    var blocking = new Waits(vertx.getOrCreateContext(), node.clients(), node.notifications().arrivals());
     return new CommandRunner(
         new DataCommands(requests, cluster.crossSlot(), node.config().client().maxBulkBytes()),
         new StrongCommands(requests, kv, cluster.crossSlot(), node.config().client().maxBulkBytes()),

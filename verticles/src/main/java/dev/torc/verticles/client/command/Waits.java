@@ -6,6 +6,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.PopCommands.Result;
 import dev.torc.verticles.client.command.PopCommands.Wanted;
 import dev.torc.verticles.client.connection.BlockedClients;
+import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import io.vertx.core.Context;
 import java.util.LinkedHashSet;
@@ -26,19 +27,29 @@ final class Waits {
   private static final long NO_TIMER = -1;
 
   private final Context context;
+  private final ClientRegistry clients;
   private final BlockedClients blocked;
   private final Arrivals arrivals;
 
-  Waits(Context context, BlockedClients blocked, Arrivals arrivals) {
+  Waits(Context context, ClientRegistry clients, Arrivals arrivals) {
     this.context = context;
-    this.blocked = blocked;
+    this.clients = clients;
+    this.blocked = clients.blocked();
     this.arrivals = arrivals;
   }
 
-  /** @param attempt tries to remove elements of some keys */
+  /**
+   * The client may have left during the first attempt of its command. An element that it got later would be lost.
+   *
+   * @param attempt tries to remove elements of some keys
+   */
   void begin(Wanted wanted, BiConsumer<List<Bytes>, Consumer<Result>> attempt, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    new Wait(wanted, attempt, by, reply).begin();
+    if (clients.mayWait(by.line())) {
+      new Wait(wanted, attempt, by, reply).begin();
+    } else {
+      reply.accept(wanted.nothing());
+    }
   }
 
   private final class Wait implements BlockedClients.Command {

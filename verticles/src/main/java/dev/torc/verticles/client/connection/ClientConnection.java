@@ -195,6 +195,11 @@ public final class ClientConnection {
     return closing.isBegun();
   }
 
+  /** Whether the client has closed its side of the connection. */
+  boolean hasHungUp() {
+    return backlog.hasEnded();
+  }
+
   /** Reads no more, and closes when everything is answered. */
   public void end() {
     closing.begin(false);

@@ -129,6 +129,12 @@ public final class ClientRegistry {
     }
   }
 
+  /** Whether a client is still there to take an element. Only for the event loop of this client. */
+  public boolean mayWait(long client) {
+    var connection = connections.get(client);
+    return connection != null && !connection.hasHungUp();
+  }
+
   public List<ClientConnection> all() {
     return List.copyOf(connections.values());
   }
