@@ -45,8 +45,10 @@ record KeyPattern(Glob glob, boolean isReadable, boolean isWritable) {
     return new KeyPattern(glob, isReadable || other.isReadable, isWritable || other.isWritable);
   }
 
+  /** The keys of a pattern are not known before the command runs, so it needs a rule for all keys. */
   boolean allows(KeyUse use, Bytes key) {
-    return (isReadable || !use.isRead()) && (isWritable || !use.isWritten()) && glob.matches(key);
+    return (isReadable || !use.isRead()) && (isWritable || !use.isWritten())
+        && (use.isPattern() ? glob.matchesAll() : glob.matches(key));
   }
 
   /** As the user's other rules show it: {@code ~a*} if the keys may be read and written. */

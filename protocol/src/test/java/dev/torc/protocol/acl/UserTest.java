@@ -32,6 +32,14 @@ class UserTest {
   }
 
   @Test
+  void sortReadsKeysByAPatternOnlyForAUserThatMayReadAllKeys() {
+    var patterns = List.of("sort a1 get secret:*", "sort_ro a1 by secret:*", "sort a1 get # get a*->field");
+    assertThat(patterns).noneMatch(command -> may(user("+@all ~a*"), command));
+    assertThat(patterns).allMatch(command -> may(user("+@all %R~*"), command));
+    assertThat(may(user("+@all ~a*"), "sort a1 by nosort get #")).isTrue();
+  }
+
+  @Test
   void aCommandNeedsOneSelectorThatAllowsAllOfIt() {
     var user = user("+get ~a (+set ~b) (+mget %R~c %R~d)");
     assertThat(List.of("get a", "set b 1", "mget c d")).allMatch(command -> may(user, command));

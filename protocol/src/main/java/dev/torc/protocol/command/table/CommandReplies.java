@@ -115,7 +115,10 @@ public final class CommandReplies {
     if (!spec.accepts(words.size())) {
       return RespValue.error(Errors.GETKEYS_ARITY);
     }
-    var keys = spec.keys().keys(words);
+    // The destination of SORT has no fixed place.
+    var keys = spec.name().equals("sort")
+        ? spec.keyUses(words).stream().filter(use -> !use.isPattern()).map(use -> words.get(use.at())).toList()
+        : spec.keys().keys(words);
     return keys.isEmpty()
         ? RespValue.error(Errors.GETKEYS_ARGUMENTS)
         : RespValue.array(keys.stream().map(RespValue::bulk).toList());

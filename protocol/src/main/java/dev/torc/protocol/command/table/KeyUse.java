@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * One key in a command, and what the command does with it. A command that only tells whether a key exists neither reads
@@ -12,9 +13,14 @@ import java.util.List;
  * @param at the position of the key among the words
  * @param isRead whether the command returns or copies the value
  * @param isWritten whether the command changes or deletes the value
+ * @param isPattern whether the word stands for keys whose names depend on the data
  */
-public record KeyUse(int at, boolean isRead, boolean isWritten) {
+public record KeyUse(int at, boolean isRead, boolean isWritten, boolean isPattern) {
   private static final List<String> WRITING = List.of("insert", "update", "delete");
+
+  KeyUse(int at, boolean isRead, boolean isWritten) {
+    this(at, isRead, isWritten, false);
+  }
 
   /** The options of some commands decide what happens to the key. The table has the most that can happen. */
   static List<KeyUse> of(CommandSpec spec, List<Bytes> words) {
@@ -30,7 +36,7 @@ public record KeyUse(int at, boolean isRead, boolean isWritten) {
     switch (spec.name()) {
       case "set" -> uses.replaceAll(use -> new KeyUse(use.at, hasOption(words, 3, "GET"), true));
       case "bitfield" -> uses.replaceAll(use -> new KeyUse(use.at, true, writesBits(words)));
-      case "sort" -> addDestination(words, uses);
+      case "sort", "sort_ro" -> addOptionsOfSort(words, uses);
       default -> {
         // The table says it all.
       }
@@ -58,15 +64,21 @@ public record KeyUse(int at, boolean isRead, boolean isWritten) {
     return false;
   }
 
-  private static void addDestination(List<Bytes> words, List<KeyUse> uses) {
+  /** Of several destinations, the last one counts. */
+  private static void addOptionsOfSort(List<Bytes> words, List<KeyUse> uses) {
     for (int at = 2; at + 1 < words.size(); at++) {
       if (words.get(at).isWord("STORE")) {
+        uses.removeIf(KeyUse::isWritten);
         uses.add(new KeyUse(++at, false, true));
       } else if (words.get(at).isWord("LIMIT")) {
         at += 2;
-      } else if (words.get(at).isWord("BY") || words.get(at).isWord("GET")) {
-        at++;
+      } else if ((words.get(at).isWord("BY") || words.get(at).isWord("GET")) && hasStar(words.get(++at))) {
+        uses.add(new KeyUse(at, true, false, true));
       }
     }
+  }
+
+  private static boolean hasStar(Bytes word) {
+    return IntStream.range(0, word.size()).anyMatch(at -> word.at(at) == '*');
   }
 }
