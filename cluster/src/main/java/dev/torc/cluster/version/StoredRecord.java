@@ -207,6 +207,15 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return latestLive(wallMillis).filter(it -> it.content().collection().type() != type).isPresent();
   }
 
+  /**
+   * Whether the key is a collection of this type, or was one until its last element was deleted. That deletion may have
+   * missed an element that was on its way.
+   */
+  public boolean mayHaveElements(ValueType type, long wallMillis) {
+    return visible(wallMillis).map(Sibling::content)
+        .filter(it -> it.collection().type() == type && (it.isTombstone() || it.isLive(wallMillis))).isPresent();
+  }
+
   /** The value of an element that this record contains. */
   public Optional<Sibling> find(Bytes id, VersionVector deleted, long wallMillis) {
     return new Element(id, element(id)).live(deleted, wallMillis);

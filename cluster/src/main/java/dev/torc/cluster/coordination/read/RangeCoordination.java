@@ -83,7 +83,7 @@ public final class RangeCoordination extends Coordination {
     long wall = context.now().wallMillis();
     if (!(outcome instanceof Outcome.Found found)) {
       finish(outcome, context);
-    } else if (!found.record().isLive(wall) || found.record().isOfOtherType(range.type(), wall)) {
+    } else if (!found.record().mayHaveElements(range.type(), wall)) {
       finish(found, RangeMerge.NOTHING, context);
     } else if (part == SURVEY) {
       onSurveys(found, new RangeMerge(range, found.record(), List.copyOf(apart), wall), context);

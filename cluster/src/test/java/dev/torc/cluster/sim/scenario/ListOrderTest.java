@@ -14,7 +14,9 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -78,6 +80,24 @@ class ListOrderTest {
     assertThat(items()).containsExactly("4", "0", "1", "2", "3");
   }
 
+  /** A reader can find the version of a push without its item, and take the list for empty. */
+  @Test
+  void anItemKeepsItsPlaceIfTheListWasTakenForEmpty() {
+    push(0, Side.RIGHT);
+    var key = ((Outcome.Found) ask(1, read(Selected.NONE))).record();
+    var emptied = Content.emptied(ValueType.LIST, cluster.node(1).moment().wallMillis());
+    ask(1, new Request.Write(KEY, key.superseding(emptied), false, Causality.after(Context.of(key.version())),
+        Terms.of(Level.QUORUM)));
+    var first = (Outcome.Found) ask(2, read(Selected.Range.count(ValueType.LIST).atMost(1)));
+    assertThat(first.surveys().getFirst().listed()).hasSize(1);
+    push(2, Side.RIGHT);
+    assertThat(items()).containsExactly("0", "1");
+  }
+
+  private static Request read(Selected selected) {
+    return new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, selected);
+  }
+
   private void push(int node, Side side) {
     var item = Content.of(Bytes.of("" + pushed));
     ask(node, Request.WriteElements.push(KEY, List.of(item), false, new Request.Push(side, -pushed),
@@ -86,9 +106,7 @@ class ListOrderTest {
   }
 
   private List<String> items() {
-    var read = new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE,
-        new Selected.Page(ValueType.LIST, 0, 100));
-    var record = ((Outcome.Found) ask(1, read)).record();
+    var record = ((Outcome.Found) ask(1, read(new Selected.Page(ValueType.LIST, 0, 100)))).record();
     long wall = cluster.node(1).moment().wallMillis();
     var deleted = record.deleted(wall);
     return record.liveElements(wall).stream().sorted(Comparator.comparing(Element::name))
