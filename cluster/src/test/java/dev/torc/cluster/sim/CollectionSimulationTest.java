@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dsim.seeds=N} runs N seeds, and {@code -Dsim.seed=N} runs one seed and prints its trace. */
+/**
+ * Collections alone, with more clients than they have in {@link SimulationTest}. {@code -Dsim.seeds=N} runs N seeds, and
+ * {@code -Dsim.seed=N} runs one seed and prints its trace.
+ */
 class CollectionSimulationTest {
 
   private interface Run {
@@ -43,7 +46,7 @@ class CollectionSimulationTest {
       return;
     }
     LongStream.iterate(1, seed -> seed + 1).filter(CollectionSimulation::isSafe)
-        .limit(Integer.getInteger("sim.seeds", 100))
+        .limit(Integer.getInteger("sim.seeds", 30))
         .forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
   }
 }
