@@ -15,3 +15,20 @@ proc r {args} {
     }
     list $name [expr {[dict exists $::encodingParameters $name] ? [dict get $::encodingParameters $name] : 128}]
 }
+
+# Tests count the clients that wait. A test that fails does not close its clients, and a node needs some milliseconds to
+# end the wait of a closed one. So each test ends with that.
+rename test testAlone
+
+proc test {args} {
+    set failedBefore $::num_failed
+    uplevel 1 [list testAlone {*}$args]
+    if {$::num_failed > $failedBefore} {
+        rOfServer client kill type normal
+    }
+    set observer [redis $::host $::port]
+    for {set i 0} {$i < 100 && ![string match *blocked_clients:0* [$observer info clients]]} {incr i} {
+        after 10
+    }
+    $observer close
+}

@@ -31,7 +31,7 @@ trap clean EXIT
 trap 'exit 130' INT TERM
 
 cp -r "$1/tests" "$work"
-sed -i "/^if {\$::client} {/i source {$here/encodings.tcl}" "$work/tests/test_helper.tcl"
+sed -i "/^if {\$::client} {/i source {$here/adapter.tcl}" "$work/tests/test_helper.tcl"
 grep -v '^#\|^$' "$here/differences.txt" >"$work/left-out" || true
 "$torc" up --detach --base-port "$base" --data "$work/torc" >"$work/out" || { cat "$work/out"; exit 1; }
 
