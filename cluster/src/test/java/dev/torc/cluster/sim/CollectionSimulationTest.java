@@ -13,8 +13,8 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Collections alone, with more clients than they have in {@link SimulationTest}. {@code -Dsim.seeds=N} runs N seeds, and
- * {@code -Dsim.seed=N} runs one seed and prints its trace.
+ * Collections alone, with more clients than they have in {@link SimulationTest}. {@code -Dsim.seeds=N} runs N seeds,
+ * and {@code -Dsim.seed=N} runs one seed and prints its trace.
  */
 class CollectionSimulationTest {
 
