@@ -268,7 +268,8 @@ class TransactionStoriesTest {
     put(A, "1");
     var id = new TransactionId(1, 1);
     var lock = new LockChange.Lock(id, age, new Register(A, 0), Long.MAX_VALUE / 2, List.of());
-    assertThat(result(third, new Request.Strong(A, lock, Terms.of(Level.STRONG)))).isInstanceOf(LockResult.Locked.class);
+    assertThat(result(third, new Request.Strong(A, lock, Terms.of(Level.STRONG))))
+        .isInstanceOf(LockResult.Locked.class);
     return id;
   }
 

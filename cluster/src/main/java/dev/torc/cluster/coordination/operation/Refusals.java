@@ -62,7 +62,8 @@ public final class Refusals {
 
   /** Elements have no level {@code strong}, except for changes that read first. */
   public static Outcome strongElements() {
-    return new Outcome.Refused(Reason.BAD_LEVEL, "KV. commands on elements have no level strong; use quorum, or HGET and HSET");
+    return new Outcome.Refused(Reason.BAD_LEVEL,
+        "KV. commands on elements have no level strong; use quorum, or HGET and HSET");
   }
 
   public static Outcome differingElements() {

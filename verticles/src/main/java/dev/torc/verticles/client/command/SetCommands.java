@@ -97,21 +97,22 @@ final class SetCommands {
   /** The destination gets the member first, so a reader finds it in one of the two sets at least. */
   private void move(SetCommand.Move move, ConnectionTerms by, Consumer<RespValue> reply) {
     var member = List.of(move.member());
-    elements.read(move.source(), member, by, reply, found -> elements.read(move.destination(), member, by, reply, there -> {
-      if (found.getFirst().isEmpty() || move.source().equals(move.destination())) {
-        reply.accept(found.getFirst().isEmpty() ? RespValue.ZERO : RespValue.ONE);
-      } else if (there.getFirst().isPresent()) {
-        elements.delete(move.source(), member, by, reply);
-      } else {
-        elements.write(move.destination(), members(member), by, added -> {
-          if (added instanceof RespValue.Error) {
-            reply.accept(added);
-          } else {
+    elements.read(move.source(), member, by, reply,
+        found -> elements.read(move.destination(), member, by, reply, there -> {
+          if (found.getFirst().isEmpty() || move.source().equals(move.destination())) {
+            reply.accept(found.getFirst().isEmpty() ? RespValue.ZERO : RespValue.ONE);
+          } else if (there.getFirst().isPresent()) {
             elements.delete(move.source(), member, by, reply);
+          } else {
+            elements.write(move.destination(), members(member), by, added -> {
+              if (added instanceof RespValue.Error) {
+                reply.accept(added);
+              } else {
+                elements.delete(move.source(), member, by, reply);
+              }
+            }, before -> RespValue.ONE);
           }
-        }, before -> RespValue.ONE);
-      }
-    }));
+        }));
   }
 
   private static List<Bytes> names(List<ElementRequests.Found> found) {

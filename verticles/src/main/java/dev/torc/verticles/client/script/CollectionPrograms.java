@@ -24,11 +24,12 @@ final class CollectionPrograms {
   };
 
   boolean uses(Program program) {
-    return program.watched().values().stream().anyMatch(seen -> seen.sum().isPresent()) || program.steps().stream().anyMatch(step -> switch (step) {
-      case Program.Words command -> GROUPS.contains(CommandTable.find(command.words()).group());
-      case Program.Script script -> scripts.get(script.text()) != null;
-      case Program.Later later -> false;
-    });
+    return program.watched().values().stream().anyMatch(seen -> seen.sum().isPresent())
+        || program.steps().stream().anyMatch(step -> switch (step) {
+          case Program.Words command -> GROUPS.contains(CommandTable.find(command.words()).group());
+          case Program.Script script -> scripts.get(script.text()) != null;
+          case Program.Later later -> false;
+        });
   }
 
   void learn(Program program) {

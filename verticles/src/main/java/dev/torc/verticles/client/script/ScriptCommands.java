@@ -72,7 +72,8 @@ public final class ScriptCommands implements CommandHandler {
 
   /** A command that waits is no program. It removes its element by a strong operation at each level. */
   private static boolean mayUseElements(Command command) {
-    return command instanceof CollectionCommand && !BlockingCommand.waits(command) || command instanceof DataCommand.Dump
+    return command instanceof CollectionCommand && !BlockingCommand.waits(command)
+        || command instanceof DataCommand.Dump
         || command instanceof DataCommand.MemoryUsage || command instanceof StrongCommand.Restore;
   }
 
