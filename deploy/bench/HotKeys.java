@@ -15,8 +15,8 @@ import java.util.SplittableRandom;
  * p99 in milliseconds.
  *
  * <p>
- * Arguments: the ports with commas, {@code GET} or {@code SET}, and the percentage of requests for the one key. Then the
- * numbers of clients and of keys, the bytes of a value, and the seconds. Each port gets as many clients.
+ * Arguments: the ports with commas, {@code GET} or {@code SET}, and the percentage of requests for the one key. Then
+ * the numbers of clients and of keys, the bytes of a value, and the seconds. Each port gets as many clients.
  */
 class HotKeys {
   private record Client(OutputStream out, InputStream in) {

@@ -9,8 +9,8 @@ package dev.torc.cluster.change;
 public record KeptResult(OperationId id, long lowestOpen, ChangeResult result) {
   /** The key keeps its results for some time and sends them to all of its replicas. */
   private static final long LARGEST_BYTES = 16 << 10;
-  private static final String TOO_LARGE = "UNCERTAIN the operation was applied, but its reply was lost. Only replies up "
-      + "to " + LARGEST_BYTES + " bytes are kept";
+  private static final String TOO_LARGE = "UNCERTAIN the operation was applied, but its reply was lost. Only replies "
+      + "up to " + LARGEST_BYTES + " bytes are kept";
 
   /** The same result, or an error instead of a large one. */
   public KeptResult {
