@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -16,9 +18,12 @@ import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -75,6 +80,17 @@ class MovedWriteTranscriptTest extends Transcript {
     stores(4, MOVED);
     assertThat(madeAgain(coordinator.onRing(AFTER, now)).known()).isEqualTo(MINE);
     assertThat(receivers(stores(5, stored(ABOVE)))).containsExactlyElementsOf(OWNERS);
+  }
+
+  @Test
+  void aFormerReplicaIsNoFallbackWhileAllOwnersAreLive() {
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.SLOPPY)));
+    stores(2, held(StoredRecord.EMPTY));
+    coordinator.onRing(AFTER, now);
+    answers(3, held(StoredRecord.EMPTY));
+    assertThat(receivers(stores(5, stored(MINE)))).containsExactlyElementsOf(OWNERS);
+    says(answers(6, merged()));
+    says(answers(7, merged()), reply(written(MINE, 2)));
   }
 
   /** The calls 4 to 6 go to the new owners. */

@@ -82,14 +82,15 @@ final class WriteReplication {
 
   /**
    * This node's store has stamped the record, as a replica or as a fallback for the first replica. The fallback counts
-   * only at a level that says so. At others this node was a replica until the slot moved.
+   * only at a level that says so, and only while a replica is down. Otherwise this node was a replica until the slot
+   * moved.
    */
   void begin(StoredRecord stamped, EventContext context) {
     record = stamped;
     int self = replicas.indexOf(context.self());
     if (self >= 0) {
       onAcknowledged(self);
-    } else if (countsHints) {
+    } else if (countsHints && !replicas.nodes().stream().allMatch(context::isLive)) {
       kept = 1;
       quorum.onSuccess(0);
       self = 0;
