@@ -30,7 +30,8 @@ import java.util.stream.IntStream;
  *
  * <p>
  * One write of all fields promises less than a copy. If its messages are lost, the record of the key and the fields may
- * reach a replica one by one. So until such a write is acknowledged or repaired, readers may see a part of it.
+ * reach a replica one by one. So until such a write is acknowledged or repaired, readers may see a part of it. A copy
+ * then has that part, too.
  */
 public final class PublicationWorkload {
   private static final Key BOARD = Key.of(Bytes.of("published"));
@@ -49,6 +50,8 @@ public final class PublicationWorkload {
   private final TreeMap<Integer, Generation> generations = new TreeMap<>();
   /** The numbers of those that are one write. */
   private final TreeSet<Integer> direct = new TreeSet<>();
+  /** The numbers of those whose write to a source may or may not be applied. */
+  private final TreeSet<Integer> unconfirmed = new TreeSet<>();
   private boolean isRepaired;
 
   public PublicationWorkload(SimCluster cluster) {
@@ -106,6 +109,8 @@ public final class PublicationWorkload {
       } else {
         if (outcome instanceof Outcome.Refused) {
           direct.remove(number);
+        } else if (isCopied) {
+          unconfirmed.add(number);
         }
         later(next -> write(next, source));
       }
@@ -156,7 +161,7 @@ public final class PublicationWorkload {
       check(ended.isEmpty() || !open.isEmpty(), "the hash is lost", values);
       return;
     }
-    if (values.stream().anyMatch(open::contains)) {
+    if (values.stream().anyMatch(number -> open.contains(number) || unconfirmed.contains(number))) {
       return;
     }
     check(values.size() == FIELDS && values.stream().distinct().count() == 1, "a part of a generation", values);
