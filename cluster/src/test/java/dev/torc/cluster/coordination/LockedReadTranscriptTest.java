@@ -10,9 +10,14 @@ import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.Unsettled;
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.TopologyExamples;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -79,6 +84,23 @@ class LockedReadTranscriptTest extends Transcript {
     assertThat(afterMillis(LATE + 8)).as("fetches").hasSize(2);
     assertThat(timeOut()).contains(reply(new Outcome.Found(OLD, 2, Outcome.Found.UNKNOWN_AGE)));
     nothingIsOpen();
+  }
+
+  @Test
+  void aSloppyReadKeepsItsAnswersIfItsSlotMovesMeanwhile() {
+    var before = ringWhereSelfIs(0);
+    var after = Ring.of(TopologyExamples.settled(
+        new OperatorChange.Stand(SELF, Standing.OUT).on(Topology.first(before)).orElseThrow()), before);
+    coordinator = coordinator(before, 100, B, C, D, E);
+    allNodesAreUpgraded();
+    ask(read(Level.SLOPPY));
+    stores(1, LOCKED);
+    answers(2, held(OLD));
+    answers(4, HOLDS_NOT);
+    answers(5, HOLDS_NOT);
+    coordinator.onRing(after, now);
+    assertThat(answers(9, new StoreAnswer.Moved(after.epoch()))).as("fetches").hasSize(2);
+    assertThat(timeOut()).contains(reply(new Outcome.Found(OLD, 2, Outcome.Found.UNKNOWN_AGE)));
   }
 
   @Test

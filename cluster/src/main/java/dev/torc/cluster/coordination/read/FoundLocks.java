@@ -82,6 +82,11 @@ final class FoundLocks {
         : new FoundLocks(read, round + 1, answered, round == FIRST ? released : ended);
   }
 
+  /** For the same round at other replicas. */
+  FoundLocks same(int answered) {
+    return new FoundLocks(read, round, answered, ended);
+  }
+
   /** Whether replicas are to report locks. */
   boolean matter() {
     return round != IGNORES_LOCKS;

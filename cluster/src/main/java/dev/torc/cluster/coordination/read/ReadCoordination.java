@@ -332,11 +332,15 @@ public final class ReadCoordination extends Coordination {
     replace(context);
   }
 
-  /** The read begins again among the new owners. */
+  /** The read begins again among the new owners. If only locks have delayed it, it keeps what it has found. */
   @Override
   public void onMoved(NodeId replica, EventContext context) {
     if (replied) {
       onFailure(replica, Failure.LOST, context);
+      return;
+    }
+    if (upToDate == null && locks.delay()) {
+      readAgain(locks.same(answeredMost()), context);
       return;
     }
     context.end(this);
@@ -490,11 +494,19 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void readAgain(EventContext context) {
+    readAgain(locks.next(answeredMost()), context);
+  }
+
+  private void readAgain(FoundLocks known, EventContext context) {
     context.end(this);
-    var again = new ReadCoordination(sameRead(context), owners(context), target(), merged,
-        locks.next(Math.max(answers.successes(), locks.answeredBefore())), context);
+    var again = new ReadCoordination(sameRead(context), owners(context), target(), merged, known, context);
     again.knownDeletion = knownDeletion;
     context.open(again);
+  }
+
+  /** How many replicas have answered, in this round or an earlier one. */
+  private int answeredMost() {
+    return Math.max(answers.successes(), locks.answeredBefore());
   }
 
   /** The same request, within the time that is left. */
@@ -672,9 +684,8 @@ public final class ReadCoordination extends Coordination {
 
   /** A majority has answered, but its answers may lack the write of a transaction. */
   private void onTransactionUnknown(EventContext context) {
-    int answered = Math.max(answers.successes(), locks.answeredBefore());
     finish(read.level().countsHints()
-        ? new Outcome.Found(read.bound().latestOnly() ? merged.latestOnly() : merged, answered,
+        ? new Outcome.Found(read.bound().latestOnly() ? merged.latestOnly() : merged, answeredMost(),
             Outcome.Found.UNKNOWN_AGE)
         : Refusals.transactionUnknown(read.level()), context);
   }
