@@ -89,7 +89,7 @@ public final class Coordinator {
     this.self = self;
     this.config = config;
     this.clock = clock;
-    this.open = new OpenOperations(random.nextLong(), new Latencies(config));
+    this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
     this.proposer = new Proposer(clock, random);
     this.operations = new Operations(proposer, writes);
     follow(ring);

@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.coordination.operation.LongTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Moment;
 import java.util.TreeMap;
@@ -36,8 +37,13 @@ final class Latencies {
   static final long CATCHING_UP_MILLIS = 10_000;
   /** For this many request timeouts, a node that has come up is asked after the others. */
   static final int NEW_TIMEOUTS = 2;
+  /**
+   * The first step of a new process is often late. A node with a slow disk forwards its writes, and these end as
+   * uncertain if the other replica has just died. So one late answer is not enough for that.
+   */
+  private static final int LATE_ANSWERS_OF_OWN_DISK = 2;
 
-  private final TreeMap<NodeId, Latency> nodes = new TreeMap<>();
+  private final LongTable<Latency> nodes = new LongTable<>();
   /** Until when a node is asked after the others because it is catching up or has just come up. */
   private final TreeMap<NodeId, Long> behindUntil = new TreeMap<>();
   private final long latestMillis;
@@ -45,7 +51,8 @@ final class Latencies {
   private long lastAwake = Long.MIN_VALUE / 2;
   private long awakeSince = Long.MIN_VALUE / 2;
 
-  Latencies(CoordinatorConfig config) {
+  Latencies(NodeId self, CoordinatorConfig config) {
+    nodes.put(self.value(), new Latency(LATE_ANSWERS_OF_OWN_DISK));
     this.latestMillis = config.speculateAfterMillis();
     this.timeoutMillis = config.timeoutMillis();
   }
@@ -86,7 +93,7 @@ final class Latencies {
   }
 
   boolean isSlow(NodeId node, Moment now) {
-    var latency = nodes.get(node);
+    var latency = nodes.find(node.value());
     return latency != null
         && latency.isSlow(awakeSince, slowAfterMillis(latency), timeoutMillis / 4, now.steadyMillis());
   }
@@ -111,10 +118,10 @@ final class Latencies {
   }
 
   private Latency of(NodeId node) {
-    var latency = nodes.get(node);
+    var latency = nodes.find(node.value());
     if (latency == null) {
-      latency = new Latency();
-      nodes.put(node, latency);
+      latency = new Latency(1);
+      nodes.put(node.value(), latency);
     }
     return latency;
   }

@@ -22,6 +22,7 @@ final class Latency {
   private static final long FORGIVEN_AFTER_MILLIS = 10_000;
 
   private final int[] counts = new int[BUCKETS];
+  private final int lateAnswers;
   private int answers;
   private int sinceLook;
   private long p99;
@@ -31,6 +32,12 @@ final class Latency {
   private boolean slow;
   private long slowAt;
   private int quick;
+  private int late;
+
+  /** @param lateAnswers after so many late answers without a series of quick ones between them, the node is slow */
+  Latency(int lateAnswers) {
+    this.lateAnswers = lateAnswers;
+  }
 
   /** The 99th percentile; -1 before enough answers are known. */
   long p99Millis() {
@@ -55,11 +62,12 @@ final class Latency {
     }
     count(millis);
     if (millis > slowAfterMillis) {
-      slow = true;
+      slow |= ++late >= lateAnswers;
       slowAt = now;
       quick = 0;
-    } else if (slow && ++quick >= QUICK_IN_A_ROW) {
+    } else if ((slow || late > 0) && ++quick >= QUICK_IN_A_ROW) {
       slow = false;
+      late = 0;
     }
   }
 

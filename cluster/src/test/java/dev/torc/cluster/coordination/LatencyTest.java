@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class LatencyTest {
   private static final long NEVER_SLOW = Long.MAX_VALUE / 4;
-  private final Latency latency = new Latency();
+  private final Latency latency = new Latency(1);
   private long now;
 
   @Test

@@ -77,6 +77,21 @@ class SlowTranscriptTest extends Transcript {
     says(coordinator.onPeerMessage(0, new PeerMessage.Forwarded(FIRST + 5, 0, outcome), now), reply(outcome));
   }
 
+  @Test
+  void oneLateAnswerOfItsOwnDiskDoesNotMakeANodeForwardButTwoDo() {
+    performsLateForPeer(0);
+    says(ask(write("v", Level.QUORUM)), store(2, put("v")));
+    stores(2, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
+    performsLateForPeer(3);
+    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
+  }
+
+  private void performsLateForPeer(long id) {
+    performsForPeer(id);
+    afterMillis(LATE + 8);
+    stores(id, merged());
+  }
+
   /** Another replica could stamp the second write before the first one. */
   @Test
   void aWriteFollowsTheClientsUnansweredWriteOfTheSameKey() {
@@ -93,6 +108,7 @@ class SlowTranscriptTest extends Transcript {
     ask(write("x", 6));
     afterMillis(LATE + 8);
     stores(1, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
+    stores(3, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
     says(ask(write("2", 5)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5, write("2", 5)));
   }
 
@@ -127,17 +143,19 @@ class SlowTranscriptTest extends Transcript {
   @Test
   void writesOfPeersMeasureTheOwnDisk() {
     performsForPeer(0);
+    performsForPeer(1);
     afterMillis(LATE + 8);
-    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 2));
+    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 3));
     stores(0, merged());
+    stores(1, merged());
     for (int i = 3; i < 7; i++) {
       says(ask(write("v", Level.ONE)), announce(Event.SLOW_PASSED_OVER),
-          new Effect.Send(SECOND, new PeerMessage.Forward(FIRST + 3L * i - 5, now.wallMillis() + TIMEOUT, 0,
+          new Effect.Send(SECOND, new PeerMessage.Forward(FIRST + 3L * i - 4, now.wallMillis() + TIMEOUT, 0,
               write("v", Level.ONE))));
-      performsForPeer(3L * i - 4);
-      stores(3L * i - 4, merged());
+      performsForPeer(3L * i - 3);
+      stores(3L * i - 3, merged());
     }
-    says(ask(write("v", Level.QUORUM)), store(16, put("v")));
+    says(ask(write("v", Level.QUORUM)), store(17, put("v")));
   }
 
   @Test
