@@ -12,6 +12,7 @@ import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -34,10 +35,7 @@ import java.util.function.Supplier;
  * stretch is tried again later. If too few other replicas can be reached, the node waits.
  */
 public final class CatchUp implements BackgroundTask {
-  /**
-   * Each stretch gets one page after the other. So the slots that move at a time must be enough for many stretches, or
-   * large records come slower than the configured rate.
-   */
+  /** The slots that move at a time are enough for many such stretches, which wait for their answers together. */
   private static final int LONGEST_STRETCH = 16;
   /**
    * The longest stretch that lacks only promises. Each slot needs a synced step on all its replicas, and the steps of a
@@ -65,6 +63,7 @@ public final class CatchUp implements BackgroundTask {
   /** For the slots that this node is to own. */
   private final Pace movingPace;
   private final List<Stretch> open = new ArrayList<>();
+  private final PageSize pageSize;
   private int cursor;
   private int raised = FIRST_RAISED;
   private boolean isStarted;
@@ -94,6 +93,7 @@ public final class CatchUp implements BackgroundTask {
     this.listener = listener;
     this.ballots = new Ballots(hlcFloor);
     this.losses = new PromiseLosses(slots);
+    this.pageSize = new PageSize(config, open::size);
     this.pace = new Pace(config.maxBytesPerSecond());
     this.movingPace = new Pace(config.maxMovedBytesPerSecond());
   }
@@ -111,6 +111,8 @@ public final class CatchUp implements BackgroundTask {
       listener.accept(state(context));
     }
     List.copyOf(open).forEach(stretch -> stretch.onTick(context));
+    // The first stretch gets the pace first, so they take turns.
+    Collections.rotate(open, -1);
     if (slots.isCatchingUp() && !context.ring().isEmpty() && now >= notBeforeMillis) {
       begin(replicas.get(), context);
     }
@@ -225,7 +227,7 @@ public final class CatchUp implements BackgroundTask {
 
   private void open(int from, int end, Sources sources, TaskContext context) {
     var stretch = new Stretch(config, new SlotRange(from, end - 1), slots.lacking(from), sources, ballots, trees,
-        sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, context.ring().epoch(), this::onEnded);
+        sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, pageSize, context.ring().epoch(), this::onEnded);
     open.add(stretch);
     stretch.begin(context);
   }

@@ -25,13 +25,6 @@ import java.util.TreeSet;
  * replica whose trees cannot be compared sends all its records, too.
  */
 final class Copying {
-  /** Approximate bytes of a record without its key and values. */
-  private static final int RECORD_BYTES = 40;
-  /**
-   * A smaller record counts as so many bytes for the {@link dev.torc.cluster.upkeep.Pace}. To read, send and store it
-   * takes about the same processor time, which requests would lack.
-   */
-  private static final int LEAST_BYTES = 1_000;
   /** After this many slots, another replica sends the full copy. */
   private static final int SLOTS_A_TURN = 16;
 
@@ -100,11 +93,11 @@ final class Copying {
     for (var source : List.copyOf(remaining.keySet())) {
       var next = remaining.get(source);
       if (!next.from.isEnd()) {
-        stretch.ask(source, new SlotStep.Records(next.ranges.getFirst(), next.from, stretch.config().pageBytes()),
-            context, answer -> onPage(source, answer, incoming));
+        stretch.askForPage(source, next.ranges.getFirst(), next.from, context,
+            answer -> onPage(source, answer, incoming));
       }
     }
-    stretch.then(later -> store(incoming, later));
+    stretch.thenStore(later -> store(incoming, later));
   }
 
   private void onPage(NodeId source, StoreAnswer answer, List<StoreStep.Merge> incoming) {
@@ -125,7 +118,6 @@ final class Copying {
     try {
       for (var kept : page.records()) {
         var merge = new StoreStep.Merge(kept.key(), RecordCodec.decode(kept.record().array()));
-        stretch.onBytes(Math.max(LEAST_BYTES, RECORD_BYTES + kept.key().bytes().size() + kept.record().size()));
         incoming.add(merge);
         if (source.equals(fullSources.peek())) {
           sums.add(merge.key(), merge.incoming());

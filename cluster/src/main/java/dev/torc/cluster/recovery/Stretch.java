@@ -6,6 +6,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.AcceptorAnswer;
+import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -41,6 +43,7 @@ final class Stretch {
   private final Ballots ballots;
   private final Trees trees;
   private final Pace pace;
+  private final PageSize pageSize;
   /** The epoch by which the sources were chosen. */
   private final long epoch;
   private final Ended ended;
@@ -48,12 +51,13 @@ final class Stretch {
   private long askedMillis;
   private long restUntilMillis;
   private int waiting;
+  private boolean isCounted;
   private boolean isLost;
   private boolean isSynced;
   private long records;
 
   Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources, Ballots ballots, Trees trees,
-      Pace pace, long epoch, Ended ended) {
+      Pace pace, PageSize pageSize, long epoch, Ended ended) {
     this.config = config;
     this.range = range;
     this.wholeness = wholeness;
@@ -61,6 +65,7 @@ final class Stretch {
     this.ballots = ballots;
     this.trees = trees;
     this.pace = pace;
+    this.pageSize = pageSize;
     this.epoch = epoch;
     this.ended = ended;
   }
@@ -94,7 +99,7 @@ final class Stretch {
 
   void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    if (next != null && waiting == 0 && now >= restUntilMillis && pace.mayAsk(now)) {
+    if (next != null && waiting == 0 && now >= restUntilMillis && (isCounted ? pace.isCalm(now) : pace.mayAsk(now))) {
       var doing = next;
       next = null;
       doing.accept(context);
@@ -137,6 +142,20 @@ final class Stretch {
 
   void tookIn(int some) {
     records += some;
+  }
+
+  /**
+   * Asks for records. The pace counts the size of a usual page at once, and the difference when the page has come.
+   * Otherwise all stretches would ask at the same moment, and requests would wait for all these pages.
+   */
+  void askForPage(NodeId node, SlotRange slots, ScanPoint from, TaskContext context, Heard heard) {
+    long expected = pageSize.usuallyCounted();
+    pace.onBytes(expected);
+    int bytes = pageSize.bytes(pace.bytesPerSecond(context.now().steadyMillis()));
+    ask(node, new SlotStep.Records(slots, from, bytes), context, answer -> {
+      pace.onBytes((answer.content() instanceof SlotAnswer.Records page ? pageSize.onPage(page) : 0) - expected);
+      heard.on(answer);
+    });
   }
 
   void onBytes(long bytes) {
@@ -193,6 +212,13 @@ final class Stretch {
   /** Runs {@code after} when all requests are answered and the pause is over. */
   void then(Consumer<TaskContext> after) {
     next = after;
+    isCounted = false;
+  }
+
+  /** The same for a step whose bytes the pace has counted already. */
+  void thenStore(Consumer<TaskContext> after) {
+    next = after;
+    isCounted = true;
   }
 
   void fail(TaskContext context) {

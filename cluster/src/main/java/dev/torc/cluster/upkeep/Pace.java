@@ -5,6 +5,11 @@ package dev.torc.cluster.upkeep;
  * number of bytes a second. After a slow or lost answer the task also pauses.
  */
 public final class Pace {
+  /**
+   * A smaller record counts as so many bytes. To read, send and store it takes about the same processor time, which
+   * requests would lack.
+   */
+  public static final int LEAST_RECORD_BYTES = 1_000;
   static final int FIRST = 8;
   private static final long SLACK_MILLIS = 10;
   /** Unused bytes of a longer time would leave at once, and requests would wait behind them. */
@@ -13,7 +18,7 @@ public final class Pace {
    * The byte rate rises to its limit over this time. Code that has not run for long is compiled first, here and at the
    * peers. A slow start spreads that load, which requests would feel.
    */
-  static final long START_MILLIS = 20_000;
+  static final long START_MILLIS = 6_000;
   static final double START_PART = 1 / 16.0;
   /** After so long without a request, the byte rate starts low again. */
   private static final long IDLE_MILLIS = 60_000;
@@ -46,11 +51,20 @@ public final class Pace {
     if (open == 0 && nowMillis - answeredMillis >= IDLE_MILLIS) {
       startedMillis = nowMillis;
     }
-    double part = Math.min(1, START_PART + (nowMillis - startedMillis) / (double) START_MILLIS);
-    double filled = room + (nowMillis - filledAtMillis) * part * maxBytesPerSecond / 1e3;
-    room = Math.min(filled, part * maxBytesPerSecond * SAVED_SECONDS);
+    double rate = bytesPerSecond(nowMillis);
+    room = Math.min(room + (nowMillis - filledAtMillis) * rate / 1e3, rate * SAVED_SECONDS);
     filledAtMillis = nowMillis;
-    return open < window.size() && room > 0 && nowMillis >= restUntilMillis;
+    return room > 0 && isCalm(nowMillis);
+  }
+
+  /** As {@link #mayAsk}, without the limit of bytes. */
+  public boolean isCalm(long nowMillis) {
+    return open < window.size() && nowMillis >= restUntilMillis;
+  }
+
+  /** The present byte limit. It is lower than the configured one after a start. */
+  public double bytesPerSecond(long nowMillis) {
+    return maxBytesPerSecond * Math.min(1, START_PART + (nowMillis - startedMillis) / (double) START_MILLIS);
   }
 
   public void onAsked() {

@@ -46,17 +46,38 @@ class CopyingRateTest {
   private static final long TICK_MILLIS = 10;
   private static final long ANSWER_MILLIS = 2;
   /** The pace rises slowly until then. */
-  private static final long BEGIN_MILLIS = 20_000;
-  private static final long END_MILLIS = 23_000;
+  private static final long BEGIN_MILLIS = 6_000;
+  private static final long END_MILLIS = 8_000;
 
   private final TreeMap<Long, List<Runnable>> events = new TreeMap<>();
   private long millis;
   private long records;
+  private long mostInATick;
   private Upkeep upkeep;
+  private long maxBytesPerSecond = MAX_BYTES_PER_SECOND;
+  private int movingSlots = Move.MOST_SLOTS;
 
   @Test
   void largeRecordsComeAtTheConfiguredRate() {
-    assertThat(recordsPerSecond(4_000) * 4_000).isBetween(0.8 * MAX_BYTES_PER_SECOND, 1.05 * MAX_BYTES_PER_SECOND);
+    assertThat(recordsPerSecond(4_000) * 4_000).isBetween(0.9 * MAX_BYTES_PER_SECOND, 1.05 * MAX_BYTES_PER_SECOND);
+  }
+
+  @Test
+  void aHighRateIsReachedToo() {
+    maxBytesPerSecond = 200 << 20;
+    assertThat(recordsPerSecond(4_000) * 4_000).isBetween(0.9 * maxBytesPerSecond, 1.05 * maxBytesPerSecond);
+  }
+
+  @Test
+  void aFewLargeSlotsComeAsFastAsMany() {
+    movingSlots = 16;
+    assertThat(recordsPerSecond(4_000) * 4_000).isBetween(0.9 * maxBytesPerSecond, 1.05 * maxBytesPerSecond);
+  }
+
+  @Test
+  void pagesComeEvenly() {
+    recordsPerSecond(100);
+    assertThat(mostInATick).as("of 210 on average").isLessThan(800);
   }
 
   @Test
@@ -68,15 +89,14 @@ class CopyingRateTest {
     var value = StoredRecord.EMPTY.update(StoredRecord.EMPTY.version(), new Dot(1, 1),
         Content.of(Bytes.of("x".repeat(bytes))));
     var kept = new SlotAnswer.Kept(Key.of(Bytes.of("key")), Bytes.of(RecordCodec.encode(value)));
-    var config = CatchUpConfig.of(1_000, 0, MAX_BYTES_PER_SECOND, MAX_BYTES_PER_SECOND);
-    var page = new SlotAnswer.Records(Collections.nCopies(Math.ceilDiv(config.pageBytes(), bytes), kept),
-        new ScanPoint(0, 1));
+    var config = CatchUpConfig.of(1_000, 0, maxBytesPerSecond, maxBytesPerSecond);
     var task = new CatchUp(config, new Moving(), new MemoryTrees(), () -> List.of(0), 0, state -> {});
     upkeep = new Upkeep(SELF, new HybridClock(0, 0), () -> 0, List.of(task));
     upkeep.onRing(RING, now());
     upkeep.onPeerUp(new NodeId(2), now());
     upkeep.onPeerUp(new NodeId(3), now());
     long before = 0;
+    long atLastTick = 0;
     for (; millis < END_MILLIS; millis++) {
       before = millis == BEGIN_MILLIS ? records : before;
       var due = events.remove(millis);
@@ -84,19 +104,21 @@ class CopyingRateTest {
         due.forEach(Runnable::run);
       }
       if (millis % TICK_MILLIS == 0) {
-        perform(upkeep.onTick(now()), page);
+        mostInATick = millis < BEGIN_MILLIS ? 0 : Math.max(mostInATick, records - atLastTick);
+        atLastTick = records;
+        perform(upkeep.onTick(now()), kept);
       }
     }
     return (records - before) * 1e3 / (END_MILLIS - BEGIN_MILLIS);
   }
 
-  private void perform(List<Effect> effects, StoreAnswer page) {
+  private void perform(List<Effect> effects, SlotAnswer.Kept kept) {
     for (var effect : effects) {
       switch (effect) {
         case Effect.Send send -> singles(send.message()).forEach(perform -> later(() -> upkeep.onPeerMessage(
-            new PeerMessage.Performed(perform.id(), 0, answer(perform.step(), page)), now()), page));
+            new PeerMessage.Performed(perform.id(), 0, answer(perform.step(), kept)), now()), kept));
         case Effect.Store store -> later(
-            () -> upkeep.onStored(new long[] {store.ticket()}, List.of(answer(store.step(), page)), now()), page);
+            () -> upkeep.onStored(new long[] {store.ticket()}, List.of(answer(store.step(), kept)), now()), kept);
         default -> throw new AssertionError(effect);
       }
     }
@@ -114,13 +136,14 @@ class CopyingRateTest {
     List<Effect> run();
   }
 
-  private void later(Event event, StoreAnswer page) {
-    events.computeIfAbsent(millis + ANSWER_MILLIS, none -> new ArrayList<>()).add(() -> perform(event.run(), page));
+  private void later(Event event, SlotAnswer.Kept kept) {
+    events.computeIfAbsent(millis + ANSWER_MILLIS, none -> new ArrayList<>()).add(() -> perform(event.run(), kept));
   }
 
-  private StoreAnswer answer(StoreStep step, StoreAnswer page) {
+  private StoreAnswer answer(StoreStep step, SlotAnswer.Kept kept) {
     return switch (step) {
-      case SlotStep.Records asked -> page;
+      case SlotStep.Records asked -> new SlotAnswer.Records(
+          Collections.nCopies(Math.ceilDiv(asked.maxBytes(), kept.record().size()), kept), new ScanPoint(0, 1));
       case TreeStep.Compare asked -> new TreeAnswer.Compared(List.of());
       case SlotStep.Complete asked -> new AcceptorAnswer.Accepted();
       case StoreStep.Merge merge -> {
@@ -135,10 +158,10 @@ class CopyingRateTest {
     return new Moment(10_000 + millis, 1_700_000_000_000L + millis);
   }
 
-  private static final class Moving implements SlotStates {
+  private final class Moving implements SlotStates {
     @Override
     public Wholeness wholeness(int slot) {
-      return slot < Move.MOST_SLOTS ? new Wholeness(2, true, false) : Wholeness.WHOLE;
+      return slot < movingSlots ? new Wholeness(2, true, false) : Wholeness.WHOLE;
     }
 
     @Override

@@ -99,7 +99,7 @@ abstract class RecoveryTranscript {
 
   /** Starts a process that can reach these peers. */
   void start(Ring ring, NodeId... live) {
-    var config = new CatchUpConfig(2, PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
+    var config = new CatchUpConfig(2, PAGE, PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
     var task = new CatchUp(config, new Slots(), trees, () -> replicas, Hlc.atMillis(NOON), told::add);
     upkeep = new Upkeep(SELF, new HybridClock(0, SKEW), () -> FIRST, List.of(task));
     says(upkeep.onRing(ring, now()));

@@ -53,7 +53,7 @@ class PaceTest {
   void aStartIsSlowAndSoIsOneAfterALongRest() {
     var pace = new Pace(1_000);
     long starting = bytesInAMinute(pace, 0);
-    assertThat(starting).isBetween(49_000L, 52_000L);
+    assertThat(starting).isBetween(56_000L, 58_500L);
     bytesInAMinute(pace, 60_000);
     assertThat(bytesInAMinute(pace, 200_000)).isEqualTo(starting);
   }

@@ -30,7 +30,7 @@ final class SimTasks {
    * @param progress gets what the node knows of slots that are moving
    */
   static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress) {
-    var config = new CatchUpConfig(4, 300, SimConfig.COORDINATOR.timeoutMillis(),
+    var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
     var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), ceiling, state -> {});
     var tasks = new ArrayList<>(List.of(
