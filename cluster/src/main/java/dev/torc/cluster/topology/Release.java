@@ -53,6 +53,8 @@ final class Release {
   private ScanPoint next;
   private int waiting;
   private boolean isOver;
+  /** Whether the next page waits for the pace. */
+  private boolean isPaused;
   private long askedMillis;
   /** The epoch by which the owners were chosen. */
   private long epoch;
@@ -106,6 +108,13 @@ final class Release {
     together.end(context);
   }
 
+  void onTick(TaskContext context) {
+    if (isPaused && pace.mayAsk(context.now().steadyMillis())) {
+      isPaused = false;
+      list(context);
+    }
+  }
+
   /** An owner that cannot compare is asked for each record. */
   private TreeSet<Integer> differing(StoreAnswer answer) {
     var nodes = new TreeSet<Integer>();
@@ -135,6 +144,7 @@ final class Release {
     } catch (MalformedException broken) {
       return false;
     }
+    records.records().forEach(kept -> pace.onBytes(Math.max(Pace.LEAST_RECORD_BYTES, kept.record().size())));
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
     next = records.next();
     return true;
@@ -185,7 +195,7 @@ final class Release {
       if (next.isEnd()) {
         end();
       } else {
-        list(later);
+        isPaused = true;
       }
     }, context);
     page.forEach((key, record) -> together.ask(context.self(), new ReapStep.Release(key, record), context,

@@ -39,7 +39,7 @@ class GivenSlotsTest {
   private final TreeMap<Integer, Key> held = new TreeMap<>();
   private final List<Due> due = new ArrayList<>();
   private final StepLog context = new StepLog(node(9));
-  private final GivenSlots task = new GivenSlots(new HeldTrees(), key -> 0, 100 << 20);
+  private GivenSlots task = new GivenSlots(new HeldTrees(), key -> 0, 100 << 20);
 
   private record Due(long atMillis, StepLog.Asked asked) {}
 
@@ -55,7 +55,26 @@ class GivenSlotsTest {
   /** The owners have all records, and sync once a second. */
   @Test
   void slowDisksOfTheOwnersDoNotHoldUpTheOtherSlots() {
-    for (int millis = 0; millis < 30_000; millis += 10) {
+    pass(30_000);
+    assertThat(held).isEmpty();
+  }
+
+  @Test
+  void onlyAFewSlotsBeginAtATime() {
+    task.onTick(context);
+    assertThat(context.taken().stream().map(StepLog.Asked::step).distinct()).as("comparisons").hasSize(4);
+  }
+
+  /** Each record counts as 1,000 bytes. */
+  @Test
+  void recordsAreDroppedAtTheConfiguredRate() {
+    task = new GivenSlots(new HeldTrees(), key -> 0, 10_000);
+    pass(30_000);
+    assertThat(SLOTS - held.size()).isBetween(100, 300);
+  }
+
+  private void pass(long untilMillis) {
+    for (int millis = 0; millis < untilMillis; millis += 10) {
       task.onTick(context);
       context.taken().forEach(it -> due.add(new Due(
           context.now().steadyMillis() + (it.step() instanceof StoreStep.Confirm ? 1_000 : 2), it)));
@@ -64,7 +83,6 @@ class GivenSlotsTest {
       due.removeAll(now);
       now.forEach(it -> it.asked.then().on(answer(it.asked.step()), context));
     }
-    assertThat(held).isEmpty();
   }
 
   private StoreAnswer answer(StoreStep step) {
