@@ -24,15 +24,19 @@ import org.slf4j.LoggerFactory;
  * values, and reads records again where counts or trees are missing.
  *
  * <p>
- * Background batches have their own queue. The thread takes one of them when there are no requests, or when none was
- * taken for 10 ms. So a request waits for at most one background batch.
+ * Background batches have their own queue. The thread takes one of them when there are no requests. So a request waits
+ * for at most one background batch. If requests have kept all of them waiting for 10 ms, the thread takes several.
  */
 public final class StorageShard {
+  /** A background batch should have no more steps. */
+  public static final int BACKGROUND_STEPS = 32;
+
   private static final Logger LOG = LoggerFactory.getLogger(StorageShard.class);
   private static final int MAX_STEPS = 4_096;
   private static final long MAX_BYTES = 16 << 20;
-  /** Under constant load, one background batch is performed in each interval of this length. */
+  /** Under constant load, {@link #OVERDUE_BATCHES} are performed in each interval of this length. */
   private static final long BACKGROUND_EVERY_MILLIS = 10;
+  private static final int OVERDUE_BATCHES = 8;
 
   private static final StoreAnswer NOT_TAKEN = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the disk has taken no write for more than " + HeldWrites.PATIENCE_MILLIS + " ms; it is full or overloaded");
@@ -192,8 +196,10 @@ public final class StorageShard {
       backgroundDueMillis = background.isEmpty() ? now + BACKGROUND_EVERY_MILLIS : backgroundDueMillis;
       return false;
     }
-    taken.add(background.poll());
-    performWithoutSync(taken.getFirst());
+    for (int left = besideRequests ? OVERDUE_BATCHES : 1; left > 0 && !background.isEmpty(); left--) {
+      taken.add(background.poll());
+      performWithoutSync(taken.getFirst());
+    }
     backgroundDueMillis = host.time().get().steadyMillis() + BACKGROUND_EVERY_MILLIS;
     return true;
   }

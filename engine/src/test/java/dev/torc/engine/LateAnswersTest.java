@@ -6,10 +6,14 @@ import static dev.torc.engine.Scratch.ballot;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.AcceptorAnswer.Accepted;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.database.Database;
+import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +43,20 @@ class LateAnswersTest {
       late.whenOnDisk(isOnDisk -> told.complete(isOnDisk && isAllOnDisk(database)));
       assertThat(told.get(60, TimeUnit.SECONDS)).isTrue();
       late.close();
+    }
+  }
+
+  /** Hinted handoff and a node that gives slots away ask this for each page of records. */
+  @Test
+  void theShardDoesNotWaitForTheSyncOfAConfirmation() throws Exception {
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      store.perform(List.of(put("k", "v")), NOW);
+      var confirm = new StoreStep.Confirm(Key.of(Bytes.of("k")), VersionVector.EMPTY, true);
+      assertThat(confirm.isBackground()).isTrue();
+      assertThat(store.performBackground(List.of(confirm), NOW)).containsExactly(new StoreAnswer.Confirmed(true));
+      assertThat(store.awaitsSync()).isTrue();
+      assertThat(isAllOnDisk(database)).isFalse();
     }
   }
 

@@ -35,10 +35,8 @@ public sealed interface StoreStep
     return false;
   }
 
-  /** Whether it is never part of a client's request. Then requests go first. */
-  default boolean isBackground() {
-    return false;
-  }
+  /** Whether requests of clients go before it. */
+  default boolean isBackground() { return false; }
 
   /**
    * Whether it may store a value. Other steps are performed until the disk is nearly full, so that clients can free
@@ -418,6 +416,10 @@ public sealed interface StoreStep
 
     @Override
     public boolean isSynced() { return synced; }
+
+    /** Other requests do not wait for its sync. */
+    @Override
+    public boolean isBackground() { return synced; }
 
     @Override
     public boolean isReadOnly() { return !synced; }

@@ -119,8 +119,7 @@ final class SlotRun {
         var now = wholeness(gain.slot());
         var then = gain.apply(now, database.incarnation().era());
         if (gain.isNew()) {
-          forgetCached(gain.slot(), tables);
-          tables.deleteSlot(batch, Table.ACCEPTORS, gain.slot());
+          deleteStates(gain.slot(), tables, batch);
           unsettled.removeSlot(gain.slot());
           SlotBook.writeFloor(tables, batch, gain.slot(), Ballot.NONE);
           raised.put(gain.slot(), Ballot.NONE);
@@ -169,9 +168,15 @@ final class SlotRun {
     return raised.getOrDefault(slot, database.book().floor(slot));
   }
 
-  /** Each cached state is on disk as well, so a slot without any costs one seek. */
-  private void forgetCached(int slot, Tables tables) throws RocksDBException {
+  /**
+   * Each cached state is on disk as well, so a slot without any costs one seek. Such a slot gets no deletion of a
+   * range, because each one slows down later reads of the table.
+   */
+  private void deleteStates(int slot, Tables tables, WriteBatch batch) throws RocksDBException {
     seek(slot, tables);
+    if (states.isValid() && states.slot() == slot) {
+      tables.deleteSlot(batch, Table.ACCEPTORS, slot);
+    }
     for (; states.isValid() && states.slot() == slot; states.next()) {
       hot.putAcceptor(states.key(), null);
     }

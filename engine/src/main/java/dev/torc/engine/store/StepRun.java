@@ -287,7 +287,7 @@ public final class StepRun {
         changed = true;
         unsettled.onRecord(record.id, record.now);
       }
-      synced |= onKey.isSynced();
+      synced |= owed.isDue(onKey.isSynced());
       return applied.answer();
     }
     var acceptor = values.acceptors.gather(record.id);

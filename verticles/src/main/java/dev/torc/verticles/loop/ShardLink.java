@@ -12,7 +12,7 @@ import java.util.concurrent.RejectedExecutionException;
 
 /**
  * One event loop's link to one storage shard. The steps of a turn go there as one batch, and their answers return as
- * one.
+ * one. Background steps go in small batches, because a request may have to wait for one of them.
  */
 final class ShardLink {
   private static final StoreAnswer BUSY = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
@@ -69,8 +69,18 @@ final class ShardLink {
     if (shard.holdsWrites()) {
       submit(batch, batchTickets, true, 0);
       submit(batch, batchTickets, false, batchBytes);
+    } else if (isBackground) {
+      submitInParts(batch, batchTickets);
     } else {
       submit(batch, batchTickets, batchBytes);
+    }
+  }
+
+  private void submitInParts(List<StoreStep> batch, long[] batchTickets) {
+    for (int from = 0; from < batch.size(); from += StorageShard.BACKGROUND_STEPS) {
+      int to = Math.min(batch.size(), from + StorageShard.BACKGROUND_STEPS);
+      var part = batch.subList(from, to);
+      submit(part, Arrays.copyOfRange(batchTickets, from, to), part.stream().mapToLong(StoreStep::valueBytes).sum());
     }
   }
 

@@ -17,6 +17,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,5 +50,34 @@ class ShardLinkTest {
       closed.complete(null);
     }
     assertThat(broken).isEmpty();
+  }
+
+  /** A request may have to wait for one batch of background work. */
+  @Test
+  void backgroundStepsGoInSmallBatchesAndInTheirOrder(@TempDir Path directory) {
+    var host = new EngineHost(() -> new Moment(System.nanoTime() / 1_000_000, System.currentTimeMillis()),
+        new SplittableRandom(1), Boot.ofThisMachine(), broken -> {});
+    var vertx = Vertx.vertx();
+    var batches = new LinkedBlockingQueue<long[]>();
+    try (var engine = RocksEngine.open(EngineConfig.of(directory, 64 << 20).withShards(1), host)) {
+      var context = vertx.getOrCreateContext();
+      var done = new CompletableFuture<Void>();
+      context.runOnContext(nothing -> {
+        var turn = new LoopTurn(context);
+        var link = new ShardLink(engine.shards().getFirst(), context, turn, new ValueSizes(0), true,
+            (tickets, answers) -> {
+              batches.add(tickets);
+              if (tickets[tickets.length - 1] == 99) {
+                done.complete(null);
+              }
+            });
+        LongStream.range(0, 100).forEach(ticket -> link.add(ticket, READ));
+        turn.finish();
+      });
+      done.orTimeout(60, TimeUnit.SECONDS).join();
+      vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+    assertThat(batches).extracting(tickets -> tickets.length).containsExactly(32, 32, 32, 4);
+    assertThat(batches.stream().flatMapToLong(LongStream::of)).isSorted();
   }
 }
