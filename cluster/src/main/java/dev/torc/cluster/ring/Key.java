@@ -138,9 +138,10 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
     return order != 0 ? order : bytes.compareTo(other.bytes);
   }
 
+  /** Elements with the same name differ only in the upper bits of their positions. So these count for all bits. */
   @Override
   public int hashCode() {
-    return (int) position;
+    return (int) (position ^ position >>> ELEMENT_BITS);
   }
 
   @Override

@@ -146,7 +146,7 @@ final class HotLog {
   }
 
   private int bucket(int kind, Key key) {
-    return ((int) key.position() ^ kind) * WAYS & places.length - 1;
+    return (key.hashCode() ^ kind) * WAYS & places.length - 1;
   }
 
   /** Bits of the hash that do not select the bucket. Elements of one collection differ only in the lower 24 bits. */

@@ -7,6 +7,7 @@ import dev.torc.protocol.Bytes;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +53,14 @@ class HotLogTest {
       assertThat(found.raw(found.remaining()).array()).isEqualTo(last);
     }
     return found != null;
+  }
+
+  @Test
+  void fieldsWithOneNameInManyHashesDoNotEvictEachOther() {
+    var log = new HotLog(MEGABYTE);
+    var fields = IntStream.range(0, 1_000).mapToObj(i -> key(i).element(Bytes.of("field"))).toList();
+    fields.forEach(field -> log.put(0, field, new byte[] {7}));
+    assertThat(fields).allMatch(field -> log.find(0, field) != null);
   }
 
   @Test
