@@ -68,10 +68,7 @@ public final class RecordCodec {
   public static void write(StoredRecord record, ByteWriter out) {
     if (!record.elements().isEmpty()) {
       write(record.withElements(List.of()), out.u8(WITH_ELEMENTS));
-      out.varint(record.elements().size());
-      for (var element : record.elements()) {
-        write(element.record(), out.bytes(element.id()));
-      }
+      writeElements(record.elements(), out);
       return;
     }
     out.u8(FORMAT);
@@ -89,16 +86,28 @@ public final class RecordCodec {
   private static StoredRecord readWithElements(ByteReader in) {
     in.u8();
     var record = readOne(in);
-    int count = in.count(3);
-    var elements = new ArrayList<Element>(count);
-    for (int i = 0; i < count; i++) {
-      elements.add(new Element(in.bytes(), readOne(in)));
-    }
+    var elements = readElements(in);
     try {
       return record.withElements(elements);
     } catch (IllegalArgumentException broken) {
       throw new MalformedException(broken.getMessage());
     }
+  }
+
+  public static void writeElements(List<Element> elements, ByteWriter out) {
+    out.varint(elements.size());
+    for (var element : elements) {
+      write(element.record(), out.bytes(element.id()));
+    }
+  }
+
+  public static List<Element> readElements(ByteReader in) {
+    int count = in.count(3);
+    var elements = new ArrayList<Element>(count);
+    for (int i = 0; i < count; i++) {
+      elements.add(new Element(in.bytes(), readOne(in)));
+    }
+    return elements;
   }
 
   private static StoredRecord readOne(ByteReader in) {

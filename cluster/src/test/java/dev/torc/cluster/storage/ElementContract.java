@@ -20,6 +20,7 @@ import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
@@ -149,6 +150,31 @@ public abstract class ElementContract extends DatabaseContract {
     one(store, remove("h", "d"));
     var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, 50)));
     assertThat(page.record().elements()).extracting(element -> element.name().text()).containsExactly("b", "d");
+  }
+
+  @Test
+  void aPageThatIsReadAgainShowsEachChangeInBetween() {
+    var store = store();
+    one(store, set("h", "a", "b"));
+    assertThat(liveOnPage(store, 50)).containsExactly("a", "b");
+    assertThat(liveOnPage(store, 50)).containsExactly("a", "b");
+    assertThat(liveOnPage(store, 1)).hasSize(1);
+    one(store, set("h", ""));
+    assertThat(liveOnPage(store, 50)).containsExactly("", "a", "b");
+    one(store, remove("h", "a"));
+    assertThat(liveOnPage(store, 50)).containsExactly("", "b");
+    var ofSet = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.SET, 0, 50)));
+    assertThat(ofSet.record().elements()).isEmpty();
+    assertThat(liveOnPage(store, 50)).containsExactly("", "b");
+    one(store, wipe("h"));
+    assertThat(liveOnPage(store, 50)).isEmpty();
+  }
+
+  /** The names on the first page of the hash whose own records have a value. */
+  private List<String> liveOnPage(ReplicaStore store, int limit) {
+    var page = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), new Selected.Page(ValueType.HASH, 0, limit)));
+    return page.record().elements().stream().filter(element -> element.live(VersionVector.EMPTY, 0).isPresent())
+        .map(element -> element.name().text()).toList();
   }
 
   @Test

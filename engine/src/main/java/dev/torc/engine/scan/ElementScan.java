@@ -78,14 +78,14 @@ public final class ElementScan {
   }
 
   /** The record of the key with a survey of its elements. */
-  static HeldRange range(FetchRange fetch, CollectionCounts counts, Moment now, Tables tables)
+  static HeldRange range(FetchRange fetch, CollectionCounts counts, RecordCache cache, Moment now, Tables tables)
       throws RocksDBException {
     var range = fetch.range();
-    var own = record(fetch.key(), tables);
+    var own = record(fetch.key(), cache, tables);
     var deleted = own.deleted(0);
     var apart = new ArrayList<Element>(range.apart().size());
     for (var id : range.apart()) {
-      apart.add(new Element(id, record(fetch.key().element(id), tables)));
+      apart.add(new Element(id, record(fetch.key().element(id), cache, tables)));
     }
     var count = counts.of(fetch.key(), range.type(), deleted, range.limit() > 0 && range.skipped() == 0
         ? LOOKS_BESIDE_LIST
@@ -99,7 +99,7 @@ public final class ElementScan {
     var changed = counts.changed(fetch.key(), range.type(), range.apart(), now.steadyMillis());
     var others = range.isWhole() || !count.isComplete() && range.needsSum()
         ? new Survey(count.isComplete(), sum, elements, List.of(), Optional.empty(), changed)
-        : new OrderScan(count, range, deleted, now.wallMillis(), tables).survey(sum, changed);
+        : new OrderScan(count, range, deleted, now.wallMillis(), cache, tables).survey(sum, changed);
     return new HeldRange(own.withElements(apart), others);
   }
 
@@ -108,12 +108,35 @@ public final class ElementScan {
     return found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);
   }
 
+  static StoredRecord record(Key key, RecordCache cache, Tables tables) throws RocksDBException {
+    var cached = cache.record(key);
+    if (cached != null) {
+      return cached;
+    }
+    var found = tables.record(DiskKey.of(key));
+    if (found == null) {
+      return StoredRecord.EMPTY;
+    }
+    var record = RecordCodec.decode(found);
+    cache.putRecord(key, found);
+    return record;
+  }
+
   /** The record of the key with a page of its elements, without those that a deletion of the whole key has removed. */
-  static HeldPage page(FetchPage fetch, Tables tables) throws RocksDBException {
-    var own = record(fetch.key(), tables);
+  static HeldPage page(FetchPage fetch, RecordCache cache, Tables tables) throws RocksDBException {
+    var own = record(fetch.key(), cache, tables);
+    var deleted = own.deleted(0);
+    var page = fetch.page();
+    var cached = page.fromPlace() == 0 ? cache.elements(fetch.key(), page.type(), deleted) : null;
+    if (cached != null && cached.size() <= page.limit()) {
+      return new HeldPage(own.withElements(cached), Key.LAST_PLACE);
+    }
     var found = new ArrayList<Element>();
-    int lastPlace = list(fetch, own.deleted(0), tables, found);
+    int lastPlace = list(fetch, deleted, tables, found);
     found.sort(Comparator.comparing(Element::id));
+    if (page.fromPlace() == 0 && lastPlace == Key.LAST_PLACE) {
+      cache.putElements(fetch.key(), page.type(), deleted, found);
+    }
     return new HeldPage(own.withElements(found), lastPlace);
   }
 
@@ -134,11 +157,13 @@ public final class ElementScan {
         looks++;
         last = records.position();
         var key = records.key();
-        if (key.isElement() && key.isElementOf(fetch.key()) && fetch.page().includes(key.elementId())) {
-          var record = RecordCodec.decode(records.value());
+        var id = key.isElement() && key.isElementOf(fetch.key()) ? key.elementId() : null;
+        if (id != null && fetch.page().includes(id)) {
+          var value = records.value();
+          var record = RecordCodec.decode(value);
           if (!deleted.covers(record.version())) {
-            bytes += key.bytes().size() + records.value().length;
-            found.add(new Element(key.elementId(), record));
+            bytes += key.bytes().size() + value.length;
+            found.add(new Element(id, record));
           }
         }
       }

@@ -30,9 +30,11 @@ public final class Listings {
   }
 
   private final Database database;
+  private final RecordCache cache;
   private final StoreMeters meters;
 
-  public Listings(Database database, StoreMeters meters) {
+  public Listings(Database database, RecordCache cache, StoreMeters meters) {
+    this.cache = cache;
     this.database = database;
     this.meters = meters;
   }
@@ -48,13 +50,13 @@ public final class Listings {
   public StoreAnswer elements(FetchPage fetch, Tables tables, StepContext context) {
     return answer("a page of elements",
         () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-            ElementScan.page(fetch, tables)));
+            ElementScan.page(fetch, cache, tables)));
   }
 
   /** @param context knows whether the answer may lack writes */
   public StoreAnswer range(StoreStep.FetchRange fetch, CollectionCounts counts, Tables tables, StepContext context) {
     return answer("a range of elements", () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-        ElementScan.range(fetch, counts, context.now(), tables)));
+        ElementScan.range(fetch, counts, cache, context.now(), tables)));
   }
 
   public StoreAnswer leftovers(StoreStep.Leftovers left, Tables tables) {

@@ -3,10 +3,7 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.RecordCodec;
-import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -29,11 +26,14 @@ final class OrderScan {
   private static final int LOOKS = 20_000;
   /** A record is read to list an element, which takes longer than to pass an entry. */
   private static final int LOOKS_FOR_RECORD = 10;
+  /** A longer page does not use the cache. It would evict many records that clients use. */
+  private static final int MOST_CACHED = 100;
 
   private final CollectionCount count;
   private final Selected.Range range;
   private final VersionVector deleted;
   private final long wallMillis;
+  private final RecordCache cache;
   private final Tables tables;
   private final TreeSet<Bytes> apart;
   private final byte[] head;
@@ -45,11 +45,13 @@ final class OrderScan {
   private Bytes outermost;
 
   /** @param deleted by the record of the key */
-  OrderScan(CollectionCount count, Selected.Range range, VersionVector deleted, long wallMillis, Tables tables) {
+  OrderScan(CollectionCount count, Selected.Range range, VersionVector deleted, long wallMillis, RecordCache cache,
+      Tables tables) {
     this.count = count;
     this.range = range;
     this.deleted = deleted;
     this.wallMillis = wallMillis;
+    this.cache = cache;
     this.tables = tables;
     this.apart = new TreeSet<>(range.apart());
     this.head = OrderKey.ofCollection(count.collection(), range.type());
@@ -177,9 +179,12 @@ final class OrderScan {
   }
 
   private Element read(Bytes id) throws RocksDBException {
-    var found = tables.record(DiskKey.of(count.collection().element(id)));
+    var key = count.collection().element(id);
+    var record = range.limit() <= MOST_CACHED
+        ? ElementScan.record(key, cache, tables)
+        : ElementScan.record(key, tables);
     looks += LOOKS_FOR_RECORD;
-    bytes += found == null ? 0 : found.length;
-    return new Element(id, found == null ? StoredRecord.EMPTY : RecordCodec.decode(found));
+    bytes += id.size() + record.valueBytes();
+    return new Element(id, record);
   }
 }

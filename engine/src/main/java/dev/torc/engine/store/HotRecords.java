@@ -2,11 +2,17 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.store.WorkingSet.Outline;
+import dev.torc.protocol.Bytes;
+import java.util.List;
 
 /**
  * A cache of the records and acceptors' states that were used last, in their form on disk. Repeated operations on one
@@ -16,25 +22,34 @@ import dev.torc.engine.store.WorkingSet.Outline;
  * <p>
  * A quarter of the memory holds outlines of records with larger values: all that a write needs which replaces the
  * value. So many more keys can be overwritten without a read from the disk.
+ *
+ * <p>
+ * All elements of a small collection that was read as a whole are one more entry. So the next such read needs no
+ * iterator of RocksDB.
  */
-public final class HotRecords {
+public final class HotRecords implements RecordCache {
   private static final int RECORD = 0;
   private static final int ACCEPTOR = 1;
 
   /** An outline takes about 50 bytes. Beside a smaller value it would save too little. */
   static final int LEAST_OUTLINED_BYTES = 256;
   private static final int PART_OF_OUTLINES = 4;
+  private static final int LEAST_RECORD_BYTES = 24;
+
+  /** The elements of a collection are stored under this id. No element has it, because a string has no elements. */
+  private static final Bytes ALL = Element.id(ValueType.STRING, Bytes.EMPTY);
 
   private final HotLog log;
   private final HotLog outlines;
+  private boolean hasCollections;
 
   public HotRecords(long maxBytes) {
     outlines = new HotLog(maxBytes / PART_OF_OUTLINES);
     log = new HotLog(maxBytes - maxBytes / PART_OF_OUTLINES);
   }
 
-  /** Null if the record is not cached. */
-  StoredRecord record(Key key) {
+  @Override
+  public StoredRecord record(Key key) {
     var found = log.find(RECORD, key);
     return found == null ? null : RecordCodec.read(found);
   }
@@ -49,9 +64,39 @@ public final class HotRecords {
     return log.find(ACCEPTOR, key) != null;
   }
 
-  /** @param onDisk the record's bytes; null removes it from the cache */
-  void putRecord(Key key, byte[] onDisk) {
+  @Override
+  public void putRecord(Key key, byte[] onDisk) {
     put(RECORD, key, onDisk);
+  }
+
+  @Override
+  public List<Element> elements(Key collection, ValueType type, VersionVector deleted) {
+    var found = hasCollections ? log.find(RECORD, collection.element(ALL)) : null;
+    return found != null && found.u8() == type.ordinal() && RecordCodec.readVersion(found).equals(deleted)
+        ? RecordCodec.readElements(found)
+        : null;
+  }
+
+  @Override
+  public void putElements(Key collection, ValueType type, VersionVector deleted, List<Element> all) {
+    long bytes = 0;
+    for (var element : all) {
+      bytes += element.id().size() + element.record().valueBytes() + LEAST_RECORD_BYTES;
+    }
+    if (bytes <= HotLog.LARGEST_BYTES) {
+      var out = new ByteWriter((int) bytes + 64).u8(type.ordinal());
+      RecordCodec.writeVersion(deleted, out);
+      RecordCodec.writeElements(all, out);
+      log.put(RECORD, collection.element(ALL), out.toArray());
+      hasCollections = true;
+    }
+  }
+
+  /** Called before each change of an element is written. */
+  void removeElements(Key changed) {
+    if (hasCollections) {
+      log.remove(RECORD, changed.collection().element(ALL));
+    }
   }
 
   /** @param onDisk the state's bytes; null removes it from the cache */

@@ -87,7 +87,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, unsettled, collections);
     this.slotRun = new SlotRun(database, sync, actors, hot, unsettled);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
-    this.listings = new Listings(database, meters);
+    this.listings = new Listings(database, hot, meters);
   }
 
   @Override

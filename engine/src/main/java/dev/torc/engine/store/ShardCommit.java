@@ -110,6 +110,7 @@ final class ShardCommit {
     Leftovers.write(tables, batch, record.id, record.before, record.now,
         record.before.isEmpty() && hot.hasAcceptor(record.id));
     if (record.id.isElement()) {
+      hot.removeElements(record.id);
       OrderIndex.write(tables, batch, record.id, record.before, record.now);
     }
     var bytes = record.now.isEmpty() ? null : RecordCodec.encode(record.now);

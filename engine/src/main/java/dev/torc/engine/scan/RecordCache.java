@@ -1,0 +1,27 @@
+package dev.torc.engine.scan;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.cluster.version.VersionVector;
+import java.util.List;
+
+/** What reads of collections find in memory. It always matches the committed records. */
+public interface RecordCache {
+  /** Null if the record is not cached. */
+  StoredRecord record(Key key);
+
+  /** @param onDisk the record's bytes; null removes it from the cache */
+  void putRecord(Key key, byte[] onDisk);
+
+  /**
+   * All elements of a small collection, ascending; null if they are not cached.
+   *
+   * @param deleted by the record of the key. The list lacks the elements that it covers
+   */
+  List<Element> elements(Key collection, ValueType type, VersionVector deleted);
+
+  /** The list stays until an element of the collection changes. A large one is not kept. */
+  void putElements(Key collection, ValueType type, VersionVector deleted, List<Element> all);
+}
