@@ -33,6 +33,7 @@ public final class Ring {
   private final TreeMap<NodeId, String> dataCenters = new TreeMap<>();
   private final boolean hasDataCenters;
   private final Optional<Topology> topology;
+  private final long epoch;
   private final PreferenceList[] lists = new PreferenceList[Slot.COUNT];
   private final TreeMap<NodeId, Integer> slotsAsFirst = new TreeMap<>();
   private final TreeMap<NodeId, List<SlotRange>> rangesOfFirst = new TreeMap<>();
@@ -50,6 +51,7 @@ public final class Ring {
     this.table = table;
     this.walk = walk;
     this.topology = topology;
+    this.epoch = topology.map(Topology::slotEpoch).orElse(Topology.FIRST_EPOCH);
     var shared = new LinkedHashMap<PreferenceList, PreferenceList>();
     for (int slot = 0, end; slot < Slot.COUNT; slot = end) {
       end = endOfRun(slot);
@@ -273,7 +275,7 @@ public final class Ring {
    * The epoch of the topology for slots ({@link Topology#slotEpoch}), the first one until nodes have joined or left.
    */
   public long epoch() {
-    return topology.map(Topology::slotEpoch).orElse(Topology.FIRST_EPOCH);
+    return epoch;
   }
 
   /** The digest of the founders' ring. It stays the same while nodes join and leave. */
