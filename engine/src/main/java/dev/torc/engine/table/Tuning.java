@@ -15,6 +15,7 @@ import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.DataBlockIndexType;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -145,6 +146,10 @@ public final class Tuning implements AutoCloseable {
         .setBlockSize(BLOCK_BYTES).setCacheIndexAndFilterBlocks(true)
         .setCacheIndexAndFilterBlocksWithHighPriority(true).setPinL0FilterAndIndexBlocksInCache(true)
         .setDataBlockIndexType(DataBlockIndexType.kDataBlockBinaryAndHash);
+    // Indexes and filters have parts of one block. If they do not all fit into the cache, a read loads one part and not
+    // the whole index of a file.
+    blocks.setIndexType(IndexType.kTwoLevelIndexSearch).setPartitionFilters(true).setMetadataBlockSize(BLOCK_BYTES)
+        .setPinTopLevelIndexAndFilter(true);
     var family = (isQueue(table) ? new ColumnFamilyOptions(queue) : new ColumnFamilyOptions())
         .setTableFormatConfig(blocks)
         .setCompressionPerLevel(COMPRESSION)
