@@ -17,6 +17,7 @@ import java.util.function.IntConsumer;
 import java.util.function.IntFunction;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * Sends GETs and SETs at a steady rate, and measures their latencies while many keys expire, while a node is repaired,
@@ -24,8 +25,9 @@ import java.util.function.LongSupplier;
  * requests that had to wait for it.
  *
  * <p>
- * The scripts expiry.sh, repair.sh and topology.sh run this program. The first argument is the scenario:
- * {@code expiry}, {@code repair} or {@code phases}. The methods of these names describe the other arguments.
+ * The scripts of this directory run this program. The first argument is the scenario: {@code expiry}, {@code repair},
+ * {@code phases}, {@code steady} or {@code fill}. The second one has the ports, with commas. The methods with the names
+ * of the scenarios describe the other arguments.
  */
 public class LatencyUnderLoad {
   private static final int BATCH = 100;
@@ -177,12 +179,14 @@ public class LatencyUnderLoad {
     var done = new ArrayList<Request>();
     try (var connection = new Connection(port)) {
       int number = seed;
-      for (long due = System.nanoTime(); !load.isOver().test(due); due += load.everyNanos().getAsLong(), number++) {
+      // The connections do not send at the same moments.
+      long first = System.nanoTime() + new Random(seed * 7_919L).nextLong(load.everyNanos().getAsLong());
+      for (long due = first; !load.isOver().test(due); due += load.everyNanos().getAsLong(), number++) {
         while (System.nanoTime() < due) {
           LockSupport.parkNanos(due - System.nanoTime());
         }
         boolean set = number % 2 == 0;
-        String key = load.prefix() + (number * 7919L) % load.keys();
+        String key = key(load.prefix(), (number * 7919L + seed * 104_729L) % load.keys());
         connection.send(set ? command("SET", key, load.value()) : command("GET", key));
         try {
           connection.expect();
@@ -226,9 +230,10 @@ public class LatencyUnderLoad {
           .filter(request -> request.dueNanos() >= phase.from() && request.dueNanos() < phase.until())
           .mapToLong(Request::tookNanos).sorted().toArray();
       p99[i] = took.length == 0 ? Double.NaN : took[took.length * 99 / 100] / 1e6;
-      System.out.printf("%-16s %s  %6d requests  p50 %7.3f ms  p99 %8.3f ms  max %8.3f ms%n", phase.name(),
+      System.out.printf("%-16s %s  %6d requests  p50 %7.3f ms  p99 %8.3f ms  p99.9 %8.3f ms  max %8.3f ms%n", phase.name(),
           set ? "SET" : "GET", took.length,
           took.length == 0 ? 0 : took[took.length / 2] / 1e6, p99[i],
+          took.length == 0 ? 0 : took[(int) (took.length * 999L / 1_000)] / 1e6,
           took.length == 0 ? 0 : took[took.length - 1] / 1e6);
     }
     return p99;
@@ -241,8 +246,10 @@ public class LatencyUnderLoad {
       case "expiry" -> expiry(ports, others);
       case "repair" -> repair(ports, others);
       case "phases" -> phases(ports, others);
-      default ->
-        throw new IllegalArgumentException(arguments[0] + " is not allowed; allowed: expiry, repair or phases");
+      case "steady" -> steady(ports, others);
+      case "fill" -> fill(ports, Integer.parseInt(others[0]), Integer.parseInt(others[1]));
+      default -> throw new IllegalArgumentException(
+          arguments[0] + " is not allowed; allowed: expiry, repair, phases, steady or fill");
     }
     System.out.printf("%d requests failed%s%n", REFUSALS.size(),
         REFUSALS.isEmpty() ? "" : ", the first with " + REFUSALS.peek());
@@ -261,18 +268,11 @@ public class LatencyUnderLoad {
   private static void phases(int[] ports, String[] arguments) throws Exception {
     int keys = Integer.parseInt(arguments[0]);
     int bytes = Integer.parseInt(arguments[1]);
-    String text = randomText(bytes + RANDOM_CHARACTERS);
     long every = 1_000_000_000L / Integer.parseInt(arguments[2]) * ports.length;
-    for (int port : ports) {
-      awaitReady(port);
-    }
-    load(ports, keys, i -> {
-      int from = (int) (i * 7_919L % RANDOM_CHARACTERS);
-      return command("SET", "key:" + i, text.substring(from, from + bytes));
-    });
+    fill(ports, keys, bytes);
     var all = new ArrayList<Request>();
     var load = measure(ports, ports.length,
-        new Load("key:", keys, text.substring(0, bytes), () -> warm ? every : every / WARMING, due -> over), all);
+        new Load("key:", keys, randomText(bytes), () -> warm ? every : every / WARMING, due -> over), all);
     Thread.sleep(1_000L * Integer.parseInt(arguments[3]));
     warm = true;
     System.out.println("warm");
@@ -301,6 +301,57 @@ public class LatencyUnderLoad {
           before == 0 ? "" : String.format(", p99 is %.2f times that of the phase before", p99 / before));
       before = p99;
     }
+  }
+
+  /**
+   * Keeps a steady load on keys that exist.
+   *
+   * @param arguments keys, bytes of a value, requests a second, seconds of the warm-up, and seconds that are measured
+   */
+  private static void steady(int[] ports, String[] arguments) throws InterruptedException {
+    long every = 1_000_000_000L / Integer.parseInt(arguments[2]) * ports.length;
+    long from = System.nanoTime() + 1_000_000_000L * Integer.parseInt(arguments[3]);
+    long until = from + 1_000_000_000L * Integer.parseInt(arguments[4]);
+    var all = new ArrayList<Request>();
+    join(measure(ports, ports.length, new Load("key:", Integer.parseInt(arguments[0]),
+        randomText(Integer.parseInt(arguments[1])), () -> every, due -> due >= until), all));
+    report(all, new Phase(arguments[2] + " a second", from, until));
+  }
+
+  /** Writes so many keys with values of this size. They have the names that redis-benchmark uses. */
+  private static void fill(int[] ports, int keys, int bytes) throws InterruptedException {
+    String text = randomText(bytes + RANDOM_CHARACTERS);
+    for (int port : ports) {
+      awaitReady(port);
+    }
+    int[] order = bySlot(keys);
+    load(ports, keys, i -> {
+      int from = (int) (i * 7_919L % RANDOM_CHARACTERS);
+      return command("SET", key("key:", order[i]), text.substring(from, from + bytes));
+    });
+  }
+
+  /** The number has twelve digits. */
+  private static String key(String prefix, long number) {
+    return prefix + Long.toString(1_000_000_000_000L + number).substring(1);
+  }
+
+  /** The numbers of the keys in the order of their slots. The nodes then need few compactions for the load. */
+  private static int[] bySlot(int keys) {
+    return IntStream.range(0, keys).mapToLong(i -> (long) slot(key("key:", i)) << 32 | i).sorted()
+        .mapToInt(it -> (int) it).toArray();
+  }
+
+  /** CRC16 (XMODEM) of a key without a hash tag, as in Redis Cluster. */
+  private static int slot(String key) {
+    int crc = 0;
+    for (int i = 0; i < key.length(); i++) {
+      crc ^= key.charAt(i) << 8;
+      for (int bit = 0; bit < 8; bit++) {
+        crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ 0x1021;
+      }
+    }
+    return crc & 0x3fff;
   }
 
   /** A text that the storage hardly compresses. So the bytes on disk are those of the values. */
@@ -370,7 +421,7 @@ public class LatencyUnderLoad {
     for (int port : ports) {
       awaitReady(port);
     }
-    load(ports, keys, i -> command("SET", "key:" + i, value));
+    load(ports, keys, i -> command("SET", key("key:", i), value));
     var all = new ArrayList<Request>();
     var load = measure(ports, 2, new Load("key:", keys, value, () -> warm ? every : every / WARMING, due -> over), all);
     Thread.sleep(phaseMillis * 2);

@@ -5,7 +5,8 @@
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 torc=$here/../torc
-declare -A port=([redis]=$base [torc1]=$((base + 1)) [torc3]=$((base + 2)) [kvrocks]=$((base + 6)))
+declare -A port=([redis]=$base [torc1]=$((base + 1)) [torc3]=$((base + 2)) [kvrocks]=$((base + 6))
+  [former1]=$((base + 7)) [former3]=$((base + 8)))
 declare -A pids=()
 
 for tool in redis-server redis-benchmark redis-cli; do
@@ -18,7 +19,7 @@ done
 work=$(mktemp -d "${TMPDIR:-/tmp}/torc-bench.XXXXXX")
 clean() {
   local server
-  for server in torc1 torc3; do
+  for server in torc1 torc3 former1 former3; do
     if [[ -d $work/$server ]]; then
       "$torc" down --data "$work/$server" >/dev/null || true
     fi
@@ -59,9 +60,9 @@ await() { # server
   exit 1
 }
 
-start_torc() {
+start_torc() { # server nodes [script]
   local server=$1 nodes=$2
-  "$torc" up --detach --nodes "$nodes" --base-port "${port[$server]}" --data "$work/$server" \
+  "${3:-$torc}" up --detach --nodes "$nodes" --base-port "${port[$server]}" --data "$work/$server" \
     ${torc_arguments[@]+"${torc_arguments[@]}"} >"$work/$server.out" || { cat "$work/$server.out"; exit 1; }
   pids[$server]=$(cat "$work/$server"/n*/torc.pid | tr '\n' ' ')
 }
@@ -86,7 +87,11 @@ start_servers() {
       kvrocks) start_kvrocks ;;
       torc1) start_torc torc1 1 ;;
       torc3) start_torc torc3 3 ;;
-      *) echo "$name: SERVERS = $server is not allowed; allowed: redis, kvrocks, torc1, torc3" >&2; exit 1 ;;
+      former[13]) start_torc "$server" "${server#former}" "${FORMER:?must name another checkout of Torc}/deploy/torc" ;;
+      *)
+        echo "$name: SERVERS = $server is not allowed; allowed: redis, kvrocks, torc1, torc3, former1, former3" >&2
+        exit 1
+        ;;
     esac
   done
 }
@@ -134,7 +139,7 @@ report() {
     function ratio(value, redis) { return redis > 0 ? sprintf("%.2f", value / redis) : "-" }
     function line(row, server, encryption,   part, i) {
       split(row, part, " ")
-      printf "%-5s %-7s %3s  %-6s %-5s", part[1], toupper(part[2]), part[3], server, encryption
+      printf "%-5s %-7s %3s  %-7s %-5s", part[1], toupper(part[2]), part[3], server, encryption
       printf " %9.0f %9.3f %9.3f %10.2f %9s", median(all[row, server, encryption, 6]),
         median(all[row, server, encryption, 7]), median(all[row, server, encryption, 8]), cpu(row, server, encryption),
         ratio(cpu(row, server, encryption), cpu(row, "redis", encryption))
@@ -149,7 +154,7 @@ report() {
     }
     END {
       names = split(order, server, " ")
-      printf "%-5s %-7s %3s  %-6s %-5s %9s %9s %9s %10s %9s%s\n", "size", "test", "P", "server", "", "ops/s", "p50 ms",
+      printf "%-5s %-7s %3s  %-7s %-5s %9s %9s %9s %10s %9s%s\n", "size", "test", "P", "server", "", "ops/s", "p50 ms",
         "p99 ms", "CPU us/op", "of Redis", hasTls ? "  TLS adds  of Redis" : ""
       for (r = 1; r <= count; r++) for (s = 1; s <= names; s++) {
         line(rows[r], server[s], "plain")

@@ -12,11 +12,12 @@
 #   CONNECTIONS        the number of connections (50)
 #   SIZES              the sizes of values ("100 1024")
 #   PIPELINES          the lengths of pipelines ("1 16")
-#   SERVERS            the servers to compare ("redis torc1 torc3")
+#   SERVERS            the servers to compare ("redis torc1 torc3"); former1 and former3 are nodes of FORMER
+#   FORMER             another checkout of Torc, such as that of the last release (none)
 #   TESTS              set, get, and connect ("set get"). connect makes a new connection for each PING; it makes a
 #                      tenth of the requests, at pipeline 1 and the first size only
 #   TLS                yes for a comparison with and without TLS (no)
-#   PORT_BASE          the first client port (27001); the script uses seven ports from there, and those 1000, 4000 and
+#   PORT_BASE          the first client port (27001); the script uses eleven ports from there, and those 1000, 4000 and
 #                      10000 above
 #   REDIS_SERVER_ARGS  further arguments of redis-server
 #   TORC_UP_ARGS       further arguments of torc up

@@ -25,6 +25,7 @@
 #   PACE           topology.max-bytes-per-second (20MiB)
 #   NEW_CORES      the cores of the nodes that join (the last core); the other nodes and the load use the rest.
 #                  "all" lets every process use all cores
+#   ROUNDS         the names of the rounds ("first second")
 #   SAMPLES        a file for the latency of each request (none)
 #
 # The new nodes have cores of their own because they have machines of their own in production. A new Java process takes
@@ -65,14 +66,15 @@ if [[ $new_cores != all ]] && ((cores > 1)) && command -v taskset >/dev/null; th
   on_rest=(taskset -c "$(seq 0 $((cores - 1)) | grep -vx "$new_cores" | paste -s -d ,)")
 fi
 
-# The arguments are a number from 0, and the beginning of the command line.
+# The arguments are a number from 0, and the beginning of the command line. A node must not hold the pipe of the phases
+# open, or the load never ends.
 processes=()
 start() {
   local number=$1 on=(${on_rest[@]+"${on_rest[@]}"})
   ((number < 3)) || on=(${on_new[@]+"${on_new[@]}"})
   shift
   ${on[@]+"${on[@]}"} "$torc" "$@" --name "n$((number + 1))" --port $((base + number)) --data "$work/n$((number + 1))" \
-    --set "topology.max-bytes-per-second=${PACE:-20MiB}" >>"$work/n$((number + 1)).log" 2>&1 &
+    --set "topology.max-bytes-per-second=${PACE:-20MiB}" >>"$work/n$((number + 1)).log" 2>&1 3>&- &
   processes[number]=$!
 }
 
@@ -134,7 +136,7 @@ phase() {
 
 grow() {
   local round
-  for round in first second; do
+  for round in ${ROUNDS:-first second}; do
     rm -rf "$work"/n[45]
     keys=("${keys[@]:0:3}") received=("${received[@]:0:3}")
     start 3 join "127.0.0.1:$base"
@@ -159,6 +161,7 @@ replace() {
   local disk begin took
   disk=$(metric 0 torc_disk_used_bytes)
   kill -9 "${processes[2]}"
+  wait "${processes[2]}" 2>/dev/null || true
   rm -rf "$work/n3"
   until redis-cli -p "$base" INFO torc | grep -q 'name=n3,.*state=down'; do
     sleep 0.1
