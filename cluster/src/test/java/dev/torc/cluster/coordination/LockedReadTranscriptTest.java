@@ -10,6 +10,7 @@ import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
@@ -24,6 +25,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.Level;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +103,24 @@ class LockedReadTranscriptTest extends Transcript {
     coordinator.onRing(after, now);
     assertThat(answers(9, new StoreAnswer.Moved(after.epoch()))).as("fetches").hasSize(2);
     assertThat(timeOut()).contains(reply(new Outcome.Found(OLD, 2, Outcome.Found.UNKNOWN_AGE)));
+  }
+
+  /** A fallback reports no locks, so the first round may have missed one. */
+  @Test
+  void anAnswerHasNoKnownAgeIfAFallbackCompletedTheFirstRound() {
+    var ring = ringWhereSelfIs(0);
+    var replicas = ring.preferenceList(KEY.slot()).nodes();
+    coordinator = coordinator(ring, 100, Stream.of(B, C, D, E).filter(it -> !replicas.contains(it))
+        .toArray(NodeId[]::new));
+    allNodesAreUpgraded();
+    ask(read(Level.SLOPPY));
+    replicas.subList(1, 3).forEach(coordinator::onPeerUp);
+    stores(1, LOCKED);
+    assertThat(answers(2, held(StoredRecord.EMPTY))).as("questions to the three acceptors").hasSize(3);
+    answers(4, HOLDS_NOT);
+    assertThat(answers(5, HOLDS_NOT)).as("fetches").hasSize(2);
+    stores(8, held(OLD));
+    says(answers(9, held(OLD)), reply(new Outcome.Found(OLD, 2, Outcome.Found.UNKNOWN_AGE)));
   }
 
   @Test

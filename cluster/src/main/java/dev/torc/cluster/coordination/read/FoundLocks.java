@@ -29,7 +29,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>
- * Locks that are first reported later do not matter. Those transactions were decided after the read began.
+ * Locks that are first reported later do not matter. Those transactions were decided after the read began. This does
+ * not hold if fallbacks completed the first answers, because they report no locks. Then the answer has no known age.
  */
 final class FoundLocks {
   private static final int IGNORES_LOCKS = 0;
@@ -49,6 +50,8 @@ final class FoundLocks {
   /** How often the replicas have been asked, with this time. */
   private final int round;
   private final int answeredBefore;
+  /** Whether fewer than a majority of the replicas have answered in the first round. */
+  private final boolean mayLackLocks;
   /** The locks of transactions that have ended before this round. */
   private final List<KeyLock> ended;
   private List<KeyLock> found = List.of();
@@ -59,7 +62,8 @@ final class FoundLocks {
   private boolean isChecked;
   private boolean hasFailed;
 
-  private FoundLocks(Request.Read read, int round, int answeredBefore, List<KeyLock> ended) {
+  private FoundLocks(Request.Read read, int round, int answeredBefore, boolean mayLackLocks, List<KeyLock> ended) {
+    this.mayLackLocks = mayLackLocks;
     this.answeredBefore = answeredBefore;
     this.read = read;
     this.round = round;
@@ -71,20 +75,24 @@ final class FoundLocks {
     boolean isMajority = !read.level().isLocal()
         && read.level().required(replicas.owners()) >= Level.QUORUM.required(replicas.owners());
     boolean mayMatter = isMajority && !read.bound().isUnderLock() && context.format() >= Unsettled.FORMAT;
-    return new FoundLocks(read, mayMatter ? FIRST : IGNORES_LOCKS, 0,
-        List.of());
+    return new FoundLocks(read, mayMatter ? FIRST : IGNORES_LOCKS, 0, false, List.of());
   }
 
-  /** For the read that begins again after so many answers. */
-  FoundLocks next(int answered) {
+  /**
+   * For the read that begins again after so many answers.
+   *
+   * @param isMajority whether a majority of the replicas is among them
+   */
+  FoundLocks next(int answered, boolean isMajority) {
+    boolean mayLack = mayLackLocks || round == FIRST && !isMajority;
     return round == FINISHES
-        ? new FoundLocks(read, IGNORES_LOCKS, answered, List.of())
-        : new FoundLocks(read, round + 1, answered, round == FIRST ? released : ended);
+        ? new FoundLocks(read, IGNORES_LOCKS, answered, mayLack, List.of())
+        : new FoundLocks(read, round + 1, answered, mayLack, round == FIRST ? released : ended);
   }
 
   /** For the same round at other replicas. */
   FoundLocks same(int answered) {
-    return new FoundLocks(read, round, answered, ended);
+    return new FoundLocks(read, round, answered, mayLackLocks, ended);
   }
 
   /** Whether replicas are to report locks. */
@@ -163,7 +171,7 @@ final class FoundLocks {
   }
 
   /** Whether the answer may lack the write of a transaction that had happened before the read began. */
-  boolean hasFailed() {
-    return hasFailed;
+  boolean mayLackWrite() {
+    return hasFailed || mayLackLocks;
   }
 }

@@ -494,7 +494,7 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void readAgain(EventContext context) {
-    readAgain(locks.next(answeredMost()), context);
+    readAgain(locks.next(answeredMost(), isMajority()), context);
   }
 
   private void readAgain(FoundLocks known, EventContext context) {
@@ -662,11 +662,14 @@ public final class ReadCoordination extends Coordination {
    * that a majority had acknowledged when this read began.
    */
   private long staleMillis(EventContext context) {
-    if (locks.hasFailed()) {
+    if (locks.mayLackWrite()) {
       return Outcome.Found.UNKNOWN_AGE;
     }
-    boolean isMajority = answers.required() >= majority && (!hasFallbacks() || replicasAmong(answers) >= majority);
-    return isMajority ? 0 : context.stalenessBounds().staleMillis(read.key(), startedAt, merged.version());
+    return isMajority() ? 0 : context.stalenessBounds().staleMillis(read.key(), startedAt, merged.version());
+  }
+
+  private boolean isMajority() {
+    return answers.required() >= majority && (!hasFallbacks() || replicasAmong(answers) >= majority);
   }
 
   @Override
