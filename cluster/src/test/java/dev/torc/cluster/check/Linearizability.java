@@ -38,10 +38,10 @@ public final class Linearizability {
   private static final long CONFIGURATIONS = 500_000;
   private static final long STEPS = 50_000_000;
   /**
-   * An unknown call nearly always takes effect soon, or never. So if there are too many orders, a second search tries
-   * only so many of the latest ones at each place. It can find an order, but cannot exclude one.
+   * An unknown call nearly always takes effect soon, or never. So if there are too many orders, further searches try
+   * only so many of the latest ones at each place. They can find an order, but cannot exclude one.
    */
-  private static final int LATEST_UNKNOWN = 8;
+  private static final List<Integer> LATEST_UNKNOWN = List.of(8, 16);
 
   private Linearizability() {}
 
@@ -51,10 +51,11 @@ public final class Linearizability {
    */
   public static <S, I, O> Verdict<I, O> check(Model<S, I, O> model, List<Call<I, O>> calls) {
     var verdict = check(model, calls, new Budget(CONFIGURATIONS, STEPS));
-    return verdict instanceof Undecided
-        && check(model, calls, LATEST_UNKNOWN, new Budget(CONFIGURATIONS, STEPS)) instanceof Linearizable<I, O> found
-            ? found
-            : verdict;
+    for (int i = 0; i < LATEST_UNKNOWN.size() && verdict instanceof Undecided; i++) {
+      var restricted = check(model, calls, LATEST_UNKNOWN.get(i), new Budget(CONFIGURATIONS, STEPS));
+      verdict = restricted instanceof Linearizable ? restricted : verdict;
+    }
+    return verdict;
   }
 
   static <S, I, O> Verdict<I, O> check(Model<S, I, O> model, List<Call<I, O>> calls, Budget budget) {

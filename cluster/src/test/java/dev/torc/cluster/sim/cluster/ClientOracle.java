@@ -239,7 +239,7 @@ public final class ClientOracle {
     excused.or(seen);
     violations().check(KeyHistory.isWithin(operation.acknowledged, excused), Invariant.STRONG_SEES_WRITES,
         () -> strong + " misses " + history.names(operation.acknowledged, excused) + ", has seen " + changed.version());
-    int required = Level.STRONG.required(replicas);
+    int required = cluster.required(operation.node, strong.key(), Level.STRONG);
     if (changed.result() instanceof ChangeResult.Done done) {
       done.value().ifPresent(old -> checkStood(operation, strong.key(), WriteNumbers.of(Content.of(old))));
     }

@@ -49,8 +49,11 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
   public static final int MAX_OPEN = 100;
   /** The limit of open operations at a node: those of clients, and those that they start in turn. */
   public static final int MOST_OPEN = 2 * MAX_OPEN;
-  /** The limit of answers that a node waits for, from its store and its peers. */
-  public static final int MOST_CALLS = 10 * MAX_OPEN;
+  /**
+   * The limit of answers that a node waits for, from its store and its peers. A peer that gives a slot away asks for
+   * each of the 400 records of a page, and the network may duplicate that message.
+   */
+  public static final int MOST_CALLS = 10 * MAX_OPEN + 2 * 400;
   public static final CoordinatorConfig COORDINATOR = new CoordinatorConfig(1_000, 50, LARGE_BYTES, MAX_OPEN,
       SKEW_MILLIS,
       new SiblingLimits(3, 5, 1_000));
