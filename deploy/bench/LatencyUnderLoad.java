@@ -230,8 +230,8 @@ public class LatencyUnderLoad {
           .filter(request -> request.dueNanos() >= phase.from() && request.dueNanos() < phase.until())
           .mapToLong(Request::tookNanos).sorted().toArray();
       p99[i] = took.length == 0 ? Double.NaN : took[took.length * 99 / 100] / 1e6;
-      System.out.printf("%-16s %s  %6d requests  p50 %7.3f ms  p99 %8.3f ms  p99.9 %8.3f ms  max %8.3f ms%n", phase.name(),
-          set ? "SET" : "GET", took.length,
+      System.out.printf("%-16s %s  %6d requests  p50 %7.3f ms  p99 %8.3f ms  p99.9 %8.3f ms  max %8.3f ms%n",
+          phase.name(), set ? "SET" : "GET", took.length,
           took.length == 0 ? 0 : took[took.length / 2] / 1e6, p99[i],
           took.length == 0 ? 0 : took[(int) (took.length * 999L / 1_000)] / 1e6,
           took.length == 0 ? 0 : took[took.length - 1] / 1e6);

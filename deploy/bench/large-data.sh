@@ -3,7 +3,7 @@
 # memory of the process, its data on disk, and the time from a start to the first answer.
 #
 # Environment:
-#   KEYS          the numbers of keys, the smaller one first ("1000000 50000000"); a million take 0.14 GB on disk
+#   KEYS          the numbers of keys, the smaller one first ("1000000 50000000")
 #   REQUESTS      requests in a run (300000)
 #   PORT_BASE     the client port (27301); the script also uses those 1000, 2000 and 10000 above
 #   TORC_UP_ARGS  further arguments of torc up

@@ -23,14 +23,14 @@ public final class GivenSlots implements BackgroundTask {
   /** More slots would drop their records at the same moment, and requests would wait for that. */
   private static final int BEGUN_IN_A_TICK = 4;
   private static final long LOOK_MILLIS = 1_000;
-  /** While slots are open, further ones are looked for after this time. A look at all slots takes a millisecond. */
+  /** While slots are open, further ones are looked for after this time. Each look visits all slots. */
   private static final long SOON_MILLIS = 200;
 
   private final Trees trees;
   private final ToIntFunction<Key> replicasOf;
   private final Pace pace;
   private final List<Release> open = new ArrayList<>();
-  /** For each N, the slot at which the present look goes on. */
+  /** For each N, the slot at which the present look continues. */
   private final TreeMap<Integer, Integer> cursors = new TreeMap<>();
   private long nextLookMillis;
 

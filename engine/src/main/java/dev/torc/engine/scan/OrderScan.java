@@ -26,8 +26,6 @@ final class OrderScan {
   private static final int LOOKS = 20_000;
   /** A record is read to list an element, which takes longer than to pass an entry. */
   private static final int LOOKS_FOR_RECORD = 10;
-  /** A longer page does not use the cache. It would evict many records that clients use. */
-  private static final int MOST_CACHED = 100;
 
   private final CollectionCount count;
   private final Selected.Range range;
@@ -180,7 +178,7 @@ final class OrderScan {
 
   private Element read(Bytes id) throws RocksDBException {
     var key = count.collection().element(id);
-    var record = range.limit() <= MOST_CACHED
+    var record = range.limit() <= RecordCache.MOST_ELEMENTS
         ? ElementScan.record(key, cache, tables)
         : ElementScan.record(key, tables);
     looks += LOOKS_FOR_RECORD;

@@ -9,6 +9,9 @@ import java.util.List;
 
 /** What reads of collections find in memory. It always matches the committed records. */
 public interface RecordCache {
+  /** A step with more elements does not put them into the cache. They would evict many records that clients use. */
+  int MOST_ELEMENTS = 100;
+
   /** Null if the record is not cached. */
   StoredRecord record(Key key);
 

@@ -20,6 +20,7 @@ import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.store.WorkingSets.HintId;
@@ -40,9 +41,6 @@ import org.rocksdb.RocksDBException;
  * that one sync. The database has one log, so the sync covers all earlier writes too.
  */
 public final class StepRun {
-  /** A step with more elements does not put them into the cache. They would evict many records that clients use. */
-  private static final int MOST_CACHED = 100;
-
   private final Database database;
   private final StepContext context;
   private final SlotRebuild slots;
@@ -235,7 +233,7 @@ public final class StepRun {
   private void gatherElements(Key key, List<Bytes> ids) {
     for (var id : ids) {
       var element = values.records.gather(key.element(id));
-      if (ids.size() > MOST_CACHED) {
+      if (ids.size() > RecordCache.MOST_ELEMENTS) {
         element.onlyPasses();
       }
     }
