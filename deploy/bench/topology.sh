@@ -9,6 +9,8 @@
 # The script prints:
 #   - p50, p99 and the maximum of each phase, and its p99 beside that of the phase before. A change should at most
 #     reach 1.5 times that
+#   - the same for a second cluster of three nodes, which has the same load and never changes. Its p99 shows what
+#     requests lose only because the nodes of the first cluster use the same cores and the same disk
 #   - how many records moved, beside those that are new on a node. All records have the same size. So the ratio also
 #     holds for bytes, and should be at most 1.2
 #   - for a replacement, the rate beside topology.max-bytes-per-second
@@ -20,8 +22,9 @@
 #   VALUE_BYTES    the size of a value (100; 4000 for a replacement, so that each node holds 10 GB)
 #   RATE           requests a second (300)
 #   PHASE_SECONDS  the length of a phase without changes (30)
-#   PORT_BASE      the first client port (17301); the script uses five ports from there, and those 1000, 2000 and 10000
+#   PORT_BASE      the first client port (17301); the script uses eight ports from there, and those 1000, 2000 and 10000
 #                  above
+#   CONTROL_KEYS   the number of keys in the second cluster (100000); 0 for no such cluster
 #   PACE           topology.max-bytes-per-second (20MiB)
 #   NEW_CORES      the cores of the nodes that join (the last core); the other nodes and the load use the rest.
 #                  "all" lets every process use all cores
@@ -49,7 +52,7 @@ seconds=${PHASE_SECONDS:-30}
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/torc-topology.XXXXXX")
-load=
+load= control=
 clean() {
   kill -9 ${load:+"$load"} $(jobs -p) 2>/dev/null || true
   wait 2>/dev/null || true
@@ -71,10 +74,10 @@ fi
 processes=()
 start() {
   local number=$1 on=(${on_rest[@]+"${on_rest[@]}"})
-  ((number < 3)) || on=(${on_new[@]+"${on_new[@]}"})
+  ((number < 3 || number > 4)) || on=(${on_new[@]+"${on_new[@]}"})
   shift
   ${on[@]+"${on[@]}"} "$torc" "$@" --name "n$((number + 1))" --port $((base + number)) --data "$work/n$((number + 1))" \
-    --set "topology.max-bytes-per-second=${PACE:-20MiB}" >>"$work/n$((number + 1)).log" 2>&1 3>&- &
+    --set "topology.max-bytes-per-second=${PACE:-20MiB}" >>"$work/n$((number + 1)).log" 2>&1 3>&- 4>&- &
   processes[number]=$!
 }
 
@@ -132,6 +135,43 @@ moved() {
 
 phase() {
   echo "$1" >&3
+  [[ -z $control ]] || echo "$1" >&4
+}
+
+# Founds a cluster of this node and the next two.
+found() {
+  local number seeds="127.0.0.1:$((base + $1)),127.0.0.1:$((base + $1 + 1)),127.0.0.1:$((base + $1 + 2))"
+  for number in 0 1 2; do
+    start $(($1 + number)) server --seeds "$seeds" --expect 3
+  done
+}
+
+# Starts a load, which reads the names of the phases from a pipe.
+generate() { # name ports keys [samples]
+  mkfifo "$work/$1.phases"
+  ${on_rest[@]+"${on_rest[@]}"} "$java" -Xmx512m "$here/LatencyUnderLoad.java" phases "$2" "$3" "$bytes" \
+    "${RATE:-300}" "$seconds" "${@:4}" <"$work/$1.phases" >"$work/$1" 2>&1 3>&- &
+}
+
+await_warm() { # name process
+  until grep -q warm "$work/$1"; do
+    kill -0 "$2" || { cat "$work/$1"; exit 1; }
+    sleep 0.5
+  done
+}
+
+# Prints the greater p99 of GET and SET in each phase, for both clusters.
+compare() {
+  awk '/ requests +p50 / {
+    if ($(NF - 14) == "GET") phase[FILENAME]++
+    i = phase[FILENAME]
+    name[i] = substr($0, 1, 16)
+    if ($(NF - 7) > p99[FILENAME == ARGV[1], i]) p99[FILENAME == ARGV[1], i] = $(NF - 7)
+  } END {
+    for (i = 1; i in name; i++)
+      printf "%s p99 %.1f ms, %.2f times the %.1f ms of the cluster that does not change\n", name[i], p99[1, i],
+        p99[1, i] / p99[0, i], p99[0, i]
+  }' "$work/load" "$work/control"
 }
 
 grow() {
@@ -183,28 +223,33 @@ replace() {
 
 "$torc" server --help >/dev/null
 export TORC_SKIP_BUILD=1 TORC_ENGINE_BLOCK_CACHE=${TORC_ENGINE_BLOCK_CACHE:-256MiB}
-seeds="127.0.0.1:$base,127.0.0.1:$((base + 1)),127.0.0.1:$((base + 2))"
-for number in 0 1 2; do
-  start "$number" server --seeds "$seeds" --expect 3
-done
+found 0
 ports="$base,$((base + 1))"
 [[ ${1-} == replace ]] || ports+=",$((base + 2))"
-mkfifo "$work/phases"
-${on_rest[@]+"${on_rest[@]}"} "$java" -Xmx512m "$here/LatencyUnderLoad.java" phases "$ports" "$count" "$bytes" \
-  "${RATE:-300}" "$seconds" ${SAMPLES:+"$SAMPLES"} <"$work/phases" >"$work/load" 2>&1 &
+generate load "$ports" "$count" ${SAMPLES:+"$SAMPLES"}
 load=$!
-exec 3>"$work/phases"
-until grep -q warm "$work/load"; do
-  kill -0 "$load" || { cat "$work/load"; exit 1; }
-  sleep 0.5
-done
+exec 3>"$work/load.phases"
+if ((${CONTROL_KEYS:=100000} > 0)); then
+  found 5
+  generate control "$((base + 5)),$((base + 6)),$((base + 7))" "$CONTROL_KEYS"
+  control=$!
+  exec 4>"$work/control.phases"
+  await_warm control "$control"
+fi
+await_warm load "$load"
 look 0 1 2
+sleep "$seconds"
+phase ""
 sleep "$seconds"
 phase "three nodes"
 "${1:-grow}"
-exec 3>&-
+exec 3>&- 4>&-
 status=0
 wait "$load" || status=$?
 load=
 cat "$work/load" "$work/moved"
+if [[ -n $control ]]; then
+  wait "$control" || status=$?
+  compare
+fi
 exit "$status"

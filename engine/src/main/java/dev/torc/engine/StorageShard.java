@@ -14,14 +14,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only thread that reads and writes the slots of a shard, so requests need no lock. Event loops put batches into
+ * The only thread that writes the slots of a shard and reads them from the disk. Event loops put batches into
  * its queue. The thread takes all waiting batches up to a limit, performs them as one with a single commit, and answers
  * each batch. Under load the batches grow, and the cost of each step falls. Between batches the thread removes expired
  * values, and reads records again where counts or trees are missing.
+ *
+ * <p>
+ * While the thread is idle, an event loop reads cached records itself. To wake a thread and to be woken by it costs
+ * more than such reads.
  *
  * <p>
  * Background batches have their own queue. The thread takes one of them when there are no requests. So a request waits
@@ -54,6 +59,8 @@ public final class StorageShard {
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
+  /** Held by the thread that uses the store. The shard's own thread releases it only while it is idle. */
+  private final ReentrantLock inUse = new ReentrantLock();
   private final AtomicLong idleMillis = new AtomicLong();
   private final ArrayDeque<StepBatch> taken = new ArrayDeque<>();
   private final HeldWrites held = new HeldWrites();
@@ -86,6 +93,27 @@ public final class StorageShard {
    * @return false if too many steps wait or the shard has stopped. Then no step is performed, and there is no callback
    */
   public boolean submit(StepBatch batch) {
+    var first = performCached(batch);
+    if (first.size() < batch.steps().size()) {
+      return enqueue(batch.after(first));
+    }
+    batch.onAnswers().accept(first);
+    return true;
+  }
+
+  /** The answers to the first steps that the calling thread can perform. No step passes one that waits. */
+  private List<StoreAnswer> performCached(StepBatch batch) {
+    if (batch.isBackground() || !StepBatch.isReadOnly(batch.steps().getFirst()) || !parked.get() || !inUse.tryLock()) {
+      return List.of();
+    }
+    try {
+      return queue.isEmpty() && !stopping ? store.performCached(batch.steps(), host.time().get()) : List.of();
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  private boolean enqueue(StepBatch batch) {
     int steps = batch.steps().size();
     int before = queuedSteps.getAndAdd(steps);
     long bytes = queuedBytes.addAndGet(batch.bytes());
@@ -149,6 +177,7 @@ public final class StorageShard {
   }
 
   private void run() {
+    inUse.lock();
     try {
       while (!stopping || queuedSteps.get() > 0) {
         boolean busy = takeBatches();
@@ -162,6 +191,8 @@ public final class StorageShard {
       }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
+    } finally {
+      inUse.unlock();
     }
   }
 
@@ -282,7 +313,10 @@ public final class StorageShard {
     parked.set(true);
     long from = host.time().get().steadyMillis();
     if (queue.isEmpty() && background.isEmpty() && !stopping) {
-      LockSupport.parkNanos(this, (held.isEmpty() ? ExpirySweep.EVERY_MILLIS : HeldWrites.RETRY_MILLIS) * 1_000_000);
+      long millis = held.isEmpty() ? ExpirySweep.EVERY_MILLIS : HeldWrites.RETRY_MILLIS;
+      inUse.unlock();
+      LockSupport.parkNanos(this, millis * 1_000_000);
+      inUse.lock();
     }
     idleMillis.addAndGet(host.time().get().steadyMillis() - from);
     held.onPause();

@@ -125,12 +125,12 @@ public final class ElementScan {
   /** The record of the key with a page of its elements, without those that a deletion of the whole key has removed. */
   static HeldPage page(FetchPage fetch, RecordCache cache, Tables tables) throws RocksDBException {
     var own = record(fetch.key(), cache, tables);
+    var cached = cachedPage(fetch, own, cache);
+    if (cached != null) {
+      return cached;
+    }
     var deleted = own.deleted(0);
     var page = fetch.page();
-    var cached = page.fromPlace() == 0 ? cache.elements(fetch.key(), page.type(), deleted) : null;
-    if (cached != null && cached.size() <= page.limit()) {
-      return new HeldPage(own.withElements(cached), Key.LAST_PLACE);
-    }
     var found = new ArrayList<Element>();
     int lastPlace = list(fetch, deleted, tables, found);
     found.sort(Comparator.comparing(Element::id));
@@ -138,6 +138,19 @@ public final class ElementScan {
       cache.putElements(fetch.key(), page.type(), deleted, found);
     }
     return new HeldPage(own.withElements(found), lastPlace);
+  }
+
+  /**
+   * As {@link #page}; null if the cache does not have it.
+   *
+   * @param own the record of the key
+   */
+  public static HeldPage cachedPage(FetchPage fetch, StoredRecord own, RecordCache cache) {
+    var page = fetch.page();
+    var cached = page.fromPlace() == 0 ? cache.elements(fetch.key(), page.type(), own.deleted(0)) : null;
+    return cached != null && cached.size() <= page.limit()
+        ? new HeldPage(own.withElements(cached), Key.LAST_PLACE)
+        : null;
   }
 
   /** Returns where the page ends. */

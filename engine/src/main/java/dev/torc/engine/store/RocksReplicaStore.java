@@ -39,7 +39,7 @@ import java.util.random.RandomGenerator;
 import org.rocksdb.RocksDBException;
 
 /**
- * Implements the port {@link ReplicaStore} on RocksDB, for the slots of one shard and on one thread. Steps on keys are
+ * Implements the port {@link ReplicaStore} on RocksDB, for the slots of one shard and on one thread at a time. Steps on keys are
  * performed in runs ({@link StepRun}), each committed as one batch. A scan or a count ends a run, because it reads
  * committed data. Scans and counts cover the slots of all shards.
  *
@@ -64,6 +64,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final SlotRun slotRun;
   private final SalvageRun salvaging;
   private final Listings listings;
+  private final CachedReads cached;
   private final CollectionCounts collections;
   private Moment now = new Moment(0, 0);
   private int opening;
@@ -88,6 +89,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.slotRun = new SlotRun(database, sync, actors, hot, unsettled);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
     this.listings = new Listings(database, hot, meters);
+    this.cached = new CachedReads(hot, this, meters);
   }
 
   @Override
@@ -121,6 +123,33 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       database.leave();
     }
     return answers;
+  }
+
+  /**
+   * Performs the first steps, as long as they only read what the cache holds. This never waits, so an event loop may
+   * call it.
+   */
+  public List<StoreAnswer> performCached(List<StoreStep> steps, Moment at) {
+    if (database.tryEnter() == null) {
+      return List.of();
+    }
+    try {
+      now = at;
+      var ring = database.ring();
+      var answers = new ArrayList<StoreAnswer>(steps.size());
+      for (var step : opening == database.opening() ? steps : List.<StoreStep>of()) {
+        var answer = EpochStep.isOutdated(step, ring) ? null : cached.answer(EpochStep.within(step));
+        if (answer == null) {
+          break;
+        }
+        answers.add(answer);
+      }
+      meters.steps.add(answers.size());
+      meters.batches.add(answers.size() / steps.size());
+      return answers;
+    } finally {
+      database.leave();
+    }
   }
 
   /**

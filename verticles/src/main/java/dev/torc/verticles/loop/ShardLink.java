@@ -111,7 +111,7 @@ final class ShardLink {
     }
   }
 
-  /** Runs on the thread of the shard. */
+  /** Runs on the thread of the shard, or on this loop if the cache had all answers. */
   private void answer(long[] batchTickets, List<StoreAnswer> done) {
     try {
       context.runOnContext(nothing -> answers.accept(batchTickets, done));

@@ -1,0 +1,60 @@
+package dev.torc.engine.store;
+
+import dev.torc.cluster.storage.StepContext;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Element;
+import dev.torc.engine.scan.ElementScan;
+import dev.torc.engine.scan.StoreMeters;
+import java.util.ArrayList;
+
+/** Answers reads whose records are all in the cache. Such a read never waits for the disk. */
+final class CachedReads {
+  private final HotRecords hot;
+  private final StepContext context;
+  private final StoreMeters meters;
+
+  CachedReads(HotRecords hot, StepContext context, StoreMeters meters) {
+    this.hot = hot;
+    this.context = context;
+    this.meters = meters;
+  }
+
+  /** Null if the step is no such read. */
+  StoreAnswer answer(StoreStep step) {
+    return switch (step) {
+      case StoreStep.Fetch fetch -> answer(fetch);
+      case StoreStep.FetchPage fetch -> answer(fetch);
+      default -> null;
+    };
+  }
+
+  private StoreAnswer answer(StoreStep.Fetch fetch) {
+    var record = hot.record(fetch.key());
+    if (record == null) {
+      return null;
+    }
+    if (!fetch.elements().isEmpty()) {
+      var elements = new ArrayList<Element>(fetch.elements().size());
+      for (var id : fetch.elements()) {
+        var element = hot.record(fetch.key().element(id));
+        if (element == null) {
+          return null;
+        }
+        elements.add(new Element(id, element));
+      }
+      record = record.withElements(elements);
+    }
+    meters.hotHits.add(1 + fetch.elements().size());
+    return fetch.apply(record, context).answer();
+  }
+
+  private StoreAnswer answer(StoreStep.FetchPage fetch) {
+    var own = hot.record(fetch.key());
+    var page = own == null ? null : ElementScan.cachedPage(fetch, own, hot);
+    return page == null
+        ? null
+        : StoreAnswer.HeldUnsettled.of(StoreAnswer.CatchingUp.unless(fetch.key().slot(), context, page),
+            context.unsettled(fetch.key()));
+  }
+}
