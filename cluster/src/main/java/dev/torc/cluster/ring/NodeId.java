@@ -11,6 +11,17 @@ public record NodeId(long value) implements Comparable<NodeId> {
     return Long.compareUnsigned(value, other.value);
   }
 
+  /** Each request compares many ids, and Java's first compiler does not inline the method that a record has. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof NodeId that && value == that.value;
+  }
+
+  @Override
+  public int hashCode() {
+    return Long.hashCode(value);
+  }
+
   @Override
   public String toString() {
     return String.format("%016x", value);

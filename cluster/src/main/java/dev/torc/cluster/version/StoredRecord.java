@@ -394,11 +394,15 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    * @param deleted as the key's record says it
    */
   public StoredRecord keepingHidden(StoredRecord before, VersionVector deleted) {
-    if (before.siblings.stream().noneMatch(it -> it.content().isHidden(deleted))) {
+    var kept = new ArrayList<>(siblings);
+    for (var sibling : before.siblings) {
+      if (sibling.content().isHidden(deleted) && !siblings.contains(sibling)) {
+        kept.add(sibling);
+      }
+    }
+    if (kept.size() == siblings.size()) {
       return this;
     }
-    var kept = new ArrayList<>(siblings);
-    before.siblings.stream().filter(it -> it.content().isHidden(deleted) && !siblings.contains(it)).forEach(kept::add);
     kept.sort(Comparator.comparing(Sibling::dot));
     return new StoredRecord(version, kept, elements);
   }
@@ -433,6 +437,9 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    * expired.
    */
   public StoredRecord collapseExpired(long wallMillis) {
+    if (siblings.size() == 1 && !siblings.getFirst().content().isExpired(wallMillis)) {
+      return this;
+    }
     boolean any = false;
     var counted = siblings.size() > 1 && hasCounts() ? counted(wallMillis) : null;
     var collapsed = new ArrayList<Sibling>(siblings.size());

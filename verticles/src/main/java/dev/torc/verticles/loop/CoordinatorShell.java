@@ -10,6 +10,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
@@ -35,6 +36,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final List<Consumer<Outcome>> waiting = new ArrayList<>();
   private int[] freePlaces = new int[64];
   private int free;
+  /** When the last request began. */
+  private Moment requested = SystemClock.now();
   private int format = Format.FIRST;
 
   /** @param announce receives each event, on the loop */
@@ -64,7 +67,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   /** Starts a request. Its outcome arrives once, on this loop. */
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
-    perform(coordinator.onRequest(placeFor(outcome), request, SystemClock.now()));
+    requested = SystemClock.after(requested);
+    perform(coordinator.onRequest(placeFor(outcome), request, requested));
   }
 
   /** Starts all requests at once. The outcome of each arrives once, on this loop, with its place in the list. */

@@ -11,6 +11,12 @@ public final class SystemClock {
     return System.nanoTime();
   }
 
+  /** As {@link #now}, but within one millisecond of steady time the wall clock is read only once. */
+  public static Moment after(Moment last) {
+    long steadyMillis = nanos() / 1_000_000;
+    return steadyMillis == last.steadyMillis() ? last : new Moment(steadyMillis, System.currentTimeMillis());
+  }
+
   public static Moment now() {
     return new Moment(nanos() / 1_000_000, System.currentTimeMillis());
   }
