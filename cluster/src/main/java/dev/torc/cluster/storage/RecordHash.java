@@ -3,7 +3,9 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Murmur3;
 import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
+import java.util.List;
 
 /**
  * A 64-bit hash of a key, its version vector and the dots of its siblings. A dot is never used for two writes. So
@@ -21,9 +23,25 @@ public final class RecordHash {
     if (record.isEmpty()) {
       return NONE;
     }
-    var version = record.version();
     long hash = key.position() ^ (long) key.slot() << 48;
-    hash = key.database() == 0 ? hash : Murmur3.mix(hash ^ key.database());
+    return of(key.database() == 0 ? hash : Murmur3.mix(hash ^ key.database()), record);
+  }
+
+  /** The hash of these elements in this order. It also tells a value from the tombstone that has replaced it. */
+  public static long of(List<Element> elements) {
+    long hash = NONE;
+    for (var element : elements) {
+      hash = of(with(hash, Key.place(element.id())), element.record());
+      for (var sibling : element.record().siblings()) {
+        hash = sibling.content().isTombstone() ? with(hash, sibling.dot().hlc()) : hash;
+      }
+    }
+    return hash;
+  }
+
+  private static long of(long first, StoredRecord record) {
+    var version = record.version();
+    long hash = first;
     for (int i = 0; i < version.size(); i++) {
       hash = Murmur3.mix(Murmur3.mix(hash ^ version.actorAt(i)) ^ version.hlcAt(i));
     }

@@ -8,8 +8,8 @@ import java.util.List;
 
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
-    StoreAnswer.HeldPage, StoreAnswer.HeldRange, StoreAnswer.HeldUnsettled, StoreAnswer.Stored, StoreAnswer.Merged,
-    StoreAnswer.Page,
+    StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, StoreAnswer.HeldUnsettled,
+    StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Moved, AcceptorAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
 
@@ -32,6 +32,13 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   record HeldPage(StoredRecord record, int lastPlace) implements StoreAnswer {}
 
   /**
+   * Answers a fetch of a page that has more elements than its limit: the record without them.
+   *
+   * @param sum of the elements ({@link RecordHash#of(List)})
+   */
+  record HeldPageSum(StoredRecord record, int lastPlace, long sum) implements StoreAnswer {}
+
+  /**
    * Answers a fetch of a range with the record and the elements that were asked for by their ids.
    *
    * @param others what the replica holds of all other elements
@@ -52,7 +59,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     private static boolean fits(StoreAnswer content) {
       return content instanceof Held || content instanceof HeldVersion || content instanceof HeldPage
-          || content instanceof HeldRange;
+          || content instanceof HeldPageSum || content instanceof HeldRange;
     }
 
     /** The answer to a read, with the locks of its key if there are any. */

@@ -21,6 +21,7 @@ import dev.torc.protocol.command.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One step that a replica's store performs. It is data that can be sent, with its own pure code, so every store runs
@@ -49,6 +50,15 @@ public sealed interface StoreStep
   /** Bytes of the values that the step carries. */
   default long valueBytes() {
     return 0;
+  }
+
+  /** A store asks for the ids of each step several times, and most steps have none or one. */
+  private static <E> List<Bytes> ids(List<E> elements, Function<E, Bytes> id) {
+    return switch (elements.size()) {
+      case 0 -> List.of();
+      case 1 -> List.of(id.apply(elements.getFirst()));
+      default -> elements.stream().map(id).toList();
+    };
   }
 
   /** A step on one key, and possibly on elements of its collection. */
@@ -122,8 +132,23 @@ public sealed interface StoreStep
     public boolean isReadOnly() { return true; }
   }
 
-  /** Reads a record with a page of its elements. Answered with {@link StoreAnswer.HeldPage}. */
-  record FetchPage(Key key, Selected.Page page) implements StoreStep {}
+  /**
+   * Reads a record with a page of its elements.
+   *
+   * @param mostSent if the page has more elements, the answer contains only their sum
+   */
+  record FetchPage(Key key, Selected.Page page, int mostSent) implements StoreStep {
+    public FetchPage(Key key, Selected.Page page) {
+      this(key, page, Fetch.NO_LIMIT);
+    }
+
+    /** @param own the record of the key */
+    public StoreAnswer answer(StoredRecord own, List<Element> found, int lastPlace) {
+      return found.size() <= mostSent
+          ? new StoreAnswer.HeldPage(own.withElements(found), lastPlace)
+          : new StoreAnswer.HeldPageSum(own, lastPlace, RecordHash.of(found));
+    }
+  }
 
   /** Reads a record with a survey of its elements. Answered with {@link StoreAnswer.HeldRange}. */
   record FetchRange(Key key, Selected.Range range) implements StoreStep {}
@@ -158,7 +183,7 @@ public sealed interface StoreStep
 
     @Override
     public List<Bytes> elements() {
-      return writes.stream().map(ElementWrite::id).toList();
+      return ids(writes, ElementWrite::id);
     }
 
     @Override
@@ -357,9 +382,7 @@ public sealed interface StoreStep
   record Merge(Key key, StoredRecord incoming) implements OnKey {
     @Override
     public List<Bytes> elements() {
-      return incoming.elements().isEmpty()
-          ? List.of()
-          : incoming.elements().stream().map(Element::id).toList();
+      return ids(incoming.elements(), Element::id);
     }
 
     /** The other replica has seen the sibling and replaced it. If it still has that write, the value stays. */

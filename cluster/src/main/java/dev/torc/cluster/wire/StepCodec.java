@@ -71,6 +71,7 @@ final class StepCodec {
   private static final int HELD_UNSETTLED = 24;
   private static final int HELD_PAGE = 25;
   private static final int HELD_RANGE = 26;
+  private static final int HELD_PAGE_SUM = 27;
 
   private static final int LIVE = 1;
   /** From format 2 on. */
@@ -87,7 +88,7 @@ final class StepCodec {
       case StoreStep.Fetch fetch -> writeIds(fetch.elements(),
           out.u8(FETCH_ELEMENTS).key(fetch.key()).varint(fetch.valueLimitBytes()).bool(fetch.withLocks()));
       case StoreStep.FetchPage fetch -> out.u8(FETCH_PAGE).key(fetch.key()).u8(fetch.page().type().ordinal())
-          .varint(fetch.page().fromPlace()).varint(fetch.page().limit());
+          .varint(fetch.page().fromPlace()).varint(fetch.page().limit()).varint(fetch.mostSent());
       case StoreStep.FetchRange fetch -> SurveyCodec.write(fetch.range(), out.u8(FETCH_RANGE).key(fetch.key()));
       case StoreStep.Merge merge -> {
         out.u8(MERGE).key(merge.key());
@@ -121,7 +122,7 @@ final class StepCodec {
       case FETCH -> new StoreStep.Fetch(in.key(), in.intVarint());
       case FETCH_WITH_LOCKS -> new StoreStep.Fetch(in.key(), in.intVarint(), true);
       case FETCH_ELEMENTS -> new StoreStep.Fetch(in.key(), in.intVarint(), in.bool(), readIds(in));
-      case FETCH_PAGE -> new StoreStep.FetchPage(in.key(), readPage(in));
+      case FETCH_PAGE -> new StoreStep.FetchPage(in.key(), readPage(in), in.intVarint());
       case FETCH_RANGE -> new StoreStep.FetchRange(in.key(), SurveyCodec.readRange(in));
       case MERGE -> new StoreStep.Merge(in.key(), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
@@ -197,6 +198,10 @@ final class StepCodec {
       case StoreAnswer.HeldVersion held ->
         RecordCodec.writeVersion(held.version(), out.u8(HELD_VERSION).varint(held.siblings()));
       case StoreAnswer.HeldPage held -> RecordCodec.write(held.record(), out.u8(HELD_PAGE).varint(held.lastPlace()));
+      case StoreAnswer.HeldPageSum held -> {
+        RecordCodec.write(held.record(), out.u8(HELD_PAGE_SUM));
+        out.varint(held.lastPlace()).i64(held.sum());
+      }
       case StoreAnswer.HeldRange held -> {
         RecordCodec.write(held.record(), out.u8(HELD_RANGE));
         SurveyCodec.write(held.others(), out);
@@ -247,6 +252,7 @@ final class StepCodec {
         int lastPlace = in.intVarint();
         yield new StoreAnswer.HeldPage(RecordCodec.read(in), lastPlace);
       }
+      case HELD_PAGE_SUM -> new StoreAnswer.HeldPageSum(RecordCodec.read(in), in.intVarint(), in.i64());
       case HELD_RANGE -> new StoreAnswer.HeldRange(RecordCodec.read(in), SurveyCodec.readSurvey(in));
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(readKeys(in), readPoint(in));

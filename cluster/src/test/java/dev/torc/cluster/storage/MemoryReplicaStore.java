@@ -345,7 +345,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     }
     found.sort(Comparator.comparing(Element::id));
     return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this,
-        new StoreAnswer.HeldPage(held(fetch.key()).withElements(found), lastPlace));
+        fetch.answer(held(fetch.key()), found, lastPlace));
   }
 
   private StoreAnswer fetched(StoreStep.FetchRange fetch) {

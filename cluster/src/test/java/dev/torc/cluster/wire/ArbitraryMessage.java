@@ -160,7 +160,8 @@ final class ArbitraryMessage {
           random.nextBoolean(), random.nextInt(99), random.nextInt(99), ids()));
       case 13 -> new StoreStep.Fetch(key(), random.nextInt(1 << 20), random.nextBoolean(), ids());
       case 12 -> new StoreStep.FetchPage(key(),
-          new Selected.Page(ValueType.HASH, random.nextInt(Key.LAST_PLACE), 1 + random.nextInt(9_999)));
+          new Selected.Page(ValueType.HASH, random.nextInt(Key.LAST_PLACE), 1 + random.nextInt(9_999)),
+          random.nextInt(99));
       case 11 -> slotStep();
       case 7 -> hintStep();
       case 9 -> reaping();
@@ -212,7 +213,8 @@ final class ArbitraryMessage {
       case 14 ->
         new StoreAnswer.HeldUnsettled(new StoreAnswer.Held(storedRecord()), new ArbitraryStrong(random).unsettled());
       case 15 -> random.nextBoolean()
-          ? new StoreAnswer.HeldPage(withElements(), random.nextInt(Key.LAST_PLACE + 1))
+          ? new StoreStep.FetchPage(key(), new Selected.Page(ValueType.SET, 0, 1), random.nextInt(3))
+              .answer(storedRecord(), withElements().elements(), random.nextInt(Key.LAST_PLACE + 1))
           : new StoreAnswer.HeldRange(withElements(), new Survey(random.nextBoolean(), number(),
               random.nextInt(1 << 30), list(() -> new Element(bytes(), storedRecord())), place(), ids()));
       case 1 -> new StoreAnswer.HeldVersion(storedRecord().version(), random.nextInt(200));

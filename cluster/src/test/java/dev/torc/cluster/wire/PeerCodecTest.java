@@ -57,7 +57,7 @@ class PeerCodecTest {
         "Perform of an epoch", "Performed Abstained",
         "Performed Accepted", "Performed CatchingUp", "Performed Compared", "Performed Confirmed",
         "Performed Counted", "Performed Digested", "Performed Failed", "Performed Held", "Performed HeldPage",
-        "Performed HeldRange",
+        "Performed HeldPageSum", "Performed HeldRange",
         "Performed HeldUnsettled",
         "Performed HeldVersion",
         "Performed Inspected", "Performed Merged", "Performed Moved", "Performed Nacked", "Performed Page",

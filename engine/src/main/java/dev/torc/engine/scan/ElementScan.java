@@ -3,7 +3,7 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.Selected;
-import dev.torc.cluster.storage.StoreAnswer.HeldPage;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.HeldRange;
 import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.storage.StoreStep.FetchRange;
@@ -123,9 +123,9 @@ public final class ElementScan {
   }
 
   /** The record of the key with a page of its elements, without those that a deletion of the whole key has removed. */
-  static HeldPage page(FetchPage fetch, RecordCache cache, Tables tables) throws RocksDBException {
+  static StoreAnswer page(FetchPage fetch, RecordCache cache, Tables tables) throws RocksDBException {
     var own = record(fetch.key(), cache, tables);
-    var cached = cachedPage(fetch, own, cache);
+    var cached = cache.page(fetch, own);
     if (cached != null) {
       return cached;
     }
@@ -137,20 +137,7 @@ public final class ElementScan {
     if (page.fromPlace() == 0 && lastPlace == Key.LAST_PLACE) {
       cache.putElements(fetch.key(), page.type(), deleted, found);
     }
-    return new HeldPage(own.withElements(found), lastPlace);
-  }
-
-  /**
-   * As {@link #page}; null if the cache does not have it.
-   *
-   * @param own the record of the key
-   */
-  public static HeldPage cachedPage(FetchPage fetch, StoredRecord own, RecordCache cache) {
-    var page = fetch.page();
-    var cached = page.fromPlace() == 0 ? cache.elements(fetch.key(), page.type(), own.deleted(0)) : null;
-    return cached != null && cached.size() <= page.limit()
-        ? new HeldPage(own.withElements(cached), Key.LAST_PLACE)
-        : null;
+    return fetch.answer(own, found, lastPlace);
   }
 
   /** Returns where the page ends. */

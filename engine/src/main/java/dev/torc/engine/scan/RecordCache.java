@@ -1,6 +1,8 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.collection.ValueType;
@@ -19,12 +21,16 @@ public interface RecordCache {
   void putRecord(Key key, byte[] onDisk);
 
   /**
-   * All elements of a small collection, ascending; null if they are not cached.
+   * The answer if the page has all elements of a small collection; null if they are not cached.
+   *
+   * @param own the record of the key
+   */
+  StoreAnswer page(FetchPage fetch, StoredRecord own);
+
+  /**
+   * The list stays until an element of the collection changes. A large one is not kept.
    *
    * @param deleted by the record of the key. The list lacks the elements that it covers
    */
-  List<Element> elements(Key collection, ValueType type, VersionVector deleted);
-
-  /** The list stays until an element of the collection changes. A large one is not kept. */
   void putElements(Key collection, ValueType type, VersionVector deleted, List<Element> all);
 }

@@ -1,12 +1,14 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Element;
-import dev.torc.engine.scan.ElementScan;
 import dev.torc.engine.scan.StoreMeters;
 import java.util.ArrayList;
+import java.util.List;
 
 /** Answers reads whose records are all in the cache. Such a read never waits for the disk. */
 final class CachedReads {
@@ -20,8 +22,22 @@ final class CachedReads {
     this.meters = meters;
   }
 
+  /** The answers to the first steps, up to one that is no such read. */
+  List<StoreAnswer> answers(List<StoreStep> steps, Ring ring) {
+    var answers = new ArrayList<StoreAnswer>(steps.size());
+    for (int i = 0, loaded = 0; i < steps.size(); i++) {
+      loaded = i < loaded ? loaded : hot.load(steps, i);
+      var answer = EpochStep.isOutdated(steps.get(i), ring) ? null : answer(EpochStep.within(steps.get(i)));
+      if (answer == null) {
+        break;
+      }
+      answers.add(answer);
+    }
+    return answers;
+  }
+
   /** Null if the step is no such read. */
-  StoreAnswer answer(StoreStep step) {
+  private StoreAnswer answer(StoreStep step) {
     return switch (step) {
       case StoreStep.Fetch fetch -> answer(fetch);
       case StoreStep.FetchPage fetch -> answer(fetch);
@@ -51,7 +67,7 @@ final class CachedReads {
 
   private StoreAnswer answer(StoreStep.FetchPage fetch) {
     var own = hot.record(fetch.key());
-    var page = own == null ? null : ElementScan.cachedPage(fetch, own, hot);
+    var page = own == null ? null : hot.page(fetch, own);
     return page == null
         ? null
         : StoreAnswer.HeldUnsettled.of(StoreAnswer.CatchingUp.unless(fetch.key().slot(), context, page),

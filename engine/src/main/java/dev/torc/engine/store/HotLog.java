@@ -38,6 +38,9 @@ final class HotLog {
   private static final int BYTES_PER_PLACE = 64;
   /** The number of places in a bucket. A bucket fits in one cache line of the processor. */
   private static final int WAYS = 8;
+  private static final int LINE_BYTES = 64;
+  /** The most keys of one {@link #load}. */
+  static final int LOADED_KEYS = 64;
   private static final int TAG_SHIFT = 52;
   private static final long TAG = (1L << Long.SIZE - TAG_SHIFT) - 1;
   private static final long PLACE = (1L << TAG_SHIFT) - 1;
@@ -49,8 +52,15 @@ final class HotLog {
    */
   private final long[] places;
   private final byte[][] chunks;
+  private final long[] found = new long[LOADED_KEYS];
+  /** A power of two. */
   private final int chunkUnits;
+  private final int chunkShift;
   private long head = 1;
+  /** The first unit that the head has not overwritten. */
+  private long tail;
+  /** What {@link #load} has read. Without a use, the compiler would remove the reads. */
+  private long loaded;
 
   /**
    * @param maxBytes heap that the cache uses at most, without the headers of the arrays. The index takes an eighth of
@@ -60,6 +70,7 @@ final class HotLog {
     places = new long[(int) Math.min(1 << 30, Math.max(WAYS, Long.highestOneBit(maxBytes / BYTES_PER_PLACE)))];
     long chunkBytes = Math.min(LARGEST_CHUNK_BYTES, Long.highestOneBit(maxBytes / FEWEST_CHUNKS));
     chunkUnits = (int) (chunkBytes / UNIT);
+    chunkShift = Integer.numberOfTrailingZeros(chunkUnits);
     chunks = new byte[chunkUnits == 0 ? 0 : (int) ((maxBytes - (long) Long.BYTES * places.length) / chunkBytes)][];
   }
 
@@ -83,6 +94,40 @@ final class HotLog {
     int from = offset(place);
     int bytesFrom = from + HEAD + keyBytes(chunk, from);
     return new ByteReader(chunk, bytesFrom, bytesFrom + valueBytes(chunk, from));
+  }
+
+  /**
+   * Brings the entries of these keys into the processor's cache. A single {@link #find} waits for the memory twice.
+   * Here no read depends on the one before, so the processor waits for many of them at once.
+   */
+  void load(int kind, Key[] keys, int count) {
+    long sum = loaded;
+    for (int i = 0; i < count; i++) {
+      int bucket = bucket(kind, keys[i]);
+      sum += places[bucket] + places[bucket + WAYS - 1];
+    }
+    for (int i = 0; i < count; i++) {
+      found[i] = tagged(kind, keys[i]);
+    }
+    for (int i = 0; i < count; i++) {
+      if (isThere(found[i])) {
+        var chunk = chunk(found[i] & PLACE);
+        int from = offset(found[i] & PLACE);
+        sum += chunk[from] + chunk[from + LINE_BYTES & chunk.length - 1] + chunk[from + 2 * LINE_BYTES & chunk.length - 1];
+      }
+    }
+    loaded = sum;
+  }
+
+  /** A place with the tag of the key; 0 if there is none. */
+  private long tagged(int kind, Key key) {
+    int bucket = bucket(kind, key);
+    long tag = tag(key);
+    long tagged = 0;
+    for (int i = bucket; i < bucket + WAYS; i++) {
+      tagged = places[i] >>> TAG_SHIFT == tag ? Math.max(tagged, places[i]) : tagged;
+    }
+    return tagged;
   }
 
   void put(int kind, Key key, byte[] bytes) {
@@ -166,7 +211,7 @@ final class HotLog {
   }
 
   private boolean isThere(long tagged) {
-    return tagged != 0 && (tagged & PLACE) >= (head / chunkUnits - chunks.length + 1) * chunkUnits;
+    return tagged != 0 && (tagged & PLACE) >= tail;
   }
 
   private boolean isAt(long place, int kind, Key key) {
@@ -235,14 +280,15 @@ final class HotLog {
     }
     long place = head;
     head += units;
+    tail = (head / chunkUnits - chunks.length + 1) * chunkUnits;
     return place;
   }
 
   private byte[] chunk(long place) {
-    return chunks[(int) (place / chunkUnits % chunks.length)];
+    return chunks[(int) ((place >>> chunkShift) % chunks.length)];
   }
 
   private int offset(long place) {
-    return (int) (place % chunkUnits) * UNIT;
+    return ((int) place & chunkUnits - 1) * UNIT;
   }
 }

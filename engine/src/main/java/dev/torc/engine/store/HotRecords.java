@@ -2,6 +2,11 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.RecordHash;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep.FetchPage;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.collection.ValueType;
@@ -41,6 +46,7 @@ public final class HotRecords implements RecordCache {
 
   private final HotLog log;
   private final HotLog outlines;
+  private final Key[] next = new Key[HotLog.LOADED_KEYS];
   private boolean hasCollections;
 
   public HotRecords(long maxBytes) {
@@ -52,6 +58,19 @@ public final class HotRecords implements RecordCache {
   public StoredRecord record(Key key) {
     var found = log.find(RECORD, key);
     return found == null ? null : RecordCodec.read(found);
+  }
+
+  /** Prepares for the next steps, so that {@link #record} finds their records sooner. Returns where they end. */
+  int load(List<StoreStep> steps, int from) {
+    int end = Math.min(steps.size(), from + HotLog.LOADED_KEYS);
+    int count = 0;
+    for (int i = from; i < end; i++) {
+      if (EpochStep.within(steps.get(i)) instanceof StoreStep.OnKey step) {
+        next[count++] = step.key();
+      }
+    }
+    log.load(RECORD, next, count);
+    return end;
   }
 
   /** Null if the state is not cached. */
@@ -70,11 +89,20 @@ public final class HotRecords implements RecordCache {
   }
 
   @Override
-  public List<Element> elements(Key collection, ValueType type, VersionVector deleted) {
-    var found = hasCollections ? log.find(RECORD, collection.element(ALL)) : null;
-    return found != null && found.u8() == type.ordinal() && RecordCodec.readVersion(found).equals(deleted)
-        ? RecordCodec.readElements(found)
-        : null;
+  public StoreAnswer page(FetchPage fetch, StoredRecord own) {
+    var found = hasCollections && fetch.page().fromPlace() == 0 ? log.find(RECORD, fetch.key().element(ALL)) : null;
+    if (found == null || found.u8() != fetch.page().type().ordinal()
+        || !RecordCodec.readVersion(found).equals(own.deleted(0))) {
+      return null;
+    }
+    int count = found.intVarint();
+    long sum = found.i64();
+    if (count > fetch.page().limit()) {
+      return null;
+    }
+    return count > fetch.mostSent()
+        ? new StoreAnswer.HeldPageSum(own, Key.LAST_PLACE, sum)
+        : fetch.answer(own, RecordCodec.readElements(found), Key.LAST_PLACE);
   }
 
   @Override
@@ -86,7 +114,7 @@ public final class HotRecords implements RecordCache {
     if (bytes <= HotLog.LARGEST_BYTES) {
       var out = new ByteWriter((int) bytes + 64).u8(type.ordinal());
       RecordCodec.writeVersion(deleted, out);
-      RecordCodec.writeElements(all, out);
+      RecordCodec.writeElements(all, out.varint(all.size()).i64(RecordHash.of(all)));
       log.put(RECORD, collection.element(ALL), out.toArray());
       hasCollections = true;
     }

@@ -135,15 +135,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     }
     try {
       now = at;
-      var ring = database.ring();
-      var answers = new ArrayList<StoreAnswer>(steps.size());
-      for (var step : opening == database.opening() ? steps : List.<StoreStep>of()) {
-        var answer = EpochStep.isOutdated(step, ring) ? null : cached.answer(EpochStep.within(step));
-        if (answer == null) {
-          break;
-        }
-        answers.add(answer);
-      }
+      var answers = opening == database.opening() ? cached.answers(steps, database.ring()) : List.<StoreAnswer>of();
       meters.steps.add(answers.size());
       meters.batches.add(answers.size() / steps.size());
       return answers;

@@ -43,6 +43,7 @@ import org.rocksdb.RocksDBException;
 public final class StepRun {
   private final Database database;
   private final StepContext context;
+  private final HotRecords hot;
   private final SlotRebuild slots;
   private final ShardCommit commit;
   private final OwedSync owed;
@@ -66,6 +67,7 @@ public final class StepRun {
     this.database = database;
     this.owed = owed;
     this.context = context;
+    this.hot = hot;
     this.slots = slots;
     this.commit = commit;
     this.values = new WorkingSets(hot, meters, database.damage());
@@ -211,7 +213,8 @@ public final class StepRun {
   private void gather(List<StoreStep> steps, int from, int last) {
     clear();
     recordOf.clear();
-    for (int i = from; i < last; i++) {
+    for (int i = from, loaded = from; i < last; i++) {
+      loaded = i < loaded ? loaded : hot.load(steps.subList(0, last), i);
       if (steps.get(i) instanceof HintStep.OnKey step) {
         recordOf.add(null);
         values.hints(step);

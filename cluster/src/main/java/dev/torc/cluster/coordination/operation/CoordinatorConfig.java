@@ -15,10 +15,20 @@ import dev.torc.cluster.version.SiblingLimits;
  * @param siblings limits for the siblings of a key
  * @param hintAfterMillis after this silence of a replica, another node holds a hint for it; at most half of a request's
  *   timeout
+ * @param sumOnlyAboveElements a replica sends a page with more elements only if it is the first one asked; the others
+ *   send their sum
  */
 public record CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, int versionOnlyAboveBytes, int maxOpen,
-    long maxSkewMillis, SiblingLimits siblings, long hintAfterMillis, long maxTimeoutMillis) {
+    long maxSkewMillis, SiblingLimits siblings, long hintAfterMillis, long maxTimeoutMillis, int sumOnlyAboveElements) {
   private static final long HINT_AFTER_MILLIS = 500;
+  /** Fewer elements cost less than the further round trip that different sums need. */
+  private static final int SUM_ONLY_ABOVE_ELEMENTS = 8;
+
+  public CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, int versionOnlyAboveBytes, int maxOpen,
+      long maxSkewMillis, SiblingLimits siblings, long hintAfterMillis, long maxTimeoutMillis) {
+    this(timeoutMillis, speculateAfterMillis, versionOnlyAboveBytes, maxOpen, maxSkewMillis, siblings, hintAfterMillis,
+        maxTimeoutMillis, SUM_ONLY_ABOVE_ELEMENTS);
+  }
 
   public CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, int versionOnlyAboveBytes, int maxOpen,
       long maxSkewMillis) {
@@ -34,7 +44,7 @@ public record CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, i
 
   public CoordinatorConfig {
     if (timeoutMillis < 1 || speculateAfterMillis < 1 || versionOnlyAboveBytes < 0 || maxOpen < 1
-        || maxSkewMillis < 1 || hintAfterMillis < 1 || maxTimeoutMillis < 1) {
+        || maxSkewMillis < 1 || hintAfterMillis < 1 || maxTimeoutMillis < 1 || sumOnlyAboveElements < 0) {
       throw new IllegalArgumentException("a coordinator's limits must be positive");
     }
   }

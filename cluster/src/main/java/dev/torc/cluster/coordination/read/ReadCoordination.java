@@ -43,6 +43,7 @@ import java.util.Optional;
  * <p>
  * <b>Large values</b> cross the network once. The first replica sends its record whatever its size. The others send
  * only the version of a large record. Equal versions mean equal records; if they differ, the record is fetched as well.
+ * The same holds for a page of elements and its sum.
  *
  * <p>
  * <b>A client's context</b> can name writes that the answer must contain. If the merged record lacks one of them, all
@@ -64,8 +65,6 @@ import java.util.Optional;
  */
 public final class ReadCoordination extends Coordination {
   private static final long ASK_AGAIN_MILLIS = 20;
-  /** No value has expired at this time. */
-  private static final long BEGINNING = 0;
 
   private final Request.Read read;
   private final PreferenceList replicas;
@@ -214,7 +213,8 @@ public final class ReadCoordination extends Coordination {
       case Selected.Ids some when isFallback(place) ->
         new HintStep.FetchKept(read.key(), replicas.nodes(), limit, some.ids());
       case Selected.Ids some -> new StoreStep.Fetch(read.key(), limit, locks.matter(), some.ids());
-      case Selected.Page page -> new StoreStep.FetchPage(read.key(), page);
+      case Selected.Page page -> new StoreStep.FetchPage(read.key(), page,
+          whole ? StoreStep.Fetch.NO_LIMIT : context.config().sumOnlyAboveElements());
       case Selected.Range range -> new StoreStep.FetchRange(read.key(), range);
     });
   }
@@ -274,24 +274,10 @@ public final class ReadCoordination extends Coordination {
     if (answer instanceof StoreAnswer.HeldUnsettled held) {
       locks.add(held.unsettled());
     }
-    if (answer.content() instanceof StoreAnswer.Held held) {
-      source.onRecord(held.record(), Key.LAST_PLACE);
-      source.deleted = !isFallback(place) && (readsElements() || held.record().collectionType().isPresent())
-          ? held.record().deleted(BEGINNING)
-          : null;
-      onRecord(place, held.record(), context);
-    } else if (answer.content() instanceof StoreAnswer.HeldPage held) {
-      source.onRecord(held.record(), held.lastPlace());
-      source.deleted = held.record().deleted(BEGINNING);
-      onRecord(place, held.record(), context);
-    } else if (answer.content() instanceof StoreAnswer.HeldRange held) {
-      source.onRecord(held.record(), Key.LAST_PLACE);
-      source.others = held.others();
-      source.deleted = held.record().deleted(BEGINNING);
-      onRecord(place, held.record(), context);
-    } else if (answer.content() instanceof StoreAnswer.HeldVersion held) {
-      source.onVersion(held.version(), held.siblings());
-      onRecord(place, StoredRecord.EMPTY, context);
+    var record = source.take(answer.content(), readsElements(), isFallback(place));
+    if (record != null) {
+      Source.sharePages(sources);
+      onRecord(place, record, context);
     } else if (answer instanceof StoreAnswer.Merged && upToDate != null) {
       onRepaired(place, context);
     } else {
@@ -555,7 +541,7 @@ public final class ReadCoordination extends Coordination {
     if (isAfterWhole || !(read.selected() instanceof Selected.Ids) || merged.collectionType().isEmpty()) {
       return false;
     }
-    var deleted = merged.deleted(BEGINNING);
+    var deleted = merged.deleted(Source.BEGINNING);
     return !deleted.equals(VersionVector.EMPTY) && sources.subList(0, order.size()).stream()
         .anyMatch(source -> source.hasAnswered() && !deleted.equals(source.deleted));
   }
@@ -602,7 +588,7 @@ public final class ReadCoordination extends Coordination {
     if (wasReplacedMeanwhile()) {
       context.end(this);
       var again = new ReadCoordination(sameRead(context), owners(context), target(), context);
-      again.knownDeletion = merged.deleted(BEGINNING);
+      again.knownDeletion = merged.deleted(Source.BEGINNING);
       context.open(again);
       return;
     }
@@ -634,7 +620,7 @@ public final class ReadCoordination extends Coordination {
     if (!readsElements()) {
       return false;
     }
-    var deleted = merged.deleted(BEGINNING);
+    var deleted = merged.deleted(Source.BEGINNING);
     return !deleted.equals(knownDeletion)
         && sources.stream().anyMatch(source -> source.deleted != null && !source.deleted.equals(deleted));
   }
@@ -648,7 +634,7 @@ public final class ReadCoordination extends Coordination {
     for (int i = 0; i < order.size() && read.selected() instanceof Selected.Range; i++) {
       var source = sources.get(i);
       if (answers.hasSucceeded(i) && !answers.isOnlyNext(i) && source.others != null) {
-        if (!source.deleted.equals(merged.deleted(BEGINNING))) {
+        if (!source.deleted.equals(merged.deleted(Source.BEGINNING))) {
           return List.of();
         }
         surveys.add(source.others);

@@ -2,15 +2,21 @@ package dev.torc.cluster.coordination.read;
 
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** A replica or a fallback, and what it has answered. */
 final class Source {
+  /** No value has expired at this time. */
+  static final long BEGINNING = 0;
+
   final NodeId node;
   boolean isFetching;
   /** Whether the last fetch asked for the record whatever its size. */
@@ -23,6 +29,8 @@ final class Source {
   List<Element> elements = List.of();
   /** Where its page of elements ends. */
   int lastPlace = Key.LAST_PLACE;
+  /** The sum of its page, while the elements are not known. */
+  private OptionalLong pageSum = OptionalLong.empty();
   /** Of the elements that the read leaves out; null if it leaves out none. */
   Survey others;
   /** By its record of the key. */
@@ -32,15 +40,56 @@ final class Source {
     this.node = node;
   }
 
-  void onRecord(StoredRecord record, int endOfPage) {
-    onVersion(record.version(), record.siblings().size());
-    elements = record.elements();
-    lastPlace = endOfPage;
+  /**
+   * Notes the answer to a fetch.
+   *
+   * @return what the answer adds to the merged record; null if it answers no fetch
+   */
+  StoredRecord take(StoreAnswer answer, boolean readsElements, boolean isFallback) {
+    return switch (answer) {
+      case StoreAnswer.Held held -> onRecord(held.record(), Key.LAST_PLACE,
+          !isFallback && (readsElements || held.record().collectionType().isPresent()));
+      case StoreAnswer.HeldVersion held -> {
+        version = held.version();
+        siblings = held.siblings();
+        yield StoredRecord.EMPTY;
+      }
+      case StoreAnswer.HeldPage held -> onRecord(held.record(), held.lastPlace(), true);
+      case StoreAnswer.HeldPageSum held -> {
+        onRecord(held.record(), held.lastPlace(), true);
+        pageSum = OptionalLong.of(held.sum());
+        yield held.record();
+      }
+      case StoreAnswer.HeldRange held -> {
+        others = held.others();
+        yield onRecord(held.record(), Key.LAST_PLACE, true);
+      }
+      default -> null;
+    };
   }
 
-  void onVersion(VersionVector ofRecord, int siblingCount) {
-    version = ofRecord;
-    siblings = siblingCount;
+  private StoredRecord onRecord(StoredRecord record, int endOfPage, boolean isOfCollection) {
+    version = record.version();
+    siblings = record.siblings().size();
+    elements = record.elements();
+    lastPlace = endOfPage;
+    pageSum = OptionalLong.empty();
+    deleted = isOfCollection ? record.deleted(BEGINNING) : null;
+    return record;
+  }
+
+  /** A source that has sent only a sum gets the elements of another one with that sum. */
+  static void sharePages(List<Source> all) {
+    for (int i = 0; i < all.size(); i++) {
+      var source = all.get(i);
+      for (int j = 0; j < all.size() && source.pageSum.isPresent(); j++) {
+        var other = all.get(j);
+        if (other.pageSum.isEmpty() && RecordHash.of(other.elements) == source.pageSum.getAsLong()) {
+          source.elements = other.elements;
+          source.pageSum = OptionalLong.empty();
+        }
+      }
+    }
   }
 
   boolean hasAnswered() {
@@ -52,13 +101,13 @@ final class Source {
    * siblings has dropped the others.
    */
   boolean isContainedIn(StoredRecord merged) {
-    return version != null && merged.version().covers(version)
+    return version != null && pageSum.isEmpty() && merged.version().covers(version)
         && (siblings >= merged.siblings().size() || !version.equals(merged.version()));
   }
 
   boolean isEqualTo(StoredRecord merged, int lastPlace) {
     return version != null && version.equals(merged.version()) && siblings == merged.siblings().size()
-        && Selected.upTo(lastPlace, elements).equals(merged.elements());
+        && pageSum.isEmpty() && Selected.upTo(lastPlace, elements).equals(merged.elements());
   }
 
   boolean isAheadOf(StoredRecord merged) {
