@@ -18,7 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>
  * Arguments: the protocol ({@code redis} or {@code etcd}), the ports with commas, the number of clients, the number of
  * keys, the seconds. Redis's clients send {@code SET key token NX PX 30000}, and the script with which Redlock releases
- * a lock. Those of etcd send a transaction for each step to etcd's HTTP port.
+ * a lock. Those of etcd send a transaction for each step to etcd's HTTP port. With the protocol {@code etcd-put}, a
+ * client only writes a key instead.
  */
 class Locks {
   private static final String RELEASE =
@@ -83,7 +84,7 @@ class Locks {
     }
   }
 
-  static final class Etcd extends Connection implements Client {
+  static class Etcd extends Connection implements Client {
     Etcd(int port) throws IOException {
       super(port);
     }
@@ -103,9 +104,13 @@ class Locks {
     }
 
     private boolean call(String transaction, String key, String token) throws IOException {
-      var body = String.format(transaction, encoded(key), encoded(token));
-      out.write(("POST /v3/kv/txn HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\nContent-Length: "
-          + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
+      return post("txn", transaction, key, token).contains("\"succeeded\":true");
+    }
+
+    final String post(String path, String request, String key, String token) throws IOException {
+      var body = String.format(request, encoded(key), encoded(token));
+      out.write(("POST /v3/kv/" + path + " HTTP/1.1\r\nHost: localhost\r\nContent-Type: application/json\r\n"
+          + "Content-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.US_ASCII));
       var status = line();
       int length = 0;
       for (var header = line(); !header.isEmpty(); header = line()) {
@@ -117,11 +122,27 @@ class Locks {
       if (!status.contains(" 200")) {
         throw new IOException(status + " " + answer);
       }
-      return answer.contains("\"succeeded\":true");
+      return answer;
     }
 
     private static String encoded(String text) {
       return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.US_ASCII));
+    }
+  }
+
+  static final class EtcdPut extends Etcd {
+    EtcdPut(int port) throws IOException {
+      super(port);
+    }
+
+    @Override
+    public boolean take(String key, String token) throws IOException {
+      return !post("put", "{\"key\":\"%s\",\"value\":\"%s\"}", key, token).isEmpty();
+    }
+
+    @Override
+    public boolean release(String key, String token) {
+      return true;
     }
   }
 
@@ -136,14 +157,18 @@ class Locks {
     var threads = new ArrayList<Thread>();
     for (int i = 0; i < clients; i++) {
       int port = ports[i % ports.length];
-      var client = arguments[0].equals("etcd") ? new Etcd(port) : new Redis(port);
+      Client client = switch (arguments[0]) {
+        case "etcd" -> new Etcd(port);
+        case "etcd-put" -> new EtcdPut(port);
+        default -> new Redis(port);
+      };
       var random = new SplittableRandom(i);
       var own = new ArrayList<Long>();
       times.add(own);
       threads.add(new Thread(() -> {
         try {
           while (System.nanoTime() < endNanos) {
-            var key = "lock:" + random.nextInt(keys);
+            var key = (client instanceof EtcdPut ? "key:" : "lock:") + random.nextInt(keys);
             var token = Long.toHexString(random.nextLong());
             long begunNanos = System.nanoTime();
             if (client.take(key, token) && client.release(key, token)) {

@@ -8,13 +8,13 @@
 #   RATE           requests a second (300)
 #   PHASE_SECONDS  the length of a phase (20)
 #   LOAD_SECONDS   the time from the start until the keys expire; they must be loaded by then (120)
-#   PORT_BASE      the first client port (27101); the script uses three ports from there, and those 1000 and 10000 above
+#   PORT_BASE      the first client port (17101); the script uses three ports from there, and those 1000 and 10000 above
 #   TORC_UP_ARGS   further arguments of torc up
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 torc=$here/../torc
-base=${PORT_BASE:-27101}
+base=${PORT_BASE:-17101}
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 read -r -a torc_arguments <<<"${TORC_UP_ARGS:-}"
 

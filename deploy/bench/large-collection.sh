@@ -8,7 +8,7 @@
 #   REQUESTS      requests of each kind (20000)
 #   RENAMES       whether the hash is renamed (yes)
 #   SERVERS       the servers to compare ("redis torc3")
-#   PORT_BASE     the first client port (27201); the script uses seven ports from there, and those 1000, 2000 and 10000
+#   PORT_BASE     the first client port (17201); the script uses seven ports from there, and those 1000, 2000 and 10000
 #                 above
 #   TORC_UP_ARGS  further arguments of torc up
 set -euo pipefail
@@ -18,7 +18,7 @@ fields=${FIELDS:-1000000}
 requests=${REQUESTS:-20000}
 connections=1
 keys=1000000000
-base=${PORT_BASE:-27201}
+base=${PORT_BASE:-17201}
 read -r -a servers <<<"${SERVERS:-redis torc3}"
 read -r -a torc_arguments <<<"--set request.timeout=30000 ${TORC_UP_ARGS:-}"
 . "$(dirname "${BASH_SOURCE[0]}")/servers.sh"

@@ -5,14 +5,14 @@
 # Environment:
 #   KEYS          the numbers of keys, the smaller one first ("1000000 50000000")
 #   REQUESTS      requests in a run (300000)
-#   PORT_BASE     the client port (27301); the script also uses those 1000, 2000 and 10000 above
+#   PORT_BASE     the client port (17301); the script also uses those 1000, 2000 and 10000 above
 #   TORC_UP_ARGS  further arguments of torc up
 set -euo pipefail
 
 name=large-data
 requests=${REQUESTS:-300000}
 connections=50
-base=$((${PORT_BASE:-27301} - 1))
+base=$((${PORT_BASE:-17301} - 1))
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 read -r -a torc_arguments <<<"--set request.timeout=30000 ${TORC_UP_ARGS:-}"
 . "$(dirname "${BASH_SOURCE[0]}")/servers.sh"

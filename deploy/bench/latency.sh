@@ -9,7 +9,7 @@
 #   REQUESTS      requests of each kind in the warm-up, during which Java compiles the code (600000)
 #   KEYS          the number of keys (100000)
 #   SERVERS       the servers to compare ("redis torc3")
-#   PORT_BASE     the first client port (27201); the script uses five ports from there, and those 1000, 2000 and 10000
+#   PORT_BASE     the first client port (17201); the script uses five ports from there, and those 1000, 2000 and 10000
 #                 above
 #   TORC_UP_ARGS  further arguments of torc up
 set -euo pipefail
@@ -18,7 +18,7 @@ name=latency
 requests=${REQUESTS:-600000}
 keys=${KEYS:-100000}
 connections=50
-base=${PORT_BASE:-27201}
+base=${PORT_BASE:-17201}
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 read -r -a servers <<<"${SERVERS:-redis torc3}"
 read -r -a torc_arguments <<<"${TORC_UP_ARGS:-}"

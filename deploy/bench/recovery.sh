@@ -9,7 +9,7 @@
 #   KEYS          the number of keys (100000)
 #   VALUE_BYTES   the size of a value (1000)
 #   RATE_MIB      antientropy.max-bytes-per-second, in MiB (8)
-#   PORT_BASE     the first client port (27401); the script uses five ports from there, and those 1000, 2000 and 10000
+#   PORT_BASE     the first client port (17401); the script uses five ports from there, and those 1000, 2000 and 10000
 #                 above
 #   TORC_UP_ARGS  further arguments of torc up
 set -euo pipefail
@@ -19,7 +19,7 @@ keys=${KEYS:-100000}
 bytes=${VALUE_BYTES:-1000}
 rate=${RATE_MIB:-8}
 connections=50
-base=${PORT_BASE:-27401}
+base=${PORT_BASE:-17401}
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 read -r -a torc_arguments <<<"--set antientropy.max-bytes-per-second=${rate}MiB ${TORC_UP_ARGS:-}"
 . "$(dirname "${BASH_SOURCE[0]}")/servers.sh"

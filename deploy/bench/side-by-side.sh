@@ -17,7 +17,7 @@
 #   TESTS              set, get, and connect ("set get"). connect makes a new connection for each PING; it makes a
 #                      tenth of the requests, at pipeline 1 and the first size only
 #   TLS                yes for a comparison with and without TLS (no)
-#   PORT_BASE          the first client port (27001); the script uses eleven ports from there, and those 1000, 4000 and
+#   PORT_BASE          the first client port (17001); the script uses eleven ports from there, and those 1000, 4000 and
 #                      10000 above
 #   REDIS_SERVER_ARGS  further arguments of redis-server
 #   TORC_UP_ARGS       further arguments of torc up
@@ -28,7 +28,7 @@ rounds=${ROUNDS:-3}
 requests=${REQUESTS:-100000}
 keys=${KEYS:-100000}
 connections=${CONNECTIONS:-50}
-base=${PORT_BASE:-27001}
+base=${PORT_BASE:-17001}
 read -r -a sizes <<<"${SIZES:-100 1024}"
 read -r -a pipelines <<<"${PIPELINES:-1 16}"
 read -r -a servers <<<"${SERVERS:-redis torc1 torc3}"

@@ -6,13 +6,13 @@
 # Environment:
 #   STRANGERS         the number of connections that do not log in (10000)
 #   REQUESTS          requests in a phase (200000)
-#   PORT_BASE         the client port (27301); the script also uses this port + 1000, + 2000 and + 10000
+#   PORT_BASE         the client port (17301); the script also uses this port + 1000, + 2000 and + 10000
 #   TORC_SERVER_ARGS  further arguments of torc server
 set -euo pipefail
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 torc=$here/../torc
-port=${PORT_BASE:-27301}
+port=${PORT_BASE:-17301}
 strangers=${STRANGERS:-10000}
 java=${TORC_JAVA:-${JAVA_HOME:+$JAVA_HOME/bin/}java}
 jcmd=$(dirname "$(readlink -f "$(command -v "$java")")")/jcmd

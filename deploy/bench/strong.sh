@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Measures strong operations, scripts, transactions and locks with a cluster of three nodes:
+#   - INCR on 100,000 keys beside etcd's PUT. Then on few keys, whose ballots are cached, and with a pipeline of 16
 #   - INCR, and a script that does the same: what does the script cost?
 #   - the script of a rate limiter, with all clients on one key and with the clients on many keys
 #   - transactions that set 10 keys in as many slots, and MULTI with 1,000 SETs, beside single strong writes
@@ -125,19 +126,22 @@ multi() { # name transactions SETs
     "$(awk -v n="$2" -v took="$took" 'BEGIN { print took * 1000 / n }')" 0
 }
 
-locks() { # server
+locks() { # server [name protocol]
   local before after ports=$base protocol=redis
   case $1 in
     redis) ports=$redis_port ;;
     etcd) ports=$etcd_ports protocol=etcd ;;
   esac
   before=$(ticks "${pids[$1]}")
-  read -r -a figures <<<"$("$java" "$here/Locks.java" "$protocol" "$ports" "$clients" "$keys" "$seconds")"
+  read -r -a figures <<<"$("$java" "$here/Locks.java" "${3:-$protocol}" "$ports" "$clients" "$keys" "$seconds")"
   after=$(ticks "${pids[$1]}")
-  note "lock-$1" $((after - before)) "${figures[0]}" "${figures[1]}" "${figures[2]}" "${figures[3]}"
+  note "${2:-lock-$1}" $((after - before)) "${figures[0]}" "${figures[1]}" "${figures[2]}" "${figures[3]}"
 }
 
 round() {
+  keys=100000 bench incr-cold INCR 'cold:__rand_int__'
+  keys=100000 bench incr-cold-p16 -P 16 INCR 'cold:__rand_int__'
+  [[ -z ${pids[etcd]:-} ]] || keys=100000 locks etcd put-etcd etcd-put
   bench incr INCR 'counter:__rand_int__'
   bench incr-script EVALSHA "$incr" 1 'counter:__rand_int__'
   bench limiter-many-keys EVALSHA "$limiter" 1 'limit:__rand_int__' 60000
@@ -195,6 +199,9 @@ awk '
       printf "%-18s %9.0f %9.3f %9.3f %10.1f\n", name, median(all[name, 2]), median(all[name, 3]), median(all[name, 4]),
         median(all[name, 5])
     }
+    if ("put-etcd" in seen)
+      printf "INCR on 100,000 keys costs %.2f times the CPU time of PUT in etcd\n",
+        median(all["incr-cold", 5]) / median(all["put-etcd", 5])
     printf "a script costs %.2f times the CPU time of INCR\n", median(all["incr-script", 5]) / median(all["incr", 5])
     printf "a key of a transaction of 10 costs %.2f times the CPU time of a strong SET\n",
       median(all["set-10-keys", 5]) / 10 / median(all["set-strong", 5])

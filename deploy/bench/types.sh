@@ -15,7 +15,7 @@
 #   SERVERS            the servers to compare ("redis kvrocks torc1 torc3")
 #   TESTS              any of set get hset hget hgetall sadd zadd zrange lpush rpop (all)
 #   KVROCKS            the program of Kvrocks (kvrocks)
-#   PORT_BASE          the first client port (27101); the script uses seven ports from there, and those 1000, 2000 and
+#   PORT_BASE          the first client port (17101); the script uses seven ports from there, and those 1000, 2000 and
 #                      10000 above
 #   REDIS_SERVER_ARGS  further arguments of redis-server
 #   TORC_UP_ARGS       further arguments of torc up
@@ -26,7 +26,7 @@ rounds=${ROUNDS:-3}
 requests=${REQUESTS:-50000}
 keys=${KEYS:-5000}
 connections=${CONNECTIONS:-50}
-base=${PORT_BASE:-27101}
+base=${PORT_BASE:-17101}
 kvrocks=${KVROCKS:-kvrocks}
 read -r -a pipelines <<<"${PIPELINES:-1 16}"
 read -r -a servers <<<"${SERVERS:-redis kvrocks torc1 torc3}"
