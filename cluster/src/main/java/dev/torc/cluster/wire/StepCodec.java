@@ -284,7 +284,7 @@ final class StepCodec {
   private static StoreAnswer unsettled(ByteReader in) {
     var unsettled = LockCodec.readUnsettled(in);
     int kind = in.peek();
-    if (kind != HELD && kind != HELD_VERSION && kind != HELD_PAGE && kind != HELD_RANGE) {
+    if (kind != HELD && kind != HELD_VERSION && kind != HELD_PAGE && kind != HELD_PAGE_SUM && kind != HELD_RANGE) {
       throw new MalformedException("locks beside an answer of kind " + kind);
     }
     return new StoreAnswer.HeldUnsettled(readAnswer(in), unsettled);

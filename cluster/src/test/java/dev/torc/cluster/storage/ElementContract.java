@@ -177,6 +177,21 @@ public abstract class ElementContract extends DatabaseContract {
         .map(element -> element.name().text()).toList();
   }
 
+  /** The second answer comes from the cache of a store that has one. */
+  @Test
+  void aPageWithMoreElementsThanTheLimitIsAnsweredWithItsSum() {
+    var store = store();
+    var page = new Selected.Page(ValueType.HASH, 0, 50);
+    one(store, write("h", Content.of(Bytes.of("v")), "a", "b", "c"));
+    var first = (StoreAnswer.HeldPageSum) one(store, new StoreStep.FetchPage(key("h"), page, 2));
+    assertThat(one(store, new StoreStep.FetchPage(key("h"), page, 2))).isEqualTo(first);
+    var whole = (HeldPage) one(store, new StoreStep.FetchPage(key("h"), page, 3));
+    assertThat(first.sum()).isEqualTo(RecordHash.of(whole.record().elements()));
+    one(store, write("h", Content.of(Bytes.of("v")), "b"));
+    var changed = (StoreAnswer.HeldPageSum) one(store, new StoreStep.FetchPage(key("h"), page, 2));
+    assertThat(changed.sum()).isNotEqualTo(first.sum());
+  }
+
   @Test
   void aPageOfLargeElementsIsShort() {
     var store = store();

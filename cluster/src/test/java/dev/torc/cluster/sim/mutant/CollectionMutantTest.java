@@ -27,6 +27,11 @@ class CollectionMutantTest {
     assertThat(isFound(new CollectionMutants.ForgetsTheOrigin(), MIXED_SEED)).isTrue();
   }
 
+  @Test
+  void aSumThatHidesADifferentPageIsFound() {
+    assertThat(isFound(new CollectionMutants.RepeatsTheSumOfAPage(), 1)).isTrue();
+  }
+
   private static boolean isFound(Mutant mutant, long likely) {
     return LongStream.concat(LongStream.of(likely), LongStream.rangeClosed(1, MOST_SEEDS))
         .filter(CollectionSimulation::isSafe)

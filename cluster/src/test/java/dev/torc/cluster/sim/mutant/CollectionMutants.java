@@ -1,8 +1,10 @@
 package dev.torc.cluster.sim.mutant;
 
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
@@ -97,6 +99,32 @@ public final class CollectionMutants {
 
     private static StoredRecord latest(Key key, StoredRecord record) {
       return key.isElement() ? record.latestOnly() : record;
+    }
+  }
+
+  /** This breaks no rule. The pages of the simulation are small, so its replicas would seldom send sums. */
+  public static class SumsEachPage extends Mutant {
+    @Override
+    public CoordinatorConfig config() {
+      var as = super.config();
+      return new CoordinatorConfig(as.timeoutMillis(), as.speculateAfterMillis(), as.versionOnlyAboveBytes(),
+          as.maxOpen(), as.maxSkewMillis(), as.siblings(), as.hintAfterMillis(), as.maxTimeoutMillis(), 0);
+    }
+  }
+
+  /** A replica answers with the sum of the last page that another one has sent. */
+  public static final class RepeatsTheSumOfAPage extends SumsEachPage {
+    private final TreeMap<Key, Long> sums = new TreeMap<>();
+
+    @Override
+    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+      var answer = super.perform(store, step, now);
+      if (step instanceof StoreStep.FetchPage fetch && answer instanceof StoreAnswer.HeldPage held) {
+        sums.put(fetch.key(), RecordHash.of(held.record().elements()));
+      }
+      return step instanceof StoreStep.FetchPage fetch && answer instanceof StoreAnswer.HeldPageSum held
+          ? new StoreAnswer.HeldPageSum(held.record(), held.lastPlace(), sums.getOrDefault(fetch.key(), held.sum()))
+          : answer;
     }
   }
 
