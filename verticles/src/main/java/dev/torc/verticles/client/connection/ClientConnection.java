@@ -324,11 +324,12 @@ public final class ClientConnection {
     }
     try {
       boolean fed = false;
+      long startNanos = loop.meters().start();
       while (!closing.isBegun() && mayRun()) {
         var words = decoder.next();
         if (words != null) {
           partialSinceMillis = 0;
-          commands.onCommand(words);
+          commands.onCommand(words, startNanos);
         } else if (fed && backlog.bytes() > 0) {
           giveWay();
           break;

@@ -75,11 +75,12 @@ final class CommandDispatch {
     }
     var words = held;
     held = null;
-    onCommand(words);
+    onCommand(words, loop.meters().start());
     return true;
   }
 
-  void onCommand(List<Bytes> words) {
+  /** @param startNanos when the connection began to read this command and those that came with it */
+  void onCommand(List<Bytes> words, long startNanos) {
     var spec = CommandTable.find(words);
     var calls = loop.meters().of(spec);
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
@@ -93,13 +94,12 @@ final class CommandDispatch {
     }
     var command = transaction.next(words, parsed,
         refusal == null && spec != null && spec.accepts(words.size()));
-    long startNanos = loop.meters().start();
     if (command instanceof ConnectionCommand.ClientReply mode
         && !(mode.mode() == ReplyMode.SKIP && session.replyMode == ReplyMode.OFF)) {
       session.replyMode = mode.mode();
     }
     if (CommandHandler.isAtOnce(command)) {
-      runAtOnce(command, calls, startNanos);
+      runAtOnce(command, calls, loop.meters().start());
       return;
     }
     long ticket = pipeline.open(session.version);
