@@ -14,6 +14,7 @@ import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.HintKey;
 import dev.torc.engine.table.HintOwners;
+import dev.torc.engine.table.Journal;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -53,6 +54,7 @@ public final class BackupReader implements AutoCloseable {
         var slots = new SlotBook();
         reader.copies.add(new Copy(backup, tables, slots));
         slots.load(tables, true);
+        tables.journal().load();
       } catch (RocksDBException damaged) {
         reader.close();
         throw unreadable(backup, damaged);
@@ -147,6 +149,7 @@ public final class BackupReader implements AutoCloseable {
     private final Table table;
     /** The bytes before the {@link DiskKey}. */
     private final byte[] prefix;
+    private final Journal.Values values;
     private final RocksIterator entries;
     private byte[] key;
 
@@ -154,6 +157,7 @@ public final class BackupReader implements AutoCloseable {
       this.copy = copy;
       this.table = table;
       this.prefix = prefix;
+      this.values = copy.tables.journal().values(table);
       this.entries = copy.tables.iterate(table);
     }
 
@@ -181,7 +185,7 @@ public final class BackupReader implements AutoCloseable {
     private void addTo(KeyCopies found, Key of, BiPredicate<NodeId, Key> isReplica) {
       try {
         switch (table) {
-          case RECORDS -> found.add(RecordCodec.decode(entries.value()));
+          case RECORDS -> found.add(RecordCodec.decode(values.of(key, entries)));
           case ACCEPTORS -> {
             if (isReplica.test(copy.backup.node(), of)) {
               found.add(AcceptorCodec.decode(entries.value()));
@@ -190,7 +194,7 @@ public final class BackupReader implements AutoCloseable {
           case HINTS -> found.add(HintCodec.decode(entries.value()).record());
           default -> throw new IllegalStateException("it holds no records: " + table);
         }
-      } catch (MalformedException damaged) {
+      } catch (MalformedException | RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }
     }

@@ -17,7 +17,8 @@ import java.util.function.Consumer;
  * @param steps at least one
  * @param bytes of the values in the steps, which is about the size of their commit
  * @param isBackground whether no request waits for the batch, so that requests go before it
- * @param onAnswers called once with one answer for each step, on the shard's thread or within the submission. It must not block
+ * @param onAnswers called once with one answer for each step, on the shard's thread or within the submission. It must
+ *   not block
  */
 public record StepBatch(List<StoreStep> steps, long bytes, boolean isBackground,
     Consumer<List<StoreAnswer>> onAnswers) {

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The only thread that writes the slots of a shard and reads them from the disk. Event loops put batches into
- * its queue. The thread takes all waiting batches up to a limit, performs them as one with a single commit, and answers
+ * The only thread that writes the slots of a shard and reads them from the disk. Event loops put batches into its
+ * queue. The thread takes all waiting batches up to a limit, performs them as one with a single commit, and answers
  * each batch. Under load the batches grow, and the cost of each step falls. Between batches the thread removes expired
  * values, and reads records again where counts or trees are missing.
  *

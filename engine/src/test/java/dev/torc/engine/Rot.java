@@ -104,7 +104,7 @@ public final class Rot {
     private Opened(Path directory) throws RocksDBException {
       tuning = new Tuning(Scratch.config(directory));
       var tables = directory.resolve(Tables.DIRECTORY);
-      db = RocksDB.open(tuning.options(), tables.toString(), tuning.families(tables), handles);
+      db = RocksDB.open(tuning.options(), tables.toString(), tuning.families(Tuning.tables(tables)), handles);
     }
 
     private LiveFileMetaData largest(Table table) {

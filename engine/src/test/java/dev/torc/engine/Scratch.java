@@ -6,6 +6,10 @@ import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.paxos.Envelope;
 import dev.torc.cluster.paxos.Epoch;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -35,6 +39,10 @@ import java.util.SplittableRandom;
 public final class Scratch {
   public static final Moment NOW = new Moment(1_000, 1_800_000_000_000L);
   public static final String BOOT = "this-boot";
+  static final NodeId SELF = new NodeId(1);
+  /** A cluster of one node that has a topology. */
+  static final Ring ALONE = Ring.of(Topology.first(Ring.of(List.of(new RingMember(SELF, 0, 1, "", "")), 1)),
+      Ring.empty());
   static final Epoch EPOCH = new Epoch(11, 3);
   private static final long MEGABYTE = 1 << 20;
 

@@ -66,6 +66,36 @@ class StorageShardTest {
   }
 
   @Test
+  void theCallerReadsACachedRecordItselfWhileTheShardIsIdle() throws Exception {
+    try (var engine = RocksEngine.open(Scratch.config(directory), host)) {
+      var shard = engine.shards().getFirst();
+      answer(shard, List.of(put("a", "1")));
+      while (!reader(shard, "a").equals(Thread.currentThread())) {
+        Thread.yield();
+      }
+      assertThat(reader(shard, "absent")).isNotEqualTo(Thread.currentThread());
+    }
+  }
+
+  private static Thread reader(StorageShard shard, String key) throws Exception {
+    var thread = new CompletableFuture<Thread>();
+    shard.submit(new StepBatch(List.of(fetch(key)), answers -> thread.complete(Thread.currentThread())));
+    return thread.get(60, TimeUnit.SECONDS);
+  }
+
+  @Test
+  void aReadOfACachedRecordPassesNoWrite() throws Exception {
+    try (var engine = RocksEngine.open(Scratch.config(directory), host)) {
+      var shard = engine.shards().getFirst();
+      for (int i = 0; i < 2_000; i++) {
+        shard.submit(new StepBatch(List.of(put("a", "" + i)), answers -> {}));
+        var held = (Held) answer(shard, List.of(fetch("a"))).getFirst();
+        assertThat(held.record().latest().orElseThrow().content().value().text()).isEqualTo("" + i);
+      }
+    }
+  }
+
+  @Test
   void aQueueIsFullOfBytesToo() throws Exception {
     var config = Scratch.config(directory).withMaxQueuedBytes(10);
     try (var engine = RocksEngine.open(config, host)) {

@@ -100,6 +100,8 @@ final class DataDirectory implements AutoCloseable {
     var marked = ForgottenMark.isThere(directory) ? Forgotten.EVERYTHING : before;
     var forgotten = marked.compareTo(lost) > 0 ? marked : lost;
     try {
+      tables.journal().load();
+      tables.journal().empty();
       long after = incarnation == null ? 0 : incarnation.era();
       incarnation = Incarnation.begin(tables, boot, forgotten, attendance, after, aside.isPresent(),
           slots);

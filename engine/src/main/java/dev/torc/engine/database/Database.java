@@ -303,6 +303,7 @@ public final class Database implements AutoCloseable {
     }
     try {
       if (clocks != null && directory.tables() != null && state() != DiskState.FAILED) {
+        directory.tables().journal().empty();
         Incarnation.end(directory.tables(), slots(), clocks);
       }
     } catch (RocksDBException cause) {

@@ -135,12 +135,22 @@ public final class Salvage implements AutoCloseable {
       return false;
     }
     boolean isKnown = isKnown(opened);
-    isTrusted = isKnown && isCertain && opened.sequence() >= aside.sequence();
+    isTrusted = hasJournal(opened) && isKnown && isCertain && opened.sequence() >= aside.sequence();
     owners = isKnown ? opened.hints().owners().stream().map(Owed::owner).toList() : List.copyOf(HintOwners.in(opened));
     oldestHintMillis = oldest(opened);
     tables = opened;
     LOG.info("copying the readable records from {}", aside.in(directory));
     return true;
+  }
+
+  /** If not, any record may be older than the one that was acknowledged. */
+  private static boolean hasJournal(Tables opened) {
+    try {
+      opened.journal().load();
+      return true;
+    } catch (RocksDBException unreadable) {
+      return false;
+    }
   }
 
   private boolean isKnown(Tables opened) {

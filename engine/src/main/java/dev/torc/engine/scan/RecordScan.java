@@ -60,7 +60,7 @@ final class RecordScan {
   }
 
   /** Null if the range is complete. */
-  private ScanPoint readRange(KeyCursor records, SlotRange range) {
+  private ScanPoint readRange(KeyCursor records, SlotRange range) throws RocksDBException {
     for (; records.isValid(); records.next()) {
       if (records.slot() > range.to()) {
         return null;

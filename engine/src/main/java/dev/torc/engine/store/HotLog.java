@@ -113,7 +113,8 @@ final class HotLog {
       if (isThere(found[i])) {
         var chunk = chunk(found[i] & PLACE);
         int from = offset(found[i] & PLACE);
-        sum += chunk[from] + chunk[from + LINE_BYTES & chunk.length - 1] + chunk[from + 2 * LINE_BYTES & chunk.length - 1];
+        sum += chunk[from] + chunk[from + LINE_BYTES & chunk.length - 1]
+            + chunk[from + 2 * LINE_BYTES & chunk.length - 1];
       }
     }
     loaded = sum;

@@ -39,9 +39,9 @@ import java.util.random.RandomGenerator;
 import org.rocksdb.RocksDBException;
 
 /**
- * Implements the port {@link ReplicaStore} on RocksDB, for the slots of one shard and on one thread at a time. Steps on keys are
- * performed in runs ({@link StepRun}), each committed as one batch. A scan or a count ends a run, because it reads
- * committed data. Scans and counts cover the slots of all shards.
+ * Implements the port {@link ReplicaStore} on RocksDB, for the slots of one shard and on one thread at a time. Steps on
+ * keys are performed in runs ({@link StepRun}), each committed as one batch. A scan or a count ends a run, because it
+ * reads committed data. Scans and counts cover the slots of all shards.
  *
  * <p>
  * If a commit fails, the run is performed again. Its reads then see the disk, and its writes fail with
@@ -290,7 +290,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       hot.clear();
       expiry.forget();
       slots.begin();
-      commit.forget();
+      commit.begin(tables);
       actors.load(tables, database.incarnation().era());
       unsettled.load(tables);
       collections.load(tables);

@@ -13,6 +13,7 @@ import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.OrderIndex;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.DiskKey;
+import dev.torc.engine.table.JournalWriter;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.util.List;
@@ -26,6 +27,8 @@ import org.rocksdb.WriteBatch;
 final class ShardCommit {
   /** A larger batch is closed after its commit, because it would keep its native memory. */
   private static final long KEPT_BYTES = 1 << 20;
+  /** For fewer records, an entry of the journal would cost as much as it saves. */
+  private static final int LEAST_IN_JOURNAL = 4;
 
   private final Database database;
   private final Actors actors;
@@ -36,6 +39,7 @@ final class ShardCommit {
   private final UnsettledKeys unsettled;
   private final CollectionCounts collections;
   private WriteBatch batch;
+  private JournalWriter records;
 
   /** @param hot contains the acceptor's state of each key that had one a moment ago */
   ShardCommit(Database database, Actors actors, ClockLease lease, ExpiryIndex expiry, HintCommit hints,
@@ -59,11 +63,7 @@ final class ShardCommit {
       batch = new WriteBatch();
     }
     try {
-      for (var record : values.records.all()) {
-        if (record.isChanged()) {
-          putRecord(tables, record);
-        }
-      }
+      putRecords(tables, values.records.all());
       for (var acceptor : values.acceptors.all()) {
         if (acceptor.isChanged()) {
           putAcceptor(tables, acceptor, values.records.gather(acceptor.id).now);
@@ -78,13 +78,15 @@ final class ShardCommit {
       actors.write(tables, batch, database.incarnation().era());
       lease.write(tables, batch);
       database.write(tables, batch, synced);
+      records.onWritten();
     } catch (WriteStall later) {
       throw later;
     } catch (RocksDBException cause) {
-      forget();
+      lease.forget();
       actors.forget();
       throw cause;
     } finally {
+      records.end();
       recycle();
     }
     unsettled.onWritten();
@@ -94,8 +96,10 @@ final class ShardCommit {
     hints.onWritten(tables);
   }
 
-  void forget() {
+  /** Called before the first commit to each opening of the database. */
+  void begin(Tables tables) {
     lease.forget();
+    records = new JournalWriter(tables, database.config());
   }
 
   void close() {
@@ -105,7 +109,23 @@ final class ShardCommit {
     }
   }
 
-  private void putRecord(Tables tables, Entry<Key, StoredRecord> record) throws RocksDBException {
+  /**
+   * A cluster has a topology from format 2 on, and format 1 has no journal. On a full disk a write must free the space
+   * of the record before it.
+   */
+  private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all) throws RocksDBException {
+    boolean mayWait = all.size() >= LEAST_IN_JOURNAL && database.ring().topology().isPresent()
+        && database.refusal() == null;
+    for (var record : all) {
+      if (record.isChanged()) {
+        putRecord(tables, record, mayWait && !record.before.isEmpty()
+            && records.isSmall(record.before.valueBytes() + record.outlinedBytes));
+      }
+    }
+    records.write(batch);
+  }
+
+  private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {
     var key = DiskKey.of(record.id);
     Leftovers.write(tables, batch, record.id, record.before, record.now,
         record.before.isEmpty() && hot.hasAcceptor(record.id));
@@ -115,12 +135,10 @@ final class ShardCommit {
     }
     var bytes = record.now.isEmpty() ? null : RecordCodec.encode(record.now);
     record.onEncoded(bytes);
-    if (bytes == null) {
-      tables.delete(batch, Table.RECORDS, key);
-      return;
+    records.add(batch, key, bytes, mayWait);
+    if (bytes != null) {
+      expiry.write(tables, batch, record.id, key, record.now);
     }
-    tables.put(batch, Table.RECORDS, key, bytes);
-    expiry.write(tables, batch, record.id, key, record.now);
   }
 
   private void putAcceptor(Tables tables, Entry<Key, AcceptorState> acceptor, StoredRecord record)

@@ -140,7 +140,7 @@ public final class SlotRebuild {
   }
 
   /** Reads all keys of one position. */
-  private void read(KeyCursor records, Budget budget) {
+  private void read(KeyCursor records, Budget budget) throws RocksDBException {
     var here = records.point();
     var last = here;
     while (records.isValid() && records.point().equals(here)) {

@@ -16,6 +16,7 @@ import org.rocksdb.Slice;
 public final class KeyCursor implements AutoCloseable {
   /** One or two. */
   private final List<Group> groups = new ArrayList<>(2);
+  private final Journal.Values values;
   private Group current;
 
   /**
@@ -24,6 +25,7 @@ public final class KeyCursor implements AutoCloseable {
    * @param withOthers whether all other keys are read
    */
   KeyCursor(Tables tables, Table table, ScanPoint end, boolean withFirst, boolean withOthers) {
+    values = tables.journal().values(table);
     if (withFirst) {
       groups.add(new Group(tables, table, end, false));
     }
@@ -61,8 +63,8 @@ public final class KeyCursor implements AutoCloseable {
     return DiskKey.parse(current.key, 0);
   }
 
-  public byte[] value() {
-    return current.entries.value();
+  public byte[] value() throws RocksDBException {
+    return values.of(current.key, current.entries);
   }
 
   /** @throws RocksDBException if the cursor is at its end because an entry cannot be read */

@@ -28,7 +28,9 @@ public enum Table {
    * {@link OrderKey} of each element of a sorted set or a list, to the dot of its value. The first such element creates
    * this table. An older release can open the database until then.
    */
-  ORDER("order");
+  ORDER("order"),
+  /** The number of a commit to its small overwrites ({@link Journal}). The first such commit creates this table. */
+  JOURNAL("journal");
 
   private final byte[] familyName;
 
@@ -39,6 +41,11 @@ public enum Table {
   /** Whether the keys begin as a {@link DiskKey} does. */
   boolean beginsWithSlot() {
     return this == RECORDS || this == ACCEPTORS || this == LEFTOVERS || this == ORDER;
+  }
+
+  /** Whether the table is created with its first entry. An older release cannot open the database afterwards. */
+  boolean isOptional() {
+    return this == ORDER || this == JOURNAL;
   }
 
   public byte[] familyName() {

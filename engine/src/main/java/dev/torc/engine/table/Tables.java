@@ -8,8 +8,10 @@ import dev.torc.engine.files.LogReach;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
@@ -30,9 +32,9 @@ public final class Tables implements AutoCloseable {
   /** The name of the database's directory in the data directory. */
   public static final String DIRECTORY = "rocksdb";
   private final Tuning tuning;
-  private final List<ColumnFamilyHandle> handles;
-  /** Null while the database has no such table. */
-  private volatile ColumnFamilyHandle order;
+  /** By the ordinal of the table; null while the database has no such table. */
+  private final AtomicReferenceArray<ColumnFamilyHandle> handles = new AtomicReferenceArray<>(Table.values().length);
+  private final Journal journal = new Journal(this);
   private final RocksDB db;
   private final ReadOptions reads = new ReadOptions().setVerifyChecksums(true);
   private final ReadOptions scans = new ReadOptions().setVerifyChecksums(true).setFillCache(false);
@@ -53,11 +55,12 @@ public final class Tables implements AutoCloseable {
   /** Whether there may be a key outside database 0. It stays true if the last one is deleted. */
   private volatile boolean hasOthers;
 
-  private Tables(Tuning tuning, RocksDB db, List<ColumnFamilyHandle> handles, WriteSync sync) {
+  private Tables(Tuning tuning, RocksDB db, List<Table> tables, List<ColumnFamilyHandle> opened, WriteSync sync) {
     this.tuning = tuning;
     this.db = db;
-    this.handles = handles;
-    this.order = handles.size() > Table.ORDER.ordinal() ? handles.remove(Table.ORDER.ordinal()) : null;
+    for (int i = 0; i < tables.size(); i++) {
+      handles.set(tables.get(i).ordinal(), opened.get(i));
+    }
     this.isAlwaysSynced = sync == WriteSync.ALWAYS;
   }
 
@@ -78,9 +81,10 @@ public final class Tables implements AutoCloseable {
     var tuning = new Tuning(config);
     tuning.options().setWalRecoveryMode(log);
     try {
+      var tables = Tuning.tables(directory);
       var handles = new ArrayList<ColumnFamilyHandle>();
-      var db = RocksDB.open(tuning.options(), directory.toString(), tuning.families(directory), handles);
-      return new Tables(tuning, db, handles, config.writeSync()).withOthers();
+      var db = RocksDB.open(tuning.options(), directory.toString(), tuning.families(tables), handles);
+      return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers();
     } catch (RocksDBException failed) {
       tuning.close();
       throw failed;
@@ -99,9 +103,10 @@ public final class Tables implements AutoCloseable {
     tuning.options().setWalRecoveryMode(
         beyondDamage ? WALRecoveryMode.SkipAnyCorruptedRecords : WALRecoveryMode.PointInTimeRecovery);
     try {
+      var tables = Tuning.tables(directory);
       var handles = new ArrayList<ColumnFamilyHandle>();
-      var db = RocksDB.openReadOnly(tuning.options(), directory.toString(), tuning.families(directory), handles);
-      return new Tables(tuning, db, handles, config.writeSync()).withOthers();
+      var db = RocksDB.openReadOnly(tuning.options(), directory.toString(), tuning.families(tables), handles);
+      return new Tables(tuning, db, tables, handles, config.writeSync()).withOthers();
     } catch (RocksDBException failed) {
       tuning.close();
       throw failed;
@@ -145,7 +150,13 @@ public final class Tables implements AutoCloseable {
 
   /** Null if the database has no record. An error is thrown, so it never looks like an absent record. */
   public byte[] record(byte[] key) throws RocksDBException {
-    return db.get(reads, key);
+    var later = journal.find(key);
+    return later == null ? db.get(reads, key) : later;
+  }
+
+  /** A reader of records must load it first. */
+  public Journal journal() {
+    return journal;
   }
 
   public byte[] acceptor(byte[] key) throws RocksDBException {
@@ -202,21 +213,20 @@ public final class Tables implements AutoCloseable {
         scan.database() != 0 && (hasOthers || !scan.includes(0)));
   }
 
-  /** Whether the database has the table. Only {@link Table#ORDER} may be missing. */
+  /** Whether the database has the table. Only an optional one may be missing. */
   public boolean has(Table table) {
-    return table != Table.ORDER || order != null;
+    return handle(table) != null;
   }
 
-  /** Creates the table if it is missing. An older release cannot open the database afterwards. */
-  private synchronized void create() throws RocksDBException {
-    if (order == null) {
-      order = db.createColumnFamily(tuning.order());
+  private synchronized void create(Table table) throws RocksDBException {
+    if (!has(table)) {
+      handles.set(table.ordinal(), db.createColumnFamily(tuning.family(table)));
     }
   }
 
   public void put(WriteBatch batch, Table table, byte[] key, byte[] value) throws RocksDBException {
     if (!has(table)) {
-      create();
+      create(table);
     }
     if (table.beginsWithSlot() && DiskKey.isOutside(key, 0) && !hasOthers) {
       hasOthers = true;
@@ -381,14 +391,10 @@ public final class Tables implements AutoCloseable {
   }
 
   private List<ColumnFamilyHandle> all() {
-    var all = new ArrayList<>(handles);
-    if (order != null) {
-      all.add(order);
-    }
-    return all;
+    return Arrays.stream(Table.values()).filter(this::has).map(this::handle).toList();
   }
 
   private ColumnFamilyHandle handle(Table table) {
-    return table == Table.ORDER ? order : handles.get(table.ordinal());
+    return handles.get(table.ordinal());
   }
 }

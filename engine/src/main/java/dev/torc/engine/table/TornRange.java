@@ -72,8 +72,9 @@ public final class TornRange {
   /** The next entries. The list may be empty although more entries follow. */
   public List<Entry> read(Tables tables, int limit) {
     var entries = new ArrayList<Entry>();
+    var values = tables.journal().values(table);
     try (var all = tables.iterate(table)) {
-      if (readForwards(all, entries, limit)) {
+      if (readForwards(all, values, entries, limit)) {
         high = begun;
         isDone = !isTorn || high == low;
         probe();
@@ -87,14 +88,15 @@ public final class TornRange {
   }
 
   /** Whether the read reached the end of the range. */
-  private boolean readForwards(RocksIterator all, List<Entry> entries, int limit) throws RocksDBException {
+  private boolean readForwards(RocksIterator all, Journal.Values values, List<Entry> entries, int limit)
+      throws RocksDBException {
     var end = place(high);
     long bytes = 0;
     for (all.seek(next); all.isValid() && Arrays.compareUnsigned(all.key(), end) < 0; all.next()) {
       if (entries.size() >= limit || bytes >= ENOUGH_BYTES) {
         return false;
       }
-      var entry = new Entry(all.key(), all.value());
+      var entry = new Entry(all.key(), values.of(all.key(), all));
       entries.add(entry);
       bytes += entry.value.length;
       next = Arrays.copyOf(entry.key, entry.key.length + 1);

@@ -103,23 +103,24 @@ public final class Tuning implements AutoCloseable {
     return options;
   }
 
-  /** The tables of the database in this directory. Only {@link Table#ORDER} may be missing. */
-  public List<ColumnFamilyDescriptor> families(Path directory) throws RocksDBException {
-    return hasOrder(directory) ? families : families.subList(0, Table.ORDER.ordinal());
-  }
-
-  private static boolean hasOrder(Path directory) throws RocksDBException {
-    if (!Files.exists(directory.resolve("CURRENT"))) {
-      return false;
-    }
+  /** The tables to open in this directory: the optional ones that it has, and all others. */
+  public static List<Table> tables(Path directory) throws RocksDBException {
     try (var any = new Options()) {
-      return RocksDB.listColumnFamilies(any, directory.toString()).stream()
-          .anyMatch(name -> Arrays.equals(name, Table.ORDER.familyName()));
+      var names = Files.exists(directory.resolve("CURRENT"))
+          ? RocksDB.listColumnFamilies(any, directory.toString())
+          : List.<byte[]>of();
+      return Arrays.stream(Table.values())
+          .filter(it -> !it.isOptional() || names.stream().anyMatch(name -> Arrays.equals(name, it.familyName())))
+          .toList();
     }
   }
 
-  ColumnFamilyDescriptor order() {
-    return families.get(Table.ORDER.ordinal());
+  public List<ColumnFamilyDescriptor> families(List<Table> tables) {
+    return tables.stream().map(this::family).toList();
+  }
+
+  ColumnFamilyDescriptor family(Table table) {
+    return families.get(table.ordinal());
   }
 
   @Override
@@ -161,6 +162,7 @@ public final class Tuning implements AutoCloseable {
           .setMinBlobSize(BLOB_BYTES)
           .setBlobCompressionType(CompressionType.LZ4_COMPRESSION).setEnableBlobGarbageCollection(true);
     }
-    return family;
+    // Entries of the journal are deleted in the order of their writes. So whole blob files go, and none is copied.
+    return table == Table.JOURNAL ? family.setEnableBlobFiles(true).setMinBlobSize(0) : family;
   }
 }
