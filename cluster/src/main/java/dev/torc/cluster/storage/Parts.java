@@ -24,6 +24,11 @@ public final class Parts {
     for (var id : ids) {
       elements.add(new Element(id, stored.apply(id)));
     }
+    return together(own, elements);
+  }
+
+  /** @param elements are sorted in place */
+  public static StoredRecord together(StoredRecord own, List<Element> elements) {
     elements.sort(Comparator.comparing(Element::id));
     return own.withElements(elements);
   }

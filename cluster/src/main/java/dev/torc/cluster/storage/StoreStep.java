@@ -405,7 +405,7 @@ public sealed interface StoreStep
       at.clock().fold(incoming.version().greatestHlc(), at.now());
       var merged = current.merge(incoming);
       var record = merged.equals(current) ? current : merged;
-      boolean hasMoreCounts = !merged.equals(incoming) && incoming.hasCounts();
+      boolean hasMoreCounts = incoming.hasCounts() && !merged.equals(incoming);
       return new Applied(record, new StoreAnswer.Merged(Before.of(current, incoming, at.now().wallMillis()),
           hasMoreCounts ? merged.withElements(List.of()) : StoredRecord.EMPTY));
     }

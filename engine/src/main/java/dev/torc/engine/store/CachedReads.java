@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.Parts;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -59,7 +60,7 @@ final class CachedReads {
         }
         elements.add(new Element(id, element));
       }
-      record = record.withElements(elements);
+      record = Parts.together(record, elements);
     }
     meters.hotHits.add(1 + fetch.elements().size());
     return fetch.apply(record, context).answer();

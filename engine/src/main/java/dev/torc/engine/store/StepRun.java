@@ -15,6 +15,7 @@ import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.OnKey;
+import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
@@ -52,6 +53,8 @@ public final class StepRun {
   private final WorkingSets values;
   /** The record of each step of the run; null for a step on hints. */
   private final List<Entry<Key, StoredRecord>> recordOf = new ArrayList<>();
+  /** The elements of each step, in the order of their ids. */
+  private final List<List<Entry<Key, StoredRecord>>> elementsOf = new ArrayList<>();
   /** Why values cannot be written at present; null if they can. */
   private String refusal;
   /** Why nothing at all can be written at present; null if something can. */
@@ -122,9 +125,9 @@ public final class StepRun {
     refusal = database.refusal();
     refusalOfAll = database.refusalOfAll();
     int end = from;
-    while (end < last && isRead(steps.get(end), recordOf.get(end - from))
+    while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
-      answers.add(apply(steps.get(end), recordOf.get(end - from), refused));
+      answers.add(apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused));
       end++;
     }
     if (isDurable(tables)) {
@@ -213,10 +216,12 @@ public final class StepRun {
   private void gather(List<StoreStep> steps, int from, int last) {
     clear();
     recordOf.clear();
+    elementsOf.clear();
     for (int i = from, loaded = from; i < last; i++) {
       loaded = i < loaded ? loaded : hot.load(steps.subList(0, last), i);
       if (steps.get(i) instanceof HintStep.OnKey step) {
         recordOf.add(null);
+        elementsOf.add(List.of());
         values.hints(step);
         continue;
       }
@@ -224,22 +229,26 @@ public final class StepRun {
       recordOf.add(steps.get(i) instanceof OnKey write && !write.isReadOnly()
           ? values.records.gather(key, write::isEnough)
           : values.records.gather(key));
-      if (steps.get(i) instanceof OnKey onKey) {
-        gatherElements(key, onKey.elements());
-      }
+      elementsOf.add(steps.get(i) instanceof OnKey onKey ? gatherElements(key, onKey.elements()) : List.of());
       if (!(steps.get(i) instanceof OnKey)) {
         values.acceptors.gather(key);
       }
     }
   }
 
-  private void gatherElements(Key key, List<Bytes> ids) {
+  private List<Entry<Key, StoredRecord>> gatherElements(Key key, List<Bytes> ids) {
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    var elements = new ArrayList<Entry<Key, StoredRecord>>(ids.size());
     for (var id : ids) {
       var element = values.records.gather(key.element(id));
       if (ids.size() > RecordCache.MOST_ELEMENTS) {
         element.onlyPasses();
       }
+      elements.add(element);
     }
+    return elements;
   }
 
   private static Key keyOf(StoreStep step) {
@@ -249,13 +258,16 @@ public final class StepRun {
     return step instanceof ReapStep reap ? reap.key() : ((AcceptorStep) step).key();
   }
 
-  private boolean isRead(StoreStep step, Entry<Key, StoredRecord> record) {
+  private boolean isRead(StoreStep step, Entry<Key, StoredRecord> record, List<Entry<Key, StoredRecord>> elements) {
     if (step instanceof HintStep.OnKey onHints) {
       return values.hints(onHints).stream().allMatch(Entry::isRead);
     }
-    return record.isRead() && (step instanceof OnKey onKey
-        ? onKey.elements().stream().allMatch(id -> element(record, id).isRead())
-        : values.acceptors.gather(record.id).isRead());
+    for (int i = 0; i < elements.size(); i++) {
+      if (!elements.get(i).isRead()) {
+        return false;
+      }
+    }
+    return record.isRead() && (step instanceof OnKey || values.acceptors.gather(record.id).isRead());
   }
 
   /** If the cache had only the outline of the record, reads the record for a step that needs all of it. */
@@ -268,7 +280,8 @@ public final class StepRun {
     return step.storesValue() ? refusal : refusalOfAll;
   }
 
-  private StoreAnswer apply(StoreStep step, Entry<Key, StoredRecord> record, Cause refused) {
+  private StoreAnswer apply(StoreStep step, Entry<Key, StoredRecord> record, List<Entry<Key, StoredRecord>> elements,
+      Cause refused) {
     if (step instanceof HintStep.OnKey onHints) {
       return apply(onHints, refused);
     }
@@ -279,8 +292,8 @@ public final class StepRun {
       if (refusal(step) != null && !onKey.isReadOnly()) {
         return new Failed(refused, refusal(step));
       }
-      if (!onKey.elements().isEmpty()) {
-        return applyWithElements(onKey, record, refused);
+      if (!elements.isEmpty()) {
+        return applyWithElements(onKey, record, elements, refused);
       }
       var applied = onKey.apply(record.now, context);
       record.now = applied.record();
@@ -300,13 +313,17 @@ public final class StepRun {
         : apply((AcceptorStep) step, record, acceptor, refused);
   }
 
-  private StoreAnswer applyWithElements(OnKey step, Entry<Key, StoredRecord> record, Cause refused) {
-    for (var id : step.elements()) {
-      if (element(record, id).trouble != null) {
-        return new Failed(refused, element(record, id).trouble);
+  private StoreAnswer applyWithElements(OnKey step, Entry<Key, StoredRecord> record,
+      List<Entry<Key, StoredRecord>> elements, Cause refused) {
+    var ids = step.elements();
+    var held = new ArrayList<Element>(ids.size());
+    for (int i = 0; i < ids.size(); i++) {
+      if (elements.get(i).trouble != null) {
+        return new Failed(refused, elements.get(i).trouble);
       }
+      held.add(new Element(ids.get(i), elements.get(i).now));
     }
-    var current = Parts.together(record.now, step.elements(), id -> element(record, id).now);
+    var current = Parts.together(record.now, held);
     var applied = step.apply(current, context);
     if (applied.record() != current) {
       record.now = Parts.own(applied.record(), record.now);
@@ -314,18 +331,14 @@ public final class StepRun {
         changed = true;
         unsettled.onRecord(record.id, record.now);
       }
-      for (var id : step.elements()) {
-        var element = element(record, id);
-        element.now = Parts.element(id, applied.record(), element.now);
+      for (int i = 0; i < ids.size(); i++) {
+        var element = elements.get(i);
+        element.now = Parts.element(ids.get(i), applied.record(), element.now);
         changed |= element.isChanged();
       }
     }
     synced |= step.isSynced();
     return applied.answer();
-  }
-
-  private Entry<Key, StoredRecord> element(Entry<Key, StoredRecord> of, Bytes id) {
-    return values.records.gather(of.id.element(id));
   }
 
   private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record, Entry<Key, AcceptorState> acceptor,

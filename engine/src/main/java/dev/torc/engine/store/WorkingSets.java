@@ -88,6 +88,9 @@ final class WorkingSets {
   }
 
   private record Records(HotRecords hot, StoreMeters meters) implements WorkingSet.Backing<Key, StoredRecord> {
+    /** The cache also holds that an element is absent, because the write of a new one follows its read. */
+    private static final byte[] ABSENT = RecordCodec.encode(StoredRecord.EMPTY);
+
     @Override
     public String kind() {
       return "a record";
@@ -110,7 +113,8 @@ final class WorkingSets {
     @Override
     public byte[] read(Tables tables, Key id) throws RocksDBException {
       meters.hotMisses.increment();
-      return tables.record(DiskKey.of(id));
+      var found = tables.record(DiskKey.of(id));
+      return found == null && id.isElement() ? ABSENT : found;
     }
 
     @Override
