@@ -4,7 +4,8 @@
 # time per operation with its ratio to Redis. Then it compares each command with SET or GET at the same server. The CPU
 # time of three nodes is their sum. On a shared machine, compare only the CPU time.
 #
-# Each key has 20 elements of 100 bytes at the start. Kvrocks is left out if it is not in the PATH (conda-forge has it).
+# Each key has 20 elements of 100 bytes at the start. SET and HSET overwrite. SADD, ZADD and LPUSH mostly add, so they
+# are also compared with a SET of a new key (setnew). Kvrocks is left out if it is not in the PATH (conda-forge has it).
 #
 # Environment:
 #   ROUNDS             the number of rounds (3)
@@ -13,7 +14,7 @@
 #   CONNECTIONS        the number of connections (50)
 #   PIPELINES          the lengths of pipelines ("1 16")
 #   SERVERS            the servers to compare ("redis kvrocks torc1 torc3")
-#   TESTS              any of set get hset hget hgetall sadd zadd zrange lpush rpop (all)
+#   TESTS              any of set setnew get hset hget hgetall sadd zadd zrange lpush rpop (all)
 #   KVROCKS            the program of Kvrocks (kvrocks)
 #   PORT_BASE          the first client port (17101); the script uses seven ports from there, and those 1000, 2000 and
 #                      10000 above
@@ -30,7 +31,7 @@ base=${PORT_BASE:-17101}
 kvrocks=${KVROCKS:-kvrocks}
 read -r -a pipelines <<<"${PIPELINES:-1 16}"
 read -r -a servers <<<"${SERVERS:-redis kvrocks torc1 torc3}"
-read -r -a tests <<<"${TESTS:-set get hset hget hgetall sadd zadd zrange lpush rpop}"
+read -r -a tests <<<"${TESTS:-set setnew get hset hget hgetall sadd zadd zrange lpush rpop}"
 read -r -a redis_arguments <<<"${REDIS_SERVER_ARGS:-}"
 read -r -a torc_arguments <<<"--set request.timeout=30000 ${TORC_UP_ARGS:-}"
 if ! command -v "$kvrocks" >/dev/null; then
@@ -44,6 +45,7 @@ value=$(printf 'x%.0s' {1..100})
 random=__rand_int__
 declare -A commands=(
   [set]="SET key:$random $value"
+  [setnew]="SET new:$random:$random $value"
   [get]="GET key:$random"
   [hset]="HSET hash:$random field:7 $value"
   [hget]="HGET hash:$random field:7"
@@ -87,6 +89,13 @@ run() { # server test pipeline requests row
 # Prints how the CPU time of each command compares with that of SET or GET at the same server.
 own() {
   awk -v order="${servers[*]}" "$median"'
+    function line(test, pipeline, other,   s) {
+      if (!((other, pipeline) in seen)) return
+      printf "%-7s %3s  %-8s", toupper(test), pipeline, toupper(other)
+      for (s = 1; s <= names; s++)
+        printf " %8.2f", median(cpu[test, pipeline, server[s]]) / median(cpu[other, pipeline, server[s]])
+      printf "\n"
+    }
     { cpu[$2, $3, $4] = cpu[$2, $3, $4] " " $9; if (!(($2, $3) in seen)) { seen[$2, $3] = 1; rows[++count] = $2 " " $3 } }
     END {
       names = split(order, server, " ")
@@ -95,12 +104,8 @@ own() {
       printf "\n"
       for (r = 1; r <= count; r++) {
         split(rows[r], part, " ")
-        other = part[1] ~ /^(hset|sadd|zadd|lpush|rpop)$/ ? "set" : "get"
-        if (part[1] ~ /^[sg]et$/ || !((other, part[2]) in seen)) continue
-        printf "%-7s %3s  %-8s", toupper(part[1]), part[2], toupper(other)
-        for (s = 1; s <= names; s++)
-          printf " %8.2f", median(cpu[part[1], part[2], server[s]]) / median(cpu[other, part[2], server[s]])
-        printf "\n"
+        if (part[1] !~ /^[sg]et/) line(part[1], part[2], part[1] ~ /^(hset|sadd|zadd|lpush|rpop)$/ ? "set" : "get")
+        if (part[1] ~ /^(sadd|zadd|lpush)$/) line(part[1], part[2], "setnew")
       }
     }' "$work/results"
 }
