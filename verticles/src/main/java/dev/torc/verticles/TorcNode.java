@@ -190,7 +190,7 @@ public final class TorcNode {
             new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked())),
             new CommandMeters(registry), new EventCounts(), new ReplicaRounds(), new PendingHints(),
             new UpkeepFigures(),
-            runId(random), SystemClock.now().wallMillis());
+            runId(random), SystemClock.wallMillis());
         LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
             config.data().toAbsolutePath());
         return new Opened(state, gossiper, files, saved, !persisted.isEmpty());

@@ -98,7 +98,8 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /** The latest sibling if it is a value that has not expired. */
   public Optional<Sibling> latestLive(long wallMillis) {
-    return visible(wallMillis).filter(sibling -> sibling.content().isLive(wallMillis));
+    var visible = visible(wallMillis);
+    return visible.isPresent() && visible.get().content().isLive(wallMillis) ? visible : Optional.empty();
   }
 
   public boolean isLive(long wallMillis) {
@@ -256,9 +257,9 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /** The type of a collection among the siblings, also of one that has expired. */
   public Optional<ValueType> collectionType() {
-    for (var sibling : siblings) {
-      if (sibling.content().isCollection()) {
-        return Optional.of(sibling.content().collection().type());
+    for (int i = 0; i < siblings.size(); i++) {
+      if (siblings.get(i).content().isCollection()) {
+        return Optional.of(siblings.get(i).content().collection().type());
       }
     }
     return Optional.empty();
@@ -501,11 +502,11 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   public long valueBytes() {
     long bytes = 0;
-    for (var sibling : siblings) {
-      bytes += sibling.content().value().size();
+    for (int i = 0; i < siblings.size(); i++) {
+      bytes += siblings.get(i).content().value().size();
     }
-    for (var element : elements) {
-      bytes += element.record().valueBytes();
+    for (int i = 0; i < elements.size(); i++) {
+      bytes += elements.get(i).record().valueBytes();
     }
     return bytes;
   }

@@ -45,7 +45,7 @@ final class CertificatesCommand implements Callable<Integer> {
   private static final int MOST_DAYS = 3650;
 
   private final SecureRandom random = new SecureRandom();
-  private final Instant now = Instant.ofEpochMilli(SystemClock.now().wallMillis());
+  private final Instant now = Instant.ofEpochMilli(SystemClock.wallMillis());
 
   @Spec
   private CommandSpec spec;

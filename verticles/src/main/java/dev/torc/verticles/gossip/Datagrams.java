@@ -35,7 +35,7 @@ final class Datagrams {
   }
 
   void send(Vertx vertx, byte[] gossip, Contact to) {
-    seal.ifPresent(it -> post(vertx, it.seal(gossip, SystemClock.now().wallMillis()), to));
+    seal.ifPresent(it -> post(vertx, it.seal(gossip, SystemClock.wallMillis()), to));
     if (mode != PeerTls.Mode.REQUIRED) {
       post(vertx, gossip, to);
     }
@@ -51,7 +51,7 @@ final class Datagrams {
     if (seal.isEmpty() || mode == PeerTls.Mode.OPTIONAL && !SealedDatagrams.isSealed(datagram)) {
       return datagram;
     }
-    return seal.get().open(datagram, SystemClock.now().wallMillis());
+    return seal.get().open(datagram, SystemClock.wallMillis());
   }
 
   /** A flood of such datagrams writes one line each minute. */

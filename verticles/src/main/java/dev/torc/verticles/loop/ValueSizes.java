@@ -15,22 +15,25 @@ public final class ValueSizes {
   private static final int PLACES = 1 << 16;
 
   private final int[] largeBytes = new int[PLACES];
+  /** Most nodes never have a large value. Their reads need not wait for the table to come from memory. */
+  private volatile boolean hadLarge;
 
   /** @param assumedBytes the size of every value until it is seen; 0 for a node without data */
   public ValueSizes(int assumedBytes) {
     Arrays.fill(largeBytes, assumedBytes);
+    hadLarge = assumedBytes > 0;
   }
 
   /** 0 for a value that is not large. */
   public long expected(Bytes key) {
-    return largeBytes[place(key)];
+    return hadLarge ? largeBytes[place(key)] : 0;
   }
 
   public void saw(Bytes key, long bytes) {
-    int place = place(key);
     int large = bytes > ByteBudget.LARGE_BYTES ? (int) Math.min(Integer.MAX_VALUE, bytes) : 0;
-    if (largeBytes[place] != large) {
-      largeBytes[place] = large;
+    if (expected(key) != large) {
+      largeBytes[place(key)] = large;
+      hadLarge = true;
     }
   }
 

@@ -12,6 +12,6 @@ public final class FileTime {
 
   /** Such as 20260131-235959, UTC. */
   public static String now() {
-    return FORM.format(Instant.ofEpochMilli(SystemClock.now().wallMillis()));
+    return FORM.format(Instant.ofEpochMilli(SystemClock.wallMillis()));
   }
 }

@@ -11,6 +11,10 @@ public final class SystemClock {
     return System.nanoTime();
   }
 
+  public static long wallMillis() {
+    return System.currentTimeMillis();
+  }
+
   /** As {@link #now}, but within one millisecond of steady time the wall clock is read only once. */
   public static Moment after(Moment last) {
     long steadyMillis = nanos() / 1_000_000;

@@ -112,7 +112,7 @@ final class AclCommands {
   }
 
   private RespValue log(int count) {
-    long now = SystemClock.now().wallMillis();
+    long now = SystemClock.wallMillis();
     return RespValue.array(denials.latest(count).stream().map(entry -> describe(entry, now)).toList());
   }
 

@@ -70,7 +70,7 @@ final class ConnectionCommands {
       case ConnectionCommand.ClientList list -> list(list);
       case ConnectionCommand.ClientKill kill -> kill(kill, connection);
       case ConnectionCommand.ClientPause pause -> {
-        clients.pause(SystemClock.now().wallMillis(), pause.millis(), pause.all());
+        clients.pause(SystemClock.wallMillis(), pause.millis(), pause.all());
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientUnblock unblock -> clients.blocked().end(unblock.id(),
@@ -188,7 +188,7 @@ final class ConnectionCommands {
     if (unknown.isPresent()) {
       return RespValue.error(Errors.unknownUser(unknown.get()));
     }
-    long now = SystemClock.now().wallMillis();
+    long now = SystemClock.wallMillis();
     Predicate<ClientConnection> spared = client -> kill.skipMe() && client == asking;
     List<ClientConnection> killed = clients.all().stream().filter(spared.negate())
         .filter(client -> isMeant(kill, client.session(), now)).toList();

@@ -233,7 +233,7 @@ final class DataCommands {
       return RespValue.integer(-2);
     }
     long expiry = sibling.get().content().expiresAtMillis();
-    return RespValue.integer(expiry == Content.NEVER ? -1 : ttl.form().figure(expiry, SystemClock.now().wallMillis()));
+    return RespValue.integer(expiry == Content.NEVER ? -1 : ttl.form().figure(expiry, SystemClock.wallMillis()));
   }
 
   private static RespValue memory(Bytes key, Optional<Sibling> sibling) {

@@ -108,7 +108,7 @@ final class ElementRequests {
   }
 
   private List<Optional<Content>> contents(StoredRecord record, List<Bytes> names) {
-    long wall = SystemClock.now().wallMillis();
+    long wall = SystemClock.wallMillis();
     var deleted = record.deleted(wall);
     return names.stream().map(name -> record.find(id(name), deleted, wall).map(it -> it.content())).toList();
   }
@@ -118,8 +118,8 @@ final class ElementRequests {
     send(requests.read(key, new Selected.Page(type, fromPlace, limit), by), by, reply, read -> {
       int last = read.lastPlace();
       then.accept(new Page(found(read.record()), last == Key.LAST_PLACE ? Page.END : last + 1,
-          read.record().isLive(SystemClock.now().wallMillis()),
-          read.record().deleted(SystemClock.now().wallMillis())));
+          read.record().isLive(SystemClock.wallMillis()),
+          read.record().deleted(SystemClock.wallMillis())));
     });
   }
 
@@ -371,7 +371,7 @@ final class ElementRequests {
         inOrder(key, range.atMost(left).behind(survey), room, found, by, reply, then);
       } else {
         boolean isEmpty = found.isEmpty() && range.skipped() == 0 && range.from().isEmpty() && range.to().isEmpty();
-        endIfEmpty(isEmpty && record.isLive(SystemClock.now().wallMillis()), key, by,
+        endIfEmpty(isEmpty && record.isLive(SystemClock.wallMillis()), key, by,
             () -> room.pass(found, then));
       }
     });
@@ -380,7 +380,7 @@ final class ElementRequests {
   /** Counts the elements. */
   void count(Bytes key, ConnectionTerms by, Consumer<RespValue> reply) {
     range(key, Selected.Range.count(type), by, reply, (survey, record) -> endIfEmpty(
-        survey.count() == 0 && record.isLive(SystemClock.now().wallMillis()), key, by,
+        survey.count() == 0 && record.isLive(SystemClock.wallMillis()), key, by,
         () -> reply.accept(RespValue.integer(survey.count()))));
   }
 
@@ -542,7 +542,7 @@ final class ElementRequests {
     requests.ask(read, by, outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         reply.accept(OutcomeReplies.error(outcome));
-      } else if (found.record().isOfOtherType(type, SystemClock.now().wallMillis())) {
+      } else if (found.record().isOfOtherType(type, SystemClock.wallMillis())) {
         reply.accept(RespValue.error(Errors.WRONG_TYPE));
       } else {
         then.accept(found);
@@ -552,14 +552,14 @@ final class ElementRequests {
 
   /** @param record of the key */
   private static List<Found> found(List<Element> listed, StoredRecord record) {
-    long wall = SystemClock.now().wallMillis();
+    long wall = SystemClock.wallMillis();
     var deleted = record.deleted(wall);
     return listed.stream()
         .flatMap(it -> it.live(deleted, wall).map(value -> new Found(it.name(), value.content())).stream()).toList();
   }
 
   private static List<Found> found(StoredRecord record) {
-    long wall = SystemClock.now().wallMillis();
+    long wall = SystemClock.wallMillis();
     var deleted = record.deleted(wall);
     record Written(Element element, Sibling value) {}
     return record.elements().stream()

@@ -53,7 +53,7 @@ final class ExplainCommand {
       }
       var current = view.get();
       int wanted = terms.replicas() == 0 ? current.ring().replicas() : terms.replicas();
-      long now = SystemClock.now().wallMillis();
+      long now = SystemClock.wallMillis();
       reply.accept(RespValue.map(bulk("slot"), RespValue.integer(key.slot()),
           bulk("n"), RespValue.integer(wanted),
           bulk("epoch"), bulk(String.format("%016x", current.ring().digest())),

@@ -66,7 +66,7 @@ final class HashCommands {
       case HashCommand.SetEx set -> set(set, by, reply);
       case HashCommand.Ttl ttl -> elements.read(ttl.key(), ttl.fields(), by, reply,
           found -> reply.accept(
-              ttl.reply(found.stream().map(HashCommands::expiry).toList(), SystemClock.now().wallMillis())));
+              ttl.reply(found.stream().map(HashCommands::expiry).toList(), SystemClock.wallMillis())));
       case HashCommand.Expire expire -> expire(expire, by, reply);
       case HashCommand.Persist persist -> persist(persist, by, reply);
       case HashCommand.GetEx get -> get(get, by, reply);
@@ -97,7 +97,7 @@ final class HashCommands {
   /** A time in the past deletes the fields. */
   private void expire(HashCommand.Expire expire, ConnectionTerms by, Consumer<RespValue> reply) {
     long at = ExpiryTime.at(expire.expiry());
-    boolean isPast = at <= SystemClock.now().wallMillis();
+    boolean isPast = at <= SystemClock.wallMillis();
     elements.read(expire.key(), expire.fields(), by, reply, found -> {
       var wanted = new ArrayList<Bytes>();
       var numbers = new ArrayList<RespValue>();
@@ -149,7 +149,7 @@ final class HashCommands {
         change(get.key(), present, false, new Change.Persist(false), by, reply, answer);
       } else {
         long at = ExpiryTime.at(get.expiry().get());
-        change(get.key(), present, at <= SystemClock.now().wallMillis(), new Change.Expire(at, ExpireRule.ANY, false),
+        change(get.key(), present, at <= SystemClock.wallMillis(), new Change.Expire(at, ExpireRule.ANY, false),
             by, reply, answer);
       }
     });

@@ -74,7 +74,7 @@ final class InfoReport {
   }
 
   private long uptimeSeconds() {
-    return (SystemClock.now().wallMillis() - node.startedAtMillis()) / 1000;
+    return (SystemClock.wallMillis() - node.startedAtMillis()) / 1000;
   }
 
   private void server(StringBuilder text) {
@@ -90,7 +90,7 @@ final class InfoReport {
     line(text, "torc_cluster_port", node.config().clusterPort().number());
     line(text, "torc_tls_port", node.config().tls().port());
     line(text, "torc_tls_engine", node.config().tls().certificates().map(it -> it.engine().toString()).orElse("none"));
-    line(text, "server_time_usec", SystemClock.now().wallMillis() * 1000);
+    line(text, "server_time_usec", SystemClock.wallMillis() * 1000);
     line(text, "uptime_in_seconds", uptimeSeconds());
     line(text, "uptime_in_days", uptimeSeconds() / 86_400);
     line(text, "executable", System.getProperty("java.home") + "/bin/java");
@@ -179,7 +179,7 @@ final class InfoReport {
   /** The name comes last, because it may contain commas. */
   private void hotKeys(StringBuilder text) {
     int number = 0;
-    for (var key : node.meters().hotKeys().hottest(SystemClock.now().wallMillis())) {
+    for (var key : node.meters().hotKeys().hottest(SystemClock.wallMillis())) {
       line(text, "hotkey" + number++, String.format(Locale.ROOT, "requests_per_second=%.0f,share=%.1f,db=%d,key=%s%s",
           key.requestsPerSecond(), key.share() * 100, key.database(), QuotedWord.of(key.name()),
           key.isCut() ? "..." : ""));
@@ -216,7 +216,7 @@ final class InfoReport {
       if (keys > 0) {
         var expiries = node.engine().expiries(database, slots);
         line(text, "db" + database, "keys=" + keys + ",expires=" + expiries.keys() + ",avg_ttl="
-            + expiries.averageTtlMillis(SystemClock.now().wallMillis()));
+            + expiries.averageTtlMillis(SystemClock.wallMillis()));
       }
     }
   }
@@ -272,7 +272,7 @@ final class InfoReport {
     return state.pending() == 0
         ? "no"
         : state.pending() + " of " + state.slots() + " slots left after "
-            + Math.max(0, SystemClock.now().wallMillis() - state.sinceMillis()) / 1000 + " s, " + state.records()
+            + Math.max(0, SystemClock.wallMillis() - state.sinceMillis()) / 1000 + " s, " + state.records()
             + " records so far"
             + (state.isWaiting() ? ", waiting: too few of the other replicas can be reached" : "");
   }
@@ -290,7 +290,7 @@ final class InfoReport {
     boolean self = member.id().equals(view.self().id());
     long keys = self ? node.engine().liveKeys().orElse(0) : member.load().keys();
     long disk = self ? node.engine().figures().diskBytes() : member.load().diskBytes();
-    long uptime = (SystemClock.now().wallMillis() - member.load().startedAtMillis()) / 1000;
+    long uptime = (SystemClock.wallMillis() - member.load().startedAtMillis()) / 1000;
     String state = state(member, view);
     return "name=" + member.name() + ",id=" + member.id() + ",address=" + member.host() + ":" + member.clientPort()
         + ",cluster_port=" + member.ports().cluster() + ",tls_port=" + member.ports().tls() + ",state=" + state

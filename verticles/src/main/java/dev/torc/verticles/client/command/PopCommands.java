@@ -170,7 +170,7 @@ final class PopCommands {
     }
     requests.ask(new Request.Read(wanted.to.get().key(), Level.QUORUM), by, read -> {
       boolean isOfDestination = read instanceof Outcome.Found found
-          && found.record().isOfOtherType(ValueType.LIST, SystemClock.now().wallMillis());
+          && found.record().isOfOtherType(ValueType.LIST, SystemClock.wallMillis());
       then.accept(isOfDestination
           ? new Result(Optional.of(key), error, true, Optional.empty())
           : new Result(Optional.empty(), error, false, refused));

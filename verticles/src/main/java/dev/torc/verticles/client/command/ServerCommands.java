@@ -92,7 +92,7 @@ final class ServerCommands {
   }
 
   static RespValue time() {
-    long millis = SystemClock.now().wallMillis();
+    long millis = SystemClock.wallMillis();
     return RespValue.array(RespValue.bulk(Long.toString(millis / 1000)),
         RespValue.bulk(Long.toString(millis % 1000 * 1000)));
   }

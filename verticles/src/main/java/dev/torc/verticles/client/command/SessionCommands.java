@@ -30,13 +30,13 @@ final class SessionCommands {
 
   /** @param by the terms of the command; earlier commands have been answered, so the token covers them */
   RespValue token(ConnectionTerms by) {
-    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.now().wallMillis())))
+    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.wallMillis())))
         .orElse(NONE_OPEN);
   }
 
   /** If a session is open, it then covers what both have seen. */
   RespValue resume(KvCommand.SessionResume resume, ClientSession client) {
-    long now = SystemClock.now().wallMillis();
+    long now = SystemClock.wallMillis();
     return switch (SessionToken.read(resume.token(), now, maxAgeMillis, maxSkewMillis)) {
       case SessionToken.Bad bad -> ErrorCode.BADCONTEXT.error(bad.error());
       case SessionToken.Good good -> {

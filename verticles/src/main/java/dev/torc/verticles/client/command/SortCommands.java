@@ -94,7 +94,7 @@ final class SortCommands {
   }
 
   private static Optional<Bytes> value(Reference reference, StoredRecord record) {
-    long wall = SystemClock.now().wallMillis();
+    long wall = SystemClock.wallMillis();
     var type = reference.field().isEmpty() ? ValueType.STRING : ValueType.HASH;
     if (record.isOfOtherType(type, wall)) {
       return Optional.empty();

@@ -32,7 +32,7 @@ public final class Warnings {
     if (isReached && config.peer().tls().mode() != PeerTls.Mode.REQUIRED) {
       warnings.add("other nodes need no certificate, and what nodes send is not encrypted; set torc.tls.peers");
     }
-    var soon = Instant.ofEpochMilli(SystemClock.now().wallMillis()).plus(LAST_DAYS);
+    var soon = Instant.ofEpochMilli(SystemClock.wallMillis()).plus(LAST_DAYS);
     config.tls().certificates().map(Certificates::expiry).filter(end -> end.isBefore(soon))
         .ifPresent(end -> warnings.add("the certificate in torc.tls.cert-file is valid until " + end));
     return warnings;

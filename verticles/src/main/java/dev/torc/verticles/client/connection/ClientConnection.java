@@ -81,7 +81,7 @@ public final class ClientConnection {
     this.loop = loop;
     this.session = new ClientSession(loop.clients().nextId(), ClientSession.text(socket.remoteAddress()),
         ClientSession.text(socket.localAddress()), Identity.first(loop.users()),
-        SystemClock.now().wallMillis());
+        SystemClock.wallMillis());
     this.decoder = new RespDecoder(loop.respLimits());
     this.decoder.authenticated(session.identity.isKnown());
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
@@ -171,7 +171,7 @@ public final class ClientConnection {
 
   public String line() {
     return session.line(loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(), outlet.unsentBytes(),
-        SystemClock.now().wallMillis());
+        SystemClock.wallMillis());
   }
 
   /** From any thread. */
@@ -450,7 +450,7 @@ public final class ClientConnection {
 
   /** For ACL LOG. */
   public void log(AclLog.Reason reason, AclLog.Moment moment, Bytes object, Bytes user) {
-    loop.clients().denials().add(reason, moment, object, user, line(), SystemClock.now().wallMillis());
+    loop.clients().denials().add(reason, moment, object, user, line(), SystemClock.wallMillis());
   }
 
   /** From any thread. */

@@ -41,7 +41,7 @@ public final class ClientLoop {
   private final LoopTurn turn;
   private final NodeMemory memory;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
-  private long nowMillis = SystemClock.now().wallMillis();
+  private long nowMillis = SystemClock.wallMillis();
   private UserTable users;
   private final SplittableRandom random = new SplittableRandom();
   /** How many keys are passed over before the next sample. */
@@ -93,7 +93,7 @@ public final class ClientLoop {
 
   /** Called about once a second. */
   public void onTick() {
-    nowMillis = SystemClock.now().wallMillis();
+    nowMillis = SystemClock.wallMillis();
     List.copyOf(connections).forEach(connection -> connection.onTick(nowMillis));
   }
 

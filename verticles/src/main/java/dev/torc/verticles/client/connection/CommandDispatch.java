@@ -108,13 +108,14 @@ final class CommandDispatch {
     var terms = session.terms;
     var claim = new KeyOrder.Claim[1];
     long written = input.onCommand();
-    keysInProgress += command.keys().size();
+    var keys = command.keys();
+    keysInProgress += keys.size();
     loop.sample(command, terms.database());
-    long read = command.access() == Access.WRITE ? 0 : replies.expected(command.keys());
+    long read = command.access() == Access.WRITE ? 0 : replies.expected(keys);
     Consumer<RespValue> answer = reply -> {
       claim[0].done();
       awaitsCommand = awaitsCommand && !CommandHandler.isAwaited(command);
-      keysInProgress -= command.keys().size();
+      keysInProgress -= keys.size();
       loop.meters().record(calls, command, reply, BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
       connection.reply(ticket, reply, mode);
       if (written > 0) {
@@ -146,7 +147,7 @@ final class CommandDispatch {
 
   private boolean hold(List<Bytes> words, CommandSpec spec, Command command) {
     long millis = loop.clients().mayBePaused()
-        ? loop.clients().pausedMillis(spec, command, SystemClock.now().wallMillis())
+        ? loop.clients().pausedMillis(spec, command, SystemClock.wallMillis())
         : 0;
     if (millis > 0) {
       held = words;

@@ -51,7 +51,8 @@ public final class KeyOrder {
     private int blockedOn;
 
     private Claim(Command command, boolean waits, Runnable start) {
-      this.keys = command.keys().size() > 1 ? List.copyOf(new LinkedHashSet<>(command.keys())) : command.keys();
+      var named = command.keys();
+      this.keys = named.size() > 1 ? List.copyOf(new LinkedHashSet<>(named)) : named;
       this.mode = mode(command, waits);
       this.barrier = command.access() == Access.BARRIER;
       this.start = start;
@@ -59,8 +60,8 @@ public final class KeyOrder {
 
     public void done() {
       running--;
-      for (var key : keys) {
-        release(key);
+      for (int i = 0; i < keys.size(); i++) {
+        release(keys.get(i));
       }
       passBarrier();
       startReady();
@@ -70,7 +71,10 @@ public final class KeyOrder {
   private static final class KeyState {
     private Mode active;
     private int count;
-    private final Deque<Claim> waiting = new ArrayDeque<>(2);
+    /** Null until a command waits, which few do. */
+    private Deque<Claim> waiting;
+
+    private boolean isAwaited() { return waiting != null && !waiting.isEmpty(); }
   }
 
   private final Map<Bytes, KeyState> states = new HashMap<>();
@@ -115,12 +119,13 @@ public final class KeyOrder {
   private void enter(Claim claim) {
     running++;
     barrierRuns = claim.barrier;
-    for (var key : claim.keys) {
-      var state = states.computeIfAbsent(key, absent -> new KeyState());
-      if (state.waiting.isEmpty() && isFree(state, claim.mode)) {
+    for (int i = 0; i < claim.keys.size(); i++) {
+      var state = states.computeIfAbsent(claim.keys.get(i), absent -> new KeyState());
+      if (!state.isAwaited() && isFree(state, claim.mode)) {
         state.active = claim.mode;
         state.count++;
       } else {
+        state.waiting = state.waiting == null ? new ArrayDeque<>() : state.waiting;
         state.waiting.add(claim);
         claim.blockedOn++;
       }
@@ -155,7 +160,7 @@ public final class KeyOrder {
   private void release(Bytes key) {
     var state = states.get(key);
     state.count--;
-    while (!state.waiting.isEmpty() && isFree(state, state.waiting.peek().mode)) {
+    while (state.isAwaited() && isFree(state, state.waiting.peek().mode)) {
       var next = state.waiting.poll();
       state.active = next.mode;
       state.count++;

@@ -66,7 +66,7 @@ public final class ClusterReplies {
           .append(self ? " myself,master" : flags(current.standing(member.id())))
           .append(doubts(member.id(), current))
           .append(isToBeAvoided(member, current) ? ",noaddr" : "")
-          .append(" - 0 ").append(self ? 0 : SystemClock.now().wallMillis()).append(" 1 ")
+          .append(" - 0 ").append(self ? 0 : SystemClock.wallMillis()).append(" 1 ")
           .append(alive ? "connected" : "disconnected");
       for (var range : current.slots().ranges(member.id())) {
         lines.append(' ').append(range.from()).append(range.size() == 1 ? "" : "-" + range.to());

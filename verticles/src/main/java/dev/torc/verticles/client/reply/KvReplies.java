@@ -38,7 +38,7 @@ public final class KvReplies {
   private KvReplies() {}
 
   public static RespValue found(Key key, Level level, Outcome.Found found) {
-    long now = SystemClock.now().wallMillis();
+    long now = SystemClock.wallMillis();
     var record = found.record();
     if (record.latestLive(now).filter(it -> it.content().isCollection()).isPresent()) {
       return RespValue.error(Errors.WRONG_TYPE);
@@ -48,7 +48,7 @@ public final class KvReplies {
 
   /** The same for a field of a hash. Its context is not one of the key. */
   public static RespValue field(Key key, Bytes id, Level level, Outcome.Found found) {
-    long now = SystemClock.now().wallMillis();
+    long now = SystemClock.wallMillis();
     var record = found.record();
     if (record.isOfOtherType(ValueType.HASH, now)) {
       return RespValue.error(Errors.WRONG_TYPE);

@@ -12,7 +12,7 @@ public final class ValueReplies {
   private ValueReplies() {}
 
   public static Optional<Sibling> latest(Outcome.Found found) {
-    return found.record().latestLive(SystemClock.now().wallMillis());
+    return found.record().latestLive(SystemClock.wallMillis());
   }
 
   public static RespValue bulk(Optional<Sibling> sibling) {

@@ -17,7 +17,7 @@ public final class ExpiryTime {
       case Expiry.Never never -> Content.NEVER;
       case Expiry.KeepTtl keep -> Content.NEVER;
       case Expiry.At at -> at.unixMillis();
-      case Expiry.In in -> SystemClock.now().wallMillis() + in.millis();
+      case Expiry.In in -> SystemClock.wallMillis() + in.millis();
     };
   }
 }

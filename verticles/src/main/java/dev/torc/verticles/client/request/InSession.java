@@ -72,6 +72,6 @@ final class InSession {
   private SessionRules rules(Session session) {
     var current = ring.get();
     return new SessionRules(session, current.members().size(), current.replicas(),
-        Hlc.atMillis(SystemClock.now().wallMillis() - reapedAfterMillis));
+        Hlc.atMillis(SystemClock.wallMillis() - reapedAfterMillis));
   }
 }

@@ -242,7 +242,7 @@ public final class KeyRequests {
     return isProgram(request) && outcome instanceof Outcome.Changed changed
         && changed.result() instanceof ChangeResult.Text text
             ? ProgramReply.decode(text.text()).events()
-            : KeyEvent.of(request, outcome, SystemClock.now().wallMillis());
+            : KeyEvent.of(request, outcome, SystemClock.wallMillis());
   }
 
   private static boolean isProgram(Request request) {

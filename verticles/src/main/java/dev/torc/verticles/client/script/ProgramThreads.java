@@ -93,7 +93,7 @@ public final class ProgramThreads implements Programs {
   /** Runs a script that declares no key. */
   void run(Program program, Consumer<ChangeResult> result) {
     submit(() -> {
-      var keys = new PrivateKeys(ProgramInput.of(List.of(), List.of()), SystemClock.now().wallMillis());
+      var keys = new PrivateKeys(ProgramInput.of(List.of(), List.of()), SystemClock.wallMillis());
       result.accept(runner.run(program, keys, mostNanos(program)).result());
     }, () -> result.accept(refused(program)));
   }

@@ -35,7 +35,7 @@ final class Watches {
     var seen = new TreeMap<>(session.watched());
     var keys = asked.stream().distinct().filter(key -> !seen.containsKey(key)).toList();
     readAll(keys.stream().map(key -> read(key, Selected.NONE)).toList(), reply, records -> {
-      long wall = SystemClock.now().wallMillis();
+      long wall = SystemClock.wallMillis();
       var counts = new ArrayList<Request.Read>();
       for (int i = 0; i < keys.size(); i++) {
         var key = keys.get(i);
