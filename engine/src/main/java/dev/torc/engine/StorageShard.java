@@ -107,7 +107,10 @@ public final class StorageShard {
       return List.of();
     }
     try {
-      return queue.isEmpty() && !stopping ? store.performCached(batch.steps(), host.time().get()) : List.of();
+      var now = host.time().get();
+      var answers = queue.isEmpty() && !stopping ? store.performCached(batch.steps(), now) : List.<StoreAnswer>of();
+      sweep.onRequests(answers.size(), now);
+      return answers;
     } finally {
       inUse.unlock();
     }
@@ -184,9 +187,10 @@ public final class StorageShard {
         if (busy) {
           performTaken();
         }
-        boolean more = performBackground(busy) | sweep.onTurn(busy);
-        if (!reading.onTurn(busy) && !busy && !more) {
-          park();
+        boolean more = performBackground(busy);
+        long restMillis = sweep.onTurn();
+        if (!reading.onTurn(busy) && !busy && !more && restMillis > 0) {
+          park(restMillis);
         }
       }
     } catch (RuntimeException | Error cause) {
@@ -259,7 +263,9 @@ public final class StorageShard {
 
   private void performTaken() {
     boolean alone = taken.size() == 1;
-    var answers = store.performUntilStalled(alone ? taken.getFirst().steps() : allSteps(), host.time().get());
+    var now = host.time().get();
+    var answers = store.performUntilStalled(alone ? taken.getFirst().steps() : allSteps(), now);
+    sweep.onRequests(answers.size(), now);
     int from = 0;
     long bytes = 0;
     while (!taken.isEmpty() && from + taken.getFirst().steps().size() <= answers.size()) {
@@ -309,11 +315,11 @@ public final class StorageShard {
     return all;
   }
 
-  private void park() {
+  private void park(long restMillis) {
     parked.set(true);
     long from = host.time().get().steadyMillis();
     if (queue.isEmpty() && background.isEmpty() && !stopping) {
-      long millis = held.isEmpty() ? ExpirySweep.EVERY_MILLIS : HeldWrites.RETRY_MILLIS;
+      long millis = held.isEmpty() ? restMillis : Math.min(restMillis, HeldWrites.RETRY_MILLIS);
       inUse.unlock();
       LockSupport.parkNanos(this, millis * 1_000_000);
       inUse.lock();

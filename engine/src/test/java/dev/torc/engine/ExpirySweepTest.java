@@ -47,40 +47,49 @@ class ExpirySweepTest {
   @Test
   void aQuietShardSweepsUntilNothingIsLeft() {
     left = 1_000;
-    while (sweep.onTurn(false)) {
+    while (sweep.onTurn() == 0) {
       assertThat(looks).isLessThan(1_000);
     }
     assertThat(looks).isEqualTo(1_000);
-    assertThat(sweep.onTurn(false)).isFalse();
+    assertThat(sweep.onTurn()).isEqualTo(ExpirySweep.EVERY_MILLIS);
     assertThat(sweeps).isEqualTo(8);
   }
 
   @Test
-  void besideRequestsItTakesAQuarterOfTheTime() {
+  void betweenFewRequestsItTakesAQuarterOfTheTimeInSmallParts() {
     left = 1_000_000;
-    long from = millis;
-    while (millis < from + 8_000) {
-      sweep.onTurn(true);
-      millis++;
+    for (int request = 0; request < 100; request++) {
+      sweep.onRequests(1, new Moment(millis, millis));
+      for (long next = millis + 80; millis < next;) {
+        long rest = sweep.onTurn();
+        millis += rest;
+      }
     }
-    assertThat(sweeps * COST_MILLIS).isBetween(1_500, 2_000);
+    assertThat(sweeps * COST_MILLIS).isEqualTo(2_000);
+    assertThat(looks).isEqualTo(16 * sweeps);
   }
 
   @Test
-  void whatIsSweptBesideRequestsGoesOnAtOnceWhenTheyEnd() {
+  void besideManyRequestsItsPartsAreLarger() {
     left = 1_000;
-    sweep.onTurn(true);
-    assertThat(sweep.onTurn(true)).isFalse();
-    assertThat(sweeps).isEqualTo(1);
-    assertThat(sweep.onTurn(false)).isTrue();
-    assertThat(sweeps).isEqualTo(2);
+    sweep.onRequests(100, new Moment(millis, millis));
+    assertThat(sweep.onTurn()).isEqualTo(3 * COST_MILLIS);
+    assertThat(looks).isEqualTo(100);
+  }
+
+  @Test
+  void aSecondAfterTheLastRequestItNeedsNoPause() {
+    left = 1_000;
+    sweep.onRequests(1, new Moment(millis, millis));
+    millis += 1_000;
+    assertThat(sweep.onTurn()).isZero();
   }
 
   @Test
   void theSweepWaitsUntilTheNodeHasTakenTheKeysThatItWants() {
     left = 2 * ExpiredKeys.MOST;
     expired.want(true);
-    while (sweep.onTurn(false)) {
+    while (sweep.onTurn() == 0) {
       assertThat(looks).isLessThanOrEqualTo(ExpiredKeys.MOST);
     }
     assertThat(looks).isEqualTo(ExpiredKeys.MOST);
@@ -89,6 +98,6 @@ class ExpirySweepTest {
     }
     assertThat(expired.next()).isEmpty();
     millis += ExpirySweep.EVERY_MILLIS;
-    assertThat(sweep.onTurn(false)).isTrue();
+    assertThat(sweep.onTurn()).isZero();
   }
 }
