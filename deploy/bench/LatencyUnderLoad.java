@@ -379,6 +379,8 @@ public class LatencyUnderLoad {
     int loadSeconds = Integer.parseInt(arguments[3]);
     long atSeconds = System.currentTimeMillis() / 1_000 + loadSeconds + seconds;
     String at = Long.toString(atSeconds);
+    // In a cluster that has run for some time, Java has compiled the code that removes keys.
+    load(ports, keys / 10, i -> command("SET", "early:" + i, "x".repeat(100), "EX", "1"));
     load(ports, keys, i -> command("SET", "expiring:" + i, "x".repeat(100), "EXAT", at));
     long atNanos = System.nanoTime() + atSeconds * 1_000_000_000L - System.currentTimeMillis() * 1_000_000L;
     if (atNanos - System.nanoTime() < seconds * 500_000_000L) {
@@ -395,6 +397,12 @@ public class LatencyUnderLoad {
       long phaseNanos = atNanos + phase * seconds * 1_000_000_000L;
       double after = worst(report(all, new Phase(name, phaseNanos, phaseNanos + seconds * 1_000_000_000L)));
       System.out.printf("%-16s p99 is %.2f times that before%n", name, after / before);
+    }
+    try (var connection = new Connection(ports[0])) {
+      connection.send(command("DBSIZE"));
+      System.out.printf("%s keys are not removed yet, with those of the load%n", connection.line().substring(1));
+    } catch (IOException failed) {
+      throw new IllegalStateException(failed);
     }
   }
 
