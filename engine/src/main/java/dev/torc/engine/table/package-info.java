@@ -3,6 +3,7 @@
  * engine pass through {@link dev.torc.engine.table.Tables}, the handle of one opening.
  *
  * <p>
- * Read first: {@link dev.torc.engine.table.Table}, {@link dev.torc.engine.table.DiskKey}.
+ * Read first: {@link dev.torc.engine.table.Table}, {@link dev.torc.engine.table.DiskKey},
+ * {@link dev.torc.engine.table.Journal}.
  */
 package dev.torc.engine.table;
