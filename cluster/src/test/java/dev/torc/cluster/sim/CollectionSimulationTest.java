@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.sim.mutant.CollectionMutants;
 import dev.torc.cluster.sim.workload.OrderedWorkload;
 import dev.torc.cluster.sim.workload.QueueWorkload;
 import java.util.ArrayList;
@@ -26,11 +25,6 @@ class CollectionSimulationTest {
   @Test
   void elementsAreAsTheyWereWrittenUnderAnySeed() {
     check(CollectionSimulation::run);
-  }
-
-  @Test
-  void elementsAreAsTheyWereWrittenIfReplicasSendSumsOfPages() {
-    check((seed, mutant, trace) -> CollectionSimulation.run(seed, new CollectionMutants.SumsEachPage(), trace));
   }
 
   @Test

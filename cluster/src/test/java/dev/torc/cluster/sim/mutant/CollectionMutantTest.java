@@ -27,6 +27,15 @@ class CollectionMutantTest {
     assertThat(isFound(new CollectionMutants.ForgetsTheOrigin(), MIXED_SEED)).isTrue();
   }
 
+  /** {@code -Dsim.seeds=N} runs N seeds. */
+  @Test
+  void trueSumsOfPagesBreakNothing() {
+    LongStream.iterate(1, seed -> seed + 1).filter(CollectionSimulation::isSafe)
+        .limit(Integer.getInteger("sim.seeds", 30))
+        .forEach(seed -> assertThat(CollectionSimulation.run(seed, new CollectionMutants.SumsEachPage(), null))
+            .as("seed " + seed).isEmpty());
+  }
+
   @Test
   void aSumThatHidesADifferentPageIsFound() {
     assertThat(isFound(new CollectionMutants.RepeatsTheSumOfAPage(), 1)).isTrue();
