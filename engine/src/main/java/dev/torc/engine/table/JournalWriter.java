@@ -18,8 +18,8 @@ import org.rocksdb.WriteBatch;
  * page only after the commit.
  *
  * <p>
- * A page is written back when it is full, when one of its keys gets a record that does not fit, or when the journal is
- * too long and the page has a record from its oldest entry.
+ * A page is written back when it is full, or when one of its keys is written to the table. If the journal is too long,
+ * the pages with records of its oldest entry are written back too.
  */
 public final class JournalWriter {
   private static final int LARGEST_PAGE_BYTES = 2 << 10;
