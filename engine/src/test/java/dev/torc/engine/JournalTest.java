@@ -171,8 +171,8 @@ class JournalTest {
       var tables = database.enter();
       try {
         var writer = new JournalWriter(tables, config());
-        writer.add(batch, disk("k1"), tables.record(disk("k2")), true);
         var before = tables.record(disk("k1"));
+        writer.add(batch, disk("k1"), tables.record(disk("k2")), true);
         writer.write(batch);
         writer.end();
         assertThat(tables.record(disk("k1"))).isEqualTo(before);
