@@ -10,7 +10,8 @@ import dev.torc.protocol.Bytes;
 public final class Slot {
   public static final int COUNT = 16_384;
 
-  private static final char[] CRC = new char[256];
+  /** At 256 × n + b: the CRC of the byte b with n zeros behind it. So four bytes take one step. */
+  private static final char[] CRC = new char[4 * 256];
 
   static {
     for (int i = 0; i < 256; i++) {
@@ -19,6 +20,9 @@ public final class Slot {
         crc = (crc & 0x8000) != 0 ? crc << 1 ^ 0x1021 : crc << 1;
       }
       CRC[i] = (char) crc;
+    }
+    for (int i = 256; i < CRC.length; i++) {
+      CRC[i] = (char) (CRC[i - 256] << 8 ^ CRC[CRC[i - 256] >>> 8]);
     }
   }
 
@@ -39,7 +43,12 @@ public final class Slot {
 
   private static int crc16(byte[] array, int from, int to) {
     int crc = 0;
-    for (int i = from; i < to; i++) {
+    int i = from;
+    for (; i + 4 <= to; i += 4) {
+      crc = CRC[768 + ((crc >>> 8 ^ array[i]) & 0xff)] ^ CRC[512 + ((crc ^ array[i + 1]) & 0xff)]
+          ^ CRC[256 + (array[i + 2] & 0xff)] ^ CRC[array[i + 3] & 0xff];
+    }
+    for (; i < to; i++) {
       crc = (crc << 8 ^ CRC[(crc >>> 8 ^ array[i]) & 0xff]) & 0xffff;
     }
     return crc;

@@ -32,6 +32,9 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
    * @param ring of the sender. If it is older than the epoch, the sender cannot know since when the owners are the same
    */
   public static StoreStep of(long epoch, StoreStep step, Ring ring) {
+    if (epoch == Topology.FIRST_EPOCH) {
+      return step;
+    }
     return switch (step) {
       case OnKey onKey when ring.epoch() >= epoch -> of(Math.min(epoch, ring.since(onKey.key().slot())), step);
       case AcceptorStep acceptor when ring.epoch() >= epoch ->

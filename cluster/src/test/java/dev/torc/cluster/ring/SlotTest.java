@@ -3,6 +3,7 @@ package dev.torc.cluster.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 class SlotTest {
@@ -23,6 +24,24 @@ class SlotTest {
     assertThat(slot("foo{bar}{zap}")).isEqualTo(slot("bar"));
     assertThat(slot("foo{bar")).isNotEqualTo(slot("bar"));
     assertThat(slot("}foo{bar}")).isEqualTo(slot("bar"));
+  }
+
+  @Test
+  void keysOfEachLengthHaveTheChecksumOfItsDefinition() {
+    var random = new SplittableRandom(1);
+    for (int i = 0; i < 2_000; i++) {
+      var key = new byte[i % 40];
+      random.nextBytes(key);
+      int crc = 0;
+      for (int at = 0; at < key.length; at++) {
+        key[at] = key[at] == '{' ? 0 : key[at];
+        crc ^= (key[at] & 0xff) << 8;
+        for (int bit = 0; bit < 8; bit++) {
+          crc = (crc & 0x8000) == 0 ? crc << 1 : crc << 1 ^ 0x1021;
+        }
+      }
+      assertThat(Slot.of(Bytes.of(key))).isEqualTo(crc & Slot.COUNT - 1);
+    }
   }
 
   @Test

@@ -178,7 +178,8 @@ public final class SlotBook implements SlotStates {
    * @param era the current one
    */
   public Wholeness believed(int slot, long era) {
-    var known = wholeness(slot);
+    // The marks of all slots do not fit into the processor's cache.
+    var known = catchingUp.get() == 0 ? Wholeness.WHOLE : wholeness(slot);
     return isInDoubt ? new Wholeness(known.isWhole() ? era : known.since(), known.isCatchingUp(), true) : known;
   }
 

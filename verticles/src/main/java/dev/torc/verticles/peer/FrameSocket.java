@@ -8,10 +8,9 @@ import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
-import io.netty.buffer.PooledByteBufAllocator;
+import dev.torc.verticles.loop.SocketWrites;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
@@ -121,14 +120,8 @@ final class FrameSocket {
     }
   }
 
-  /**
-   * Copies to a buffer outside the heap that is used again. Netty would copy a buffer on the heap there as well, and
-   * leave garbage.
-   */
   private void write(byte[] bytes, int length) {
-    var out = PooledByteBufAllocator.DEFAULT.directBuffer(length).writeBytes(bytes, 0, length);
-    socket.write(BufferInternal.buffer(out)).onComplete(done -> {
-      out.release();
+    SocketWrites.write(socket, bytes, 0, length).onComplete(done -> {
       if (done.failed()) {
         // The peer would take the next frame for the rest of the missing one. A close by Vert.x could still send it.
         ((NetSocketInternal) socket).channelHandlerContext().close();

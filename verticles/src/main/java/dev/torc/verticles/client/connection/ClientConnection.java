@@ -521,7 +521,7 @@ public final class ClientConnection {
     while (outlet.isFree() && (drainMessages() | pipeline.drainTo(out, WRITE_BYTES))) {
       heldBytes = pipeline.isEmpty() ? 0 : Math.max(0, heldBytes - out.size());
       if (out.size() > 0) {
-        outlet.write(out.take());
+        outlet.write(out);
       }
     }
     replies.onUnsent(unsentBytes(), outlet.unsentBytes() > 0);

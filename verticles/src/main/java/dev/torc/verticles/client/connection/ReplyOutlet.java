@@ -1,7 +1,8 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.protocol.resp.RespBuffer;
+import dev.torc.verticles.loop.SocketWrites;
 import dev.torc.verticles.time.SystemClock;
-import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
 
 /**
@@ -46,16 +47,18 @@ final class ReplyOutlet {
     return millis == 0 ? 0 : Math.min(millis, client.millisSinceSent());
   }
 
-  void write(byte[] bytes) {
+  /** Empties the buffer. */
+  void write(RespBuffer replies) {
     if (unsentBytes == 0) {
       movedNanos = SystemClock.nanos();
     }
-    unsentBytes += bytes.length;
-    if (bytes.length <= PIECE_BYTES) {
-      send(Buffer.buffer(bytes), bytes.length);
+    unsentBytes += replies.size();
+    if (replies.size() <= PIECE_BYTES) {
+      send(replies.array(), 0, replies.size());
+      replies.clear();
       return;
     }
-    current = bytes;
+    current = replies.take();
     at = 0;
     pump();
   }
@@ -63,9 +66,8 @@ final class ReplyOutlet {
   private void pump() {
     while (at < current.length && !socket.writeQueueFull()) {
       int length = Math.min(PIECE_BYTES, current.length - at);
-      var piece = Buffer.buffer(length).appendBytes(current, at, length);
       at += length;
-      send(piece, length);
+      send(current, at - length, length);
     }
     if (at == current.length && current.length > 0) {
       current = new byte[0];
@@ -74,8 +76,8 @@ final class ReplyOutlet {
     onSent.run();
   }
 
-  private void send(Buffer piece, int bytes) {
-    socket.write(piece).onComplete(written -> {
+  private void send(byte[] array, int from, int bytes) {
+    SocketWrites.write(socket, array, from, bytes).onComplete(written -> {
       unsentBytes -= bytes;
       movedNanos = SystemClock.nanos();
       if (written.failed()) {

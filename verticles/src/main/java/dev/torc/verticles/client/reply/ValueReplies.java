@@ -2,6 +2,7 @@ package dev.torc.verticles.client.reply;
 
 import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
@@ -12,7 +13,10 @@ public final class ValueReplies {
   private ValueReplies() {}
 
   public static Optional<Sibling> latest(Outcome.Found found) {
-    return found.record().latestLive(SystemClock.wallMillis());
+    var siblings = found.record().siblings();
+    // Most values do not expire, and a reading of the clock is a noticeable part of a pipelined GET.
+    boolean isTimeless = siblings.size() == 1 && siblings.getFirst().content().expiresAtMillis() == Content.NEVER;
+    return found.record().latestLive(isTimeless ? 0 : SystemClock.wallMillis());
   }
 
   public static RespValue bulk(Optional<Sibling> sibling) {
