@@ -10,7 +10,7 @@ import java.util.Arrays;
 
 /**
  * A cache of byte strings by key, in a ring of arrays. A new entry is written at the head and overwrites the oldest
- * ones. An entry that is found in the older half is copied to the head, so entries in use stay. Bytes of the same
+ * ones. An entry that is found in the oldest quarter is copied to the head, so entries in use stay. Bytes of the same
  * length replace those of an entry where it is, so overwrites displace nothing.
  *
  * <p>
@@ -24,6 +24,8 @@ final class HotLog {
    */
   private static final int LARGEST_CHUNK_BYTES = 1 << 18;
   private static final int FEWEST_CHUNKS = 8;
+  /** A copy leaves a gap in the ring. With a larger part, the ring would hold fewer entries. */
+  private static final int PART_RENEWED = 4;
   /** Larger values are not cached. */
   static final int LARGEST_BYTES = 16 << 10;
   /** An entry begins at a multiple of this size. So its number fits in {@link #PLACE} for some hundred years. */
@@ -126,7 +128,7 @@ final class HotLog {
     long tag = tag(key);
     long tagged = 0;
     for (int i = bucket; i < bucket + WAYS; i++) {
-      tagged = places[i] >>> TAG_SHIFT == tag ? Math.max(tagged, places[i]) : tagged;
+      tagged = places[i] >>> TAG_SHIFT == tag && places[i] != 0 ? places[i] : tagged;
     }
     return tagged;
   }
@@ -243,9 +245,9 @@ final class HotLog {
     return (int) INT.get(chunk, from + Integer.BYTES) >>> DATABASE_SHIFT;
   }
 
-  /** Whether the entry is in the older half of the ring. */
+  /** Whether the entry is in the oldest quarter of the ring. */
   private boolean isOld(long place) {
-    return place < head - (long) chunks.length / 2 * chunkUnits;
+    return place < head - (long) (chunks.length - chunks.length / PART_RENEWED - 1) * chunkUnits;
   }
 
   /** False if the entry does not take the bytes, because they have another length or it is overwritten soon. */

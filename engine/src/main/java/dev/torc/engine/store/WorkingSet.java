@@ -158,11 +158,13 @@ final class WorkingSet<I, V> {
 
   /** The entry of the id, which is added if the run has none yet. */
   Entry<I, V> gather(I id) {
-    return gather(id, outline -> false);
+    return gather(id, null);
   }
 
   /**
    * As {@link #gather(Object)}. If the cache has only an outline that is enough, the value is not read.
+   *
+   * @param isEnough null if no outline is
    */
   Entry<I, V> gather(I id, Predicate<V> isEnough) {
     var known = byId.get(id);
@@ -178,7 +180,7 @@ final class WorkingSet<I, V> {
       entry.isHot = true;
       return entry;
     }
-    var outline = backing.outline(id);
+    var outline = isEnough == null ? null : backing.outline(id);
     if (outline == null || !isEnough.test(outline.value())) {
       missing.add(entry);
     } else {

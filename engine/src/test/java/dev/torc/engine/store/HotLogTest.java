@@ -89,6 +89,15 @@ class HotLogTest {
   }
 
   @Test
+  void entriesThatFillTwoThirdsOfItStayWhileTheyAreRead() {
+    var log = new HotLog(8 * MEGABYTE);
+    int count = 5_000;
+    IntStream.range(0, count).forEach(i -> log.put(0, key(i), new byte[1_000]));
+    var random = new SplittableRandom(1);
+    assertThat(random.ints(50_000, 0, count)).allMatch(i -> log.find(0, key(i)) != null);
+  }
+
+  @Test
   void mostOfItIsOfUse() {
     var log = new HotLog(8 * MEGABYTE);
     for (int i = 0; i < 100_000; i++) {

@@ -25,6 +25,11 @@ public record Machine(int cores, long memoryBytes, long heapBytes) {
     return Math.clamp(memoryBytes / 16 / nodes, 32 * MIB, 8192 * MIB);
   }
 
+  /** A quarter of the heap. */
+  long hotRecordsBytes() {
+    return Math.min(heapBytes / 4, 64L << 30);
+  }
+
   int shards() {
     return Integer.highestOneBit(Math.clamp(cores / 4, 1, 8));
   }
