@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
  *
  * <p>
  * The scripts of this directory run this program. The first argument is the scenario: {@code expiry}, {@code repair},
- * {@code phases}, {@code steady} or {@code fill}. The second one has the ports, with commas. The methods with the names
+ * {@code phases} or {@code fill}. The second one has the ports, with commas. The methods with the names
  * of the scenarios describe the other arguments.
  */
 public class LatencyUnderLoad {
@@ -246,10 +246,9 @@ public class LatencyUnderLoad {
       case "expiry" -> expiry(ports, others);
       case "repair" -> repair(ports, others);
       case "phases" -> phases(ports, others);
-      case "steady" -> steady(ports, others);
       case "fill" -> fill(ports, Integer.parseInt(others[0]), Integer.parseInt(others[1]));
       default -> throw new IllegalArgumentException(
-          arguments[0] + " is not allowed; allowed: expiry, repair, phases, steady or fill");
+          arguments[0] + " is not allowed; allowed: expiry, repair, phases or fill");
     }
     System.out.printf("%d requests failed%s%n", REFUSALS.size(),
         REFUSALS.isEmpty() ? "" : ", the first with " + REFUSALS.peek());
@@ -301,21 +300,6 @@ public class LatencyUnderLoad {
           before == 0 ? "" : String.format(", p99 is %.2f times that of the phase before", p99 / before));
       before = p99;
     }
-  }
-
-  /**
-   * Keeps a steady load on keys that exist.
-   *
-   * @param arguments keys, bytes of a value, requests a second, seconds of the warm-up, and seconds that are measured
-   */
-  private static void steady(int[] ports, String[] arguments) throws InterruptedException {
-    long every = 1_000_000_000L / Integer.parseInt(arguments[2]) * ports.length;
-    long from = System.nanoTime() + 1_000_000_000L * Integer.parseInt(arguments[3]);
-    long until = from + 1_000_000_000L * Integer.parseInt(arguments[4]);
-    var all = new ArrayList<Request>();
-    join(measure(ports, ports.length, new Load("key:", Integer.parseInt(arguments[0]),
-        randomText(Integer.parseInt(arguments[1])), () -> every, due -> due >= until), all));
-    report(all, new Phase(arguments[2] + " a second", from, until));
   }
 
   /** Writes so many keys with values of this size. They have the names that redis-benchmark uses. */

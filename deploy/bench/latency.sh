@@ -4,7 +4,7 @@
 # redis-benchmark reaches. Use a machine without other work.
 #
 # Environment:
-#   RATES         requests a second ("5000 10000")
+#   RATES         requests a second ("5000 10000 20000")
 #   SECONDS_EACH  the length of a measurement (20)
 #   REQUESTS      requests of each kind in the warm-up, during which Java compiles the code (600000)
 #   KEYS          the number of keys (100000)
@@ -26,7 +26,7 @@ read -r -a torc_arguments <<<"${TORC_UP_ARGS:-}"
 
 # The generator is compiled quickly and has short pauses, so that it adds little to the latency.
 generate() {
-  "$java" -Xmx256m -Xmn16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$here/LatencyUnderLoad.java" "$@"
+  "$java" -Xmx256m -Xmn16m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "$here/OpenLoop.java" "$@"
 }
 
 # Prints the ports of twelve connections, which use all nodes of a server.
@@ -41,15 +41,15 @@ ports() { # server
 start_servers
 echo "$(nproc) cores, $("$torc" --version); $keys keys of 100 bytes"
 for server in "${servers[@]}"; do
-  generate fill "$(ports "$server")" "$keys" 100 >/dev/null
+  awk -v keys="$keys" 'BEGIN { for (i = 0; i < keys; i++) printf "SET key:%012d %0100d\r\n", i, i }' | load "$server"
   for one in $(ports "$server" | tr , '\n' | sort -u); do
     bench $((requests / 3)) -p "$one" -t set,get -d 100 >/dev/null
   done
   for test in set get; do
     echo "$server: at most $(bench $((requests / 6)) -p "${port[$server]}" -t "$test" -d 100 | cut -d , -f 2) ${test^^}s a second"
   done
-  for rate in ${RATES:-5000 10000}; do
-    generate steady "$(ports "$server")" "$keys" 100 "$rate" $((${SECONDS_EACH:-20} / 2)) "${SECONDS_EACH:-20}" |
+  for rate in ${RATES:-5000 10000 20000}; do
+    generate "$(ports "$server")" "$keys" 100 "$rate" $((${SECONDS_EACH:-20} / 2)) "${SECONDS_EACH:-20}" |
       sed "s/^/$server: /"
   done
 done
