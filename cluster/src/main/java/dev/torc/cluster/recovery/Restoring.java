@@ -32,7 +32,7 @@ import java.util.TreeSet;
 final class Restoring {
   private static final int MOST_ATTEMPTS = 5;
   /** The work to raise the floor of a slot and sync it, expressed in bytes of a listing. */
-  private static final int RAISED_BYTES = 1 << 10;
+  private static final int RAISED_BYTES = 512;
 
   private final Stretch stretch;
   private final Ballots ballots;

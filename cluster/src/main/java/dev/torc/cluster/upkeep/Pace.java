@@ -18,7 +18,7 @@ public final class Pace {
    * The byte rate rises to its limit over this time. Code that has not run for long is compiled first, here and at the
    * peers. A slow start spreads that load, which requests would feel.
    */
-  static final long START_MILLIS = 6_000;
+  static final long START_MILLIS = 4_000;
   static final double START_PART = 1 / 16.0;
   /** After so long without a request, the byte rate starts low again. */
   private static final long IDLE_MILLIS = 60_000;
