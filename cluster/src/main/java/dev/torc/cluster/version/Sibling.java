@@ -11,6 +11,17 @@ public record Sibling(Dot dot, Content content) {
     return content.isLive(wallMillis) && !deleted.covers(dot) && !content.isHidden(deleted);
   }
 
+  /** The dot comes first, because it nearly always decides. The compiler's own method begins with the content. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Sibling that && dot.equals(that.dot) && content.equals(that.content);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * dot.hashCode() + content.hashCode();
+  }
+
   boolean isForgotten(VersionVector deleted, long hlc) {
     return !content.isTombstone() && dot.hlc() < hlc && content.isHidden(deleted);
   }
