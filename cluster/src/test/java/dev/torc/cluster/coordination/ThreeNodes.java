@@ -70,7 +70,12 @@ final class ThreeNodes {
 
   /** The node that proposes strong operations on keys of the slot. */
   int proposer(int slot) {
-    return ids.indexOf(ring.preferenceList(slot).nodes().getFirst());
+    return replicas(slot).getFirst();
+  }
+
+  /** In the order of the slot's preference list. */
+  List<Integer> replicas(int slot) {
+    return ring.preferenceList(slot).nodes().stream().map(ids::indexOf).toList();
   }
 
   MemoryReplicaStore store(int node) {
@@ -169,7 +174,7 @@ final class ThreeNodes {
     }
   }
 
-  private void die(int node) {
+  void die(int node) {
     isDead[node] = true;
     deadly = NEVER;
     for (int i = 0; i < NODES; i++) {

@@ -193,6 +193,11 @@ public final class Quorum {
     return isReachedBy(~failed) ? Verdict.PENDING : Verdict.IMPOSSIBLE;
   }
 
+  /** Whether the successes of these replicas are enough. */
+  public boolean isReachedAmong(long replicas) {
+    return isReachedBy(succeeded & replicas);
+  }
+
   /** @param replicas their places, one bit each */
   public boolean isReachedBy(long replicas) {
     for (var part : parts) {

@@ -43,7 +43,7 @@ import java.util.Optional;
  * <p>
  * <b>Large values</b> cross the network once. The first replica sends its record whatever its size. The others send
  * only the version of a large record. Equal versions mean equal records; if they differ, the record is fetched as well.
- * The same holds for a page of elements and its sum.
+ * The same holds for a page of elements and its sum. If that second fetch is late, R other replicas are enough.
  *
  * <p>
  * <b>A client's context</b> can name writes that the answer must contain. If the merged record lacks one of them, all
@@ -72,8 +72,7 @@ public final class ReadCoordination extends Coordination {
   private final ReplicaOrder order;
   private final int majority;
   private final long startedAt;
-  /** The nodes of {@link #order}, then the fallbacks. A node's index is its place in both quorums. */
-  private final List<Source> sources;
+  private final Sources sources;
   /** How many nodes of {@link #order} have been asked. */
   private int asked;
   private Fallbacks fallbacks;
@@ -110,10 +109,7 @@ public final class ReadCoordination extends Coordination {
     this.startedAt = context.now().steadyMillis();
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
-    this.sources = new ArrayList<>(order.size());
-    for (var replica : order.nodes()) {
-      sources.add(new Source(replica));
-    }
+    this.sources = new Sources(order.nodes());
   }
 
   /** The same read after one of all elements. */
@@ -180,16 +176,16 @@ public final class ReadCoordination extends Coordination {
       fallbacks = Fallbacks.ofRead(read.key(), replicas);
     }
     for (int i = 0; i < wanted; i++) {
-      var node = fallbacks.take(sources.size() - order.size(), context);
+      var node = fallbacks.take(sources.fallbacks(), context);
       if (node == null) {
         return;
       }
-      sources.add(new Source(node));
+      int place = sources.addFallback(node);
       answers.grow();
       if (upToDate != null) {
         upToDate.grow();
       }
-      fetch(sources.size() - 1, false, context);
+      fetch(place, false, context);
     }
   }
 
@@ -210,7 +206,7 @@ public final class ReadCoordination extends Coordination {
         ? StoreStep.Fetch.NO_LIMIT
         : context.config().versionOnlyAboveBytes();
     context.ask(this, source.node, switch (read.selected()) {
-      case Selected.Ids some when isFallback(place) ->
+      case Selected.Ids some when sources.isFallback(place) ->
         new HintStep.FetchKept(read.key(), replicas.nodes(), limit, some.ids());
       case Selected.Ids some -> new StoreStep.Fetch(read.key(), limit, locks.matter(), some.ids());
       case Selected.Page page -> new StoreStep.FetchPage(read.key(), page,
@@ -240,10 +236,7 @@ public final class ReadCoordination extends Coordination {
 
   /** While only repairs are open, they may take as long as the slowest of the first R replicas usually takes. */
   private long untilLateMillis(EventContext context) {
-    long fetching = 0;
-    for (int i = 0; i < order.size(); i++) {
-      fetching |= sources.get(i).isFetching ? 1L << i : 0;
-    }
+    long fetching = sources.replicasWhere(source -> source.isFetching);
     long waited = context.now().steadyMillis() - startedAt;
     return fetching == 0
         ? order.expectedMillis(answers.first(), context) - waited
@@ -259,7 +252,7 @@ public final class ReadCoordination extends Coordination {
   @Override
   public void onSilence(EventContext context) {
     if (!replied) {
-      askFallbacks(order.size() - replicasAmong(answers) - (sources.size() - order.size()), context);
+      askFallbacks(order.size() - replicasAmong(answers) - sources.fallbacks(), context);
     }
   }
 
@@ -267,17 +260,16 @@ public final class ReadCoordination extends Coordination {
 
   @Override
   public void onAnswer(NodeId node, StoreAnswer answer, EventContext context) {
-    int place = placeOf(node);
+    int place = sources.placeOf(node);
     var source = sources.get(place);
     source.isFetching = false;
     source.isCatchingUp |= answer instanceof StoreAnswer.CatchingUp;
     if (answer instanceof StoreAnswer.HeldUnsettled held) {
       locks.add(held.unsettled());
     }
-    var record = source.take(answer.content(), readsElements(), isFallback(place));
+    var record = source.take(answer.content(), readsElements(), sources.isFallback(place));
     if (record != null) {
-      Source.sharePages(sources);
-      onRecord(place, record, context);
+      onRecord(place, record.merge(sources.sharePages()), context);
     } else if (answer instanceof StoreAnswer.Merged && upToDate != null) {
       onRepaired(place, context);
     } else {
@@ -303,13 +295,13 @@ public final class ReadCoordination extends Coordination {
 
   @Override
   public void onFailure(NodeId node, Failure failure, EventContext context) {
-    int place = placeOf(node);
+    int place = sources.placeOf(node);
     var source = sources.get(place);
     source.isFetching = false;
     if (asksAgain && upToDate == null && source.isContainedIn(merged)) {
       return;
     }
-    source.version = null;
+    source.withdraw();
     if (upToDate == null) {
       answers.onWithdrawal(place);
     } else {
@@ -357,7 +349,7 @@ public final class ReadCoordination extends Coordination {
   private boolean cannotReachLevel() {
     boolean isOutOfReach = switch (answers.verdict()) {
       case REACHED -> false;
-      case PENDING -> !hasMore() && !asksAgain && sources.stream().noneMatch(source -> source.isFetching);
+      case PENDING -> !hasMore() && !asksAgain && sources.where(source -> source.isFetching) == 0;
       case IMPOSSIBLE -> true;
     };
     return isOutOfReach && !reachesLevelWithCatchingUp();
@@ -380,7 +372,8 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void settleIfComplete(EventContext context) {
-    if (upToDate != null || locks.isChecking() || answers.verdict() != Verdict.REACHED || !hasAllValues(context)) {
+    if (upToDate != null || locks.isChecking() || answers.verdict() != Verdict.REACHED 
+        || !hasAllValues(context) && !leavesOutMissing()) {
       return;
     }
     if (contains(read.bound())) {
@@ -404,6 +397,24 @@ public final class ReadCoordination extends Coordination {
       }
     }
     return complete;
+  }
+
+  /**
+   * Whether the read goes on without the sources whose values are missing, because enough others have answered. Such a
+   * source may have failed since its first answer.
+   */
+  private boolean leavesOutMissing() {
+    long complete = sources.where(source -> source.isContainedIn(merged));
+    if (!answers.isReachedAmong(complete) || !read.bound().after().isCoveredBy(merged.version())) {
+      return false;
+    }
+    for (int i = 0; i < sources.size(); i++) {
+      if (sources.get(i).hasAnswered() && (complete & 1L << i) == 0) {
+        sources.get(i).withdraw();
+        answers.onWithdrawal(i);
+      }
+    }
+    return true;
   }
 
   /**
@@ -513,12 +524,12 @@ public final class ReadCoordination extends Coordination {
       context.announce(Event.LATEST_KEPT);
     }
     if (read.selected() instanceof Selected.Page) {
-      lastPlace = sources.stream().filter(Source::hasAnswered).mapToInt(it -> it.lastPlace).min().orElseThrow();
+      lastPlace = sources.lastPlace();
       merged = merged.withElements(Selected.upTo(lastPlace, merged.elements()));
     }
     upToDate = answers.again(sources.size());
     for (int i = 0; i < sources.size(); i++) {
-      if (sources.get(i).isEqualTo(merged, lastPlace) || isFallback(i) && sources.get(i).hasAnswered()) {
+      if (sources.get(i).isEqualTo(merged, lastPlace) || sources.isFallback(i) && sources.get(i).hasAnswered()) {
         upToDate.onSuccess(i);
       }
     }
@@ -542,8 +553,8 @@ public final class ReadCoordination extends Coordination {
       return false;
     }
     var deleted = merged.deleted(Source.BEGINNING);
-    return !deleted.equals(VersionVector.EMPTY) && sources.subList(0, order.size()).stream()
-        .anyMatch(source -> source.hasAnswered() && !deleted.equals(source.deleted));
+    return !deleted.equals(VersionVector.EMPTY) 
+        && sources.replicasWhere(source -> source.hasAnswered() && !deleted.equals(source.deleted)) != 0;
   }
 
   private void repairAllBehind(EventContext context) {
@@ -572,7 +583,7 @@ public final class ReadCoordination extends Coordination {
    */
   private void onLateRecord(int place, EventContext context) {
     var source = sources.get(place);
-    if (source.isEqualTo(merged, lastPlace) || source.isAheadOf(merged) || isFallback(place)) {
+    if (source.isEqualTo(merged, lastPlace) || source.isAheadOf(merged) || sources.isFallback(place)) {
       onRepaired(place, context);
       return;
     }
@@ -596,9 +607,9 @@ public final class ReadCoordination extends Coordination {
     if (merged.siblings().size() > 1) {
       context.announce(Event.SIBLINGS);
     }
-    int holders = hasFallbacks() ? replicasAmong(upToDate) : answers.successes();
+    int holders = sources.fallbacks() > 0 ? replicasAmong(upToDate) : answers.successes();
     context.reply(this, new Outcome.Found(merged, holders, staleMillis(context), lastPlace, surveys()));
-    if (upToDate.nodes() < answered()) {
+    if (upToDate.nodes() < Long.bitCount(sources.where(Source::hasAnswered))) {
       context.announce(Event.REPAIRED_BEHIND);
       repairAllBehind(context);
     }
@@ -621,8 +632,7 @@ public final class ReadCoordination extends Coordination {
       return false;
     }
     var deleted = merged.deleted(Source.BEGINNING);
-    return !deleted.equals(knownDeletion)
-        && sources.stream().anyMatch(source -> source.deleted != null && !source.deleted.equals(deleted));
+    return !deleted.equals(knownDeletion) && sources.knowOtherThan(deleted);
   }
 
   /**
@@ -655,7 +665,7 @@ public final class ReadCoordination extends Coordination {
   }
 
   private boolean isMajority() {
-    return answers.required() >= majority && (!hasFallbacks() || replicasAmong(answers) >= majority);
+    return answers.required() >= majority && (sources.fallbacks() == 0 || replicasAmong(answers) >= majority);
   }
 
   @Override
@@ -680,7 +690,7 @@ public final class ReadCoordination extends Coordination {
   }
 
   private Outcome tooFewAnswers(String within) {
-    long count = sources.stream().filter(source -> source.isCatchingUp).count();
+    int count = Long.bitCount(sources.where(source -> source.isCatchingUp));
     var catchingUp = count == 0 ? "" : ", " + count + (count == 1 ? " is catching up" : " are catching up");
     return Refusals.readAnswers(read.level(), answers.required(), answers.successes(), catchingUp + within);
   }
@@ -694,32 +704,6 @@ public final class ReadCoordination extends Coordination {
     if (openCalls() == 0) {
       context.end(this);
     }
-  }
-
-  // The sources and their places.
-
-  private int placeOf(NodeId node) {
-    int place = 0;
-    while (!sources.get(place).node.equals(node)) {
-      place++;
-    }
-    return place;
-  }
-
-  private boolean isFallback(int place) {
-    return place >= order.size();
-  }
-
-  private boolean hasFallbacks() {
-    return sources.size() > order.size();
-  }
-
-  private int answered() {
-    int answered = 0;
-    for (var source : sources) {
-      answered += source.hasAnswered() ? 1 : 0;
-    }
-    return answered;
   }
 
   /** How many of the successes are replicas and not fallbacks. */

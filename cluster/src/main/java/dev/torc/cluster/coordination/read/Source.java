@@ -10,7 +10,6 @@ import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;
-import java.util.OptionalLong;
 
 /** A replica or a fallback, and what it has answered. */
 final class Source {
@@ -29,8 +28,11 @@ final class Source {
   List<Element> elements = List.of();
   /** Where its page of elements ends. */
   int lastPlace = Key.LAST_PLACE;
-  /** The sum of its page, while the elements are not known. */
-  private OptionalLong pageSum = OptionalLong.empty();
+  /**
+   * Its answer, while the elements of its page are not known; else null. The record of the key waits for them. Alone it
+   * could hide the elements of the other replicas, and the read would spread it without those that replace them.
+   */
+  private StoreAnswer.HeldPageSum summed;
   /** Of the elements that the read leaves out; null if it leaves out none. */
   Survey others;
   /** By its record of the key. */
@@ -57,8 +59,8 @@ final class Source {
       case StoreAnswer.HeldPage held -> onRecord(held.record(), held.lastPlace(), true);
       case StoreAnswer.HeldPageSum held -> {
         onRecord(held.record(), held.lastPlace(), true);
-        pageSum = OptionalLong.of(held.sum());
-        yield held.record();
+        summed = held;
+        yield StoredRecord.EMPTY;
       }
       case StoreAnswer.HeldRange held -> {
         others = held.others();
@@ -73,23 +75,31 @@ final class Source {
     siblings = record.siblings().size();
     elements = record.elements();
     lastPlace = endOfPage;
-    pageSum = OptionalLong.empty();
+    summed = null;
     deleted = isOfCollection ? record.deleted(BEGINNING) : null;
     return record;
   }
 
-  /** A source that has sent only a sum gets the elements of another one with that sum. */
-  static void sharePages(List<Source> all) {
-    for (int i = 0; i < all.size(); i++) {
-      var source = all.get(i);
-      for (int j = 0; j < all.size() && source.pageSum.isPresent(); j++) {
-        var other = all.get(j);
-        if (other.pageSum.isEmpty() && RecordHash.of(other.elements) == source.pageSum.getAsLong()) {
-          source.elements = other.elements;
-          source.pageSum = OptionalLong.empty();
-        }
-      }
+  boolean lacksPage() {
+    return summed != null;
+  }
+
+  /** Takes the elements of the other source if they have the sum of its page. Returns what {@link #take} held back. */
+  StoredRecord takePageOf(Source other) {
+    if (other.lacksPage() || RecordHash.of(other.elements) != summed.sum()) {
+      return StoredRecord.EMPTY;
     }
+    var record = summed.record();
+    elements = other.elements;
+    summed = null;
+    return record;
+  }
+
+  /** Its answer no longer counts. */
+  void withdraw() {
+    version = null;
+    deleted = lacksPage() ? null : deleted;
+    summed = null;
   }
 
   boolean hasAnswered() {
@@ -101,13 +111,13 @@ final class Source {
    * siblings has dropped the others.
    */
   boolean isContainedIn(StoredRecord merged) {
-    return version != null && pageSum.isEmpty() && merged.version().covers(version)
+    return version != null && !lacksPage() && merged.version().covers(version)
         && (siblings >= merged.siblings().size() || !version.equals(merged.version()));
   }
 
   boolean isEqualTo(StoredRecord merged, int lastPlace) {
     return version != null && version.equals(merged.version()) && siblings == merged.siblings().size()
-        && pageSum.isEmpty() && Selected.upTo(lastPlace, elements).equals(merged.elements());
+        && !lacksPage() && Selected.upTo(lastPlace, elements).equals(merged.elements());
   }
 
   boolean isAheadOf(StoredRecord merged) {

@@ -54,9 +54,10 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
    * each of the 400 records of a page, and the network may duplicate that message.
    */
   public static final int MOST_CALLS = 10 * MAX_OPEN + 2 * 400;
+  /** The pages of the simulation are small. With the limit of a real node, its replicas would seldom send sums. */
+  private static final int SMALL_PAGE = 1;
   public static final CoordinatorConfig COORDINATOR = new CoordinatorConfig(1_000, 50, LARGE_BYTES, MAX_OPEN,
-      SKEW_MILLIS,
-      new SiblingLimits(3, 5, 1_000));
+      SKEW_MILLIS, new SiblingLimits(3, 5, 1_000), 500, 1_000, SMALL_PAGE);
 
   /** Limits that no hint exceeds. */
   public static final HintLimits MANY_HINTS = new HintLimits(3_600_000, Long.MAX_VALUE, COORDINATOR.timeoutMillis());

@@ -102,7 +102,7 @@ public final class CollectionMutants {
     }
   }
 
-  /** This breaks no rule. The pages of the simulation are small, so its replicas would seldom send sums. */
+  /** This breaks no rule: replicas send sums even for pages of one element. */
   public static class SumsEachPage extends Mutant {
     @Override
     public CoordinatorConfig config() {
