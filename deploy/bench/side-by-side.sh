@@ -14,8 +14,9 @@
 #   PIPELINES          the lengths of pipelines ("1 16")
 #   SERVERS            the servers to compare ("redis torc1 torc3"); former1 and former3 are nodes of FORMER
 #   FORMER             another checkout of Torc, such as that of the last release (none)
-#   TESTS              set, get, and connect ("set get"). connect makes a new connection for each PING; it makes a
-#                      tenth of the requests, at pipeline 1 and the first size only
+#   TESTS              set, get, ping and connect ("set get"). ping shows the cost of sockets and protocol without
+#                      any data. connect makes a new connection for each PING; it makes a tenth of the requests, at
+#                      pipeline 1 and the first size only
 #   TLS                yes for a comparison with and without TLS (no)
 #   PORT_BASE          the first client port (17001); the script uses eleven ports from there, and those 1000, 4000 and
 #                      10000 above
@@ -68,6 +69,8 @@ run() { # server encryption test size pipeline requests row
   if [[ $3 == connect ]]; then
     test=ping_mbulk
     arguments+=(-k 0)
+  elif [[ $3 == ping ]]; then
+    test=ping_mbulk
   fi
   arguments+=(-p "$port" -t "$test" -d "$4" -P "$5")
   if [[ -n ${7:-} ]]; then
