@@ -6,6 +6,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
@@ -49,6 +50,8 @@ final class Release {
   private final Consumer<Release> ended;
   /** For each owner, the parts of the tree in which its records differ. */
   private final TreeMap<NodeId, TreeSet<Integer>> differing = new TreeMap<>();
+  /** The hashes of this node's parts as they were compared, without the records that it has dropped since. */
+  private final TreeMap<Integer, Long> compared = new TreeMap<>();
   private final TreeMap<Key, StoredRecord> page = new TreeMap<>();
   private ScanPoint next;
   private int waiting;
@@ -98,6 +101,7 @@ final class Release {
     }
     var shown = TreeNodes.parts(slot).stream()
         .map(node -> new TreeStep.Shown(node, trees.hash(replicas, node, SlotSet.ALL))).toList();
+    shown.forEach(part -> compared.put(part.node(), part.hash()));
     var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
     var together = new Together(this::list, context);
     for (var owner : owners) {
@@ -118,8 +122,8 @@ final class Release {
   /** An owner that cannot compare is asked for each record. */
   private TreeSet<Integer> differing(StoreAnswer answer) {
     var nodes = new TreeSet<Integer>();
-    if (answer.content() instanceof TreeAnswer.Compared compared) {
-      compared.nodes().forEach(node -> nodes.add(node.node()));
+    if (answer.content() instanceof TreeAnswer.Compared found) {
+      found.nodes().forEach(node -> nodes.add(node.node()));
     } else {
       nodes.addAll(TreeNodes.parts(slot));
     }
@@ -147,7 +151,21 @@ final class Release {
     records.records().forEach(kept -> pace.onBytes(Math.max(Pace.LEAST_RECORD_BYTES, kept.record().size())));
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
     next = records.next();
+    distrustChangedParts();
     return true;
+  }
+
+  /** An operation that began before the move may still merge a record here. The comparison says nothing about it. */
+  private void distrustChangedParts() {
+    compared.forEach((part, hash) -> {
+      if (trees.hash(replicas, part, SlotSet.ALL) != hash) {
+        differing.values().forEach(parts -> parts.add(part));
+      }
+    });
+  }
+
+  private static int part(Key key) {
+    return TreeNodes.parent(TreeNodes.leaf(key));
   }
 
   /** Each owner syncs once for all questions of a page. If it has the same records, one question is enough. */
@@ -156,7 +174,7 @@ final class Release {
     var together = new Together(later -> send(lacking, later), context, true);
     differing.forEach((owner, nodes) -> {
       for (var key : page.keySet()) {
-        if (nodes.contains(TreeNodes.parent(TreeNodes.leaf(key))) || key.equals(page.firstKey())) {
+        if (nodes.contains(part(key)) || key.equals(page.firstKey())) {
           together.ask(owner, confirm(key), context, answer -> {
             if (!(answer instanceof StoreAnswer.Confirmed confirmed && confirmed.holds())) {
               lacking.computeIfAbsent(owner, unknown -> new ArrayList<>()).add(key);
@@ -199,7 +217,7 @@ final class Release {
       }
     }, context);
     page.forEach((key, record) -> together.ask(context.self(), new ReapStep.Release(key, record), context,
-        answer -> {}));
+        answer -> compared.merge(part(key), RecordHash.of(key, record), (all, dropped) -> all ^ dropped)));
     together.end(context);
   }
 

@@ -1,0 +1,102 @@
+package dev.torc.cluster.topology;
+
+import static dev.torc.cluster.topology.TopologyExamples.cluster;
+import static dev.torc.cluster.topology.TopologyExamples.moved;
+import static dev.torc.cluster.topology.TopologyExamples.node;
+import static dev.torc.cluster.topology.TopologyExamples.place;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.ReapAnswer;
+import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.SlotAnswer;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.upkeep.Pace;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+/** A node drops one slot. Its three owners say that their trees are equal to the node's. */
+class ReleaseTest {
+  private static final int OWNERS = 3;
+  private static final int KEYS = 100;
+  private static final StoredRecord RECORD = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1),
+      Content.of(Bytes.of("v".repeat(1_000))));
+
+  private final MemoryReplicaStore store = new MemoryReplicaStore(new HybridClock(0, 5_000), new SplittableRandom(1));
+  private final StepLog context = new StepLog(node(9));
+  private final List<StoreStep> steps = new ArrayList<>();
+  private final Release release = new Release(key(0).slot(), 0, store.trees(), key -> 0, new Pace(100 << 20),
+      ended -> {});
+
+  ReleaseTest() {
+    context.follow(moved(new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow()));
+    for (int i = 0; i < KEYS; i++) {
+      perform(new StoreStep.Merge(key(i), RECORD));
+    }
+  }
+
+  @Test
+  void anOwnerWithTheSameRecordsGetsOneQuestionForEachPage() {
+    release.begin(context);
+    run();
+    long pages = steps.stream().filter(SlotStep.Records.class::isInstance).count();
+    assertThat(pages).isBetween(2L, 5L);
+    assertThat(confirmed()).hasSize((int) pages * OWNERS);
+    assertThat(store.records()).isEmpty();
+  }
+
+  @Test
+  void eachOwnerIsAskedForARecordThatCameAfterTheComparison() {
+    release.begin(context);
+    perform(new StoreStep.Merge(key(KEYS), RECORD));
+    run();
+    assertThat(confirmed()).filteredOn(key(KEYS)::equals).hasSize(OWNERS);
+    assertThat(store.records()).isEmpty();
+  }
+
+  private List<Key> confirmed() {
+    return steps.stream().filter(StoreStep.Confirm.class::isInstance).map(it -> ((StoreStep.Confirm) it).key())
+        .toList();
+  }
+
+  private void run() {
+    for (int tick = 0; tick < 100; tick++) {
+      context.pass(10);
+      release.onTick(context);
+      for (var asked : context.taken()) {
+        steps.add(asked.step());
+        asked.then().on(switch (asked.step()) {
+          case TreeStep.Compare compare -> new TreeAnswer.Compared(List.of());
+          case StoreStep.Confirm confirm -> new StoreAnswer.Confirmed(true);
+          default -> perform(asked.step());
+        }, context);
+      }
+    }
+  }
+
+  private StoreAnswer perform(StoreStep step) {
+    return store.perform(List.of(step), context.now()).getFirst();
+  }
+
+  private static Key key(int number) {
+    return Key.of(Bytes.of("{slot}" + number));
+  }
+}
