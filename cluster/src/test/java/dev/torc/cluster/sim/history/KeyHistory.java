@@ -35,6 +35,11 @@ public final class KeyHistory {
   private final Losses losses;
   /** Writes that were deleted and then removed in an allowed way. */
   private final BitSet reaped = new BitSet();
+  /**
+   * The tombstones among them. A read beside their removal may repair a replica with one. A write after the removal
+   * does not supersede it, and is later by the clock.
+   */
+  private final BitSet reapedTombstones = new BitSet();
   /** Writes that were on any disk, in a record or in a hint. */
   private final BitSet synced = new BitSet();
   /**
@@ -73,6 +78,8 @@ public final class KeyHistory {
   /** A deletion was removed in an allowed way. Later writes still count as later than the removed ones. */
   void onReaped(StoredRecord record) {
     reaped.or(covered(record.version()));
+    record.siblings().stream().mapToInt(sibling -> number(sibling.dot())).filter(number -> number >= 0)
+        .forEach(reapedTombstones::set);
   }
 
   public BitSet reaped() {
@@ -250,8 +257,9 @@ public final class KeyHistory {
     var everSeen = (BitSet) known.clone();
     everSeen.or(reaped);
     var mayHold = visible(everSeen);
-    violations.check(isWithin(held, visible) && isWithin(held, mayHold), Invariant.NOTHING_SUPERSEDED_RETURNS,
-        () -> holder + " still holds " + names(held, mayHold) + " in " + record);
+    var judged = without(held, reapedTombstones);
+    violations.check(isWithin(judged, visible) && isWithin(judged, mayHold), Invariant.NOTHING_SUPERSEDED_RETURNS,
+        () -> holder + " still holds " + names(judged, mayHold) + " in " + record);
   }
 
   private BitSet latest(BitSet set) {
