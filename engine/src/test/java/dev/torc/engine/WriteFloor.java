@@ -17,8 +17,10 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -101,8 +103,23 @@ final class WriteFloor {
 
   private void commitIfFull(int count) throws RocksDBException {
     if (count % BATCH == 0) {
-      tables.write(batch);
+      while (!isTaken()) {
+        LockSupport.parkNanos(1_000_000);
+      }
       batch.clear();
+    }
+  }
+
+  /** False while flushes or compactions are behind. */
+  private boolean isTaken() throws RocksDBException {
+    try {
+      tables.write(batch);
+      return true;
+    } catch (RocksDBException refused) {
+      if (refused.getStatus() == null || refused.getStatus().getCode() != Status.Code.Incomplete) {
+        throw refused;
+      }
+      return false;
     }
   }
 }
