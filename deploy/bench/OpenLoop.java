@@ -18,8 +18,9 @@ import java.util.stream.IntStream;
  * so the rate stays the same if the server is slow. The latency of a request counts from when it was due.
  *
  * <p>
- * The arguments are the ports of the connections with commas, the number of keys, the bytes of a value, the requests in
- * a second, and the seconds of the warm-up and of the measurement. The keys must exist.
+ * The first argument has the ports of the connections, with commas. Then follow the number of keys, the bytes of a
+ * value, and the requests in a second. The last two are the seconds of the warm-up and of the measurement. The keys
+ * must exist.
  */
 public class OpenLoop {
   private static final long PATIENCE_MILLIS = 30_000;

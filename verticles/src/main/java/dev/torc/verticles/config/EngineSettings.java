@@ -34,7 +34,7 @@ public record EngineSettings(int shards, WriteSync fsync, long blockCacheBytes, 
     return new EngineSettings(settings.autoOrCount("torc.engine.shards", machine.shards()),
         settings.choice("torc.engine.fsync", WriteSync.class),
         settings.autoOrBytes("torc.engine.block-cache", machine.blockCacheBytes(1)),
-        settings.bytes("torc.engine.memtable"), 
+        settings.bytes("torc.engine.memtable"),
         settings.autoOrBytes("torc.engine.hot-records", machine.hotRecordsBytes()),
         settings.autoOrBytes("torc.engine.queue-limit", 3 * machine.queueBytes()),
         settings.bytes("torc.engine.low-space"));

@@ -372,7 +372,7 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void settleIfComplete(EventContext context) {
-    if (upToDate != null || locks.isChecking() || answers.verdict() != Verdict.REACHED 
+    if (upToDate != null || locks.isChecking() || answers.verdict() != Verdict.REACHED
         || !hasAllValues(context) && !leavesOutMissing()) {
       return;
     }
@@ -400,8 +400,8 @@ public final class ReadCoordination extends Coordination {
   }
 
   /**
-   * Whether the read goes on without the sources whose values are missing, because enough others have answered. Such a
-   * source may have failed since its first answer.
+   * Whether the read continues without the sources whose values are missing, because enough others have answered. Such
+   * a source may have failed since its first answer.
    */
   private boolean leavesOutMissing() {
     long complete = sources.where(source -> source.isContainedIn(merged));
@@ -553,7 +553,7 @@ public final class ReadCoordination extends Coordination {
       return false;
     }
     var deleted = merged.deleted(Source.BEGINNING);
-    return !deleted.equals(VersionVector.EMPTY) 
+    return !deleted.equals(VersionVector.EMPTY)
         && sources.replicasWhere(source -> source.hasAnswered() && !deleted.equals(source.deleted)) != 0;
   }
 
