@@ -35,6 +35,7 @@ class NodeConfigTest {
     assertThat(config.cluster().readLevel()).isEqualTo(Level.SLOPPY);
     assertThat(config.cluster().crossSlot()).isTrue();
     assertThat(config.engine().blockCacheBytes()).isEqualTo(256L << 20);
+    assertThat(config.engine().hotRecordsBytes()).isEqualTo(MACHINE.heapBytes() / 4);
     assertThat(config.engine().fsync()).isEqualTo(WriteSync.EVERYSEC);
     assertThat(config.hint().maxBytes()).isEqualTo(HintSettings.AUTO);
     assertThat(config.loops()).isEqualTo(new LoopSettings(1, Transport.AUTO));
