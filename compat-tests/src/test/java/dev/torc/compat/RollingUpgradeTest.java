@@ -24,7 +24,7 @@ class RollingUpgradeTest {
 
   @Test
   void clientsSeeNoErrorDuringAnUpgradeAndTheChangeOfNodesAfterIt() {
-    var former = FormerRelease.build();
+    var former = FormerRelease.of(FormerRelease.FORMAT_1);
     try (nodes) {
       for (int node = 0; node < 3; node++) {
         nodes.start(former::start, name(node), server(node));

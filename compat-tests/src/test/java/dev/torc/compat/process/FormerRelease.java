@@ -1,11 +1,14 @@
 package dev.torc.compat.process;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,12 +17,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The program of commit ddc4c12, which has format 1. It is compiled from the history of this repository, and runs with
- * the libraries of this build.
+ * The program of an earlier commit. It is compiled from the history of this repository, and runs with the libraries of
+ * this build. The classes stay in {@code target}, so that all tests together compile a commit once.
  */
 public final class FormerRelease {
-  private static final String COMMIT = "ddc4c12cf41c836046a0b12fa8e6b294915f9628";
-  private static final List<String> MODULES = List.of("protocol", "cluster", "engine", "verticles");
+  public static final String FORMAT_1 = "ddc4c12cf41c836046a0b12fa8e6b294915f9628";
+  public static final String FORMAT_2 = "10506eaa2b0ff7eab01fbd8b88dfc697487fd4b1";
+  private static final List<String> MODULES = List.of("protocol", "script", "cluster", "engine", "verticles");
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   /** The checkout may belong to another user. */
   private static final List<String> GIT = List.of("git", "-c", "safe.directory=*", "-C", HOME.toString());
@@ -30,36 +34,48 @@ public final class FormerRelease {
     this.classPath = classPath;
   }
 
-  public static FormerRelease build() {
-    Program.assumeInstalled("git", "git");
-    Requirement.check(git("cat-file", "-e", COMMIT + "^{commit}").exit() == 0,
-        "no commit " + COMMIT + " in this checkout; get the whole history (git fetch --unshallow)");
-    var directory = Cluster.fresh("former-release");
-    try {
-      var source = directory.resolve("source.tar");
-      var words = new ArrayList<>(List.of("archive", "--output=" + source, COMMIT));
-      words.addAll(MODULES.stream().map(module -> module + "/src/main").toList());
-      assertDone(git(words.toArray(String[]::new)));
-      assertDone(Program.run("tar", "-xf", source.toString(), "-C", directory.toString()));
-      return new FormerRelease(compile(directory));
+  /** The lock of the file holds other processes off, and the monitor other threads. */
+  public static synchronized FormerRelease of(String commit) {
+    var directory = HOME.resolve("compat-tests/target/former-releases/" + commit);
+    try (var lock = FileChannel.open(Files.createDirectories(directory).resolve("lock"), CREATE, WRITE)) {
+      lock.lock();
+      var done = directory.resolve("compiled");
+      if (Files.notExists(done)) {
+        unpack(commit, directory);
+        compile(directory);
+        Files.createFile(done);
+      }
+      var own = Stream.concat(Stream.of("classes"), MODULES.stream().map(module -> module + "/src/main/resources"));
+      return new FormerRelease(path(Stream.concat(own.map(directory::resolve), libraries().stream()).toList()));
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
   }
 
-  /** Returns the class path. */
-  private static String compile(Path directory) throws IOException {
+  private static void unpack(String commit, Path directory) {
+    Program.assumeInstalled("git", "git");
+    Requirement.check(git("cat-file", "-e", commit + "^{commit}").exit() == 0,
+        "no commit " + commit + " in this checkout; get the whole history (git fetch --unshallow)");
+    var source = directory.resolve("source.tar");
+    var words = new ArrayList<>(List.of("archive", "--output=" + source, commit));
+    MODULES.stream().map(module -> module + "/src/main")
+        .filter(sources -> git("cat-file", "-e", commit + ":" + sources).exit() == 0).forEach(words::add);
+    assertDone(git(words.toArray(String[]::new)));
+    assertDone(Program.run("tar", "-xf", source.toString(), "-C", directory.toString()));
+  }
+
+  private static void compile(Path directory) throws IOException {
     var list = directory.resolve("files");
     try (var files = Files.walk(directory)) {
       Files.write(list, files.map(Path::toString).filter(file -> file.endsWith(".java")).toList());
     }
+    assertDone(Program.run(java("javac"), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-nowarn", "-proc:none",
+        "-d", directory.resolve("classes").toString(), "-cp", path(libraries()), "@" + list));
+  }
+
+  private static List<Path> libraries() throws IOException {
     try (var files = Files.list(HOME.resolve("verticles/target/lib"))) {
-      var libraries = files.filter(file -> !file.getFileName().toString().startsWith("torc-")).toList();
-      var classes = directory.resolve("classes");
-      assertDone(Program.run(java("javac"), "-nowarn", "-proc:none", "-d", classes.toString(), "-cp", path(libraries),
-          "@" + list));
-      var resources = MODULES.stream().map(module -> directory.resolve(module + "/src/main/resources"));
-      return path(Stream.of(Stream.of(classes), resources, libraries.stream()).flatMap(part -> part).toList());
+      return files.filter(file -> !file.getFileName().toString().startsWith("torc-")).toList();
     }
   }
 
