@@ -9,8 +9,10 @@ import java.util.Collection;
 public final class Format {
   /** The format of commit ddc4c12. Its nodes refuse all other formats. */
   public static final int FIRST = 1;
+  /** The format of commit 10506eaa. */
+  public static final int SECOND = 2;
   /** The format of this release. */
-  public static final int CURRENT = 2;
+  public static final int CURRENT = 3;
 
   private Format() {}
 

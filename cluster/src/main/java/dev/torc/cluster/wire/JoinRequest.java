@@ -34,9 +34,15 @@ public record JoinRequest(String cluster, Member newcomer, String replaced, bool
       return new Answer(Optional.empty(), Optional.of(state));
     }
 
+    /** For a new node of this release. */
     public byte[] encode() {
+      return encode(Format.CURRENT);
+    }
+
+    /** @param format the new node's format */
+    public byte[] encode(int format) {
       var out = new ByteWriter(256).text(refusal.orElse(""));
-      state.ifPresent(it -> out.bytes(Bytes.of(GossipCodec.encode(it, Format.CURRENT))));
+      state.ifPresent(it -> out.bytes(Bytes.of(GossipCodec.encode(it, Math.min(format, Format.CURRENT)))));
       return out.toArray();
     }
 
@@ -57,8 +63,9 @@ public record JoinRequest(String cluster, Member newcomer, String replaced, bool
     }
   }
 
+  /** The member's format is not known yet, so the entry has the first format that knows this request. */
   public byte[] encode() {
-    var entry = GossipCodec.encode(new GossipMessage.Ack2(cluster, List.of(newcomer)), Format.CURRENT);
+    var entry = GossipCodec.encode(new GossipMessage.Ack2(cluster, List.of(newcomer)), Format.SECOND);
     return new ByteWriter(256).i32(MAGIC).text(cluster).bytes(Bytes.of(entry)).text(replaced)
         .bool(isForced).toArray();
   }

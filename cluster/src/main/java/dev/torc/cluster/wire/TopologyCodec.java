@@ -60,12 +60,14 @@ public final class TopologyCodec {
   private record Pair(Topology topology, byte[] bytes) {}
 
   private static final Memo MEMO = new Memo();
+  /** No later format has added a field. So a node can return to a release of this format with its disk. */
+  private static final int STORED_FORMAT = Format.SECOND;
 
   private TopologyCodec() {}
 
   /** For the disk. The bytes begin with their {@link Format}. */
   public static byte[] encode(Topology topology) {
-    return write(topology, new ByteWriter(4096).inFormat(Format.CURRENT).u8(Format.CURRENT)).toArray();
+    return write(topology, new ByteWriter(4096).inFormat(STORED_FORMAT).u8(STORED_FORMAT)).toArray();
   }
 
   /** @throws MalformedException if {@link #encode(Topology)} has not written these bytes */
@@ -75,7 +77,7 @@ public final class TopologyCodec {
 
   /** For the disk. The bytes begin with their {@link Format}. */
   public static byte[] encode(Votes votes) {
-    var out = new ByteWriter(64).inFormat(Format.CURRENT).u8(Format.CURRENT).i64(votes.seat()).i64(votes.epoch());
+    var out = new ByteWriter(64).inFormat(STORED_FORMAT).u8(STORED_FORMAT).i64(votes.seat()).i64(votes.epoch());
     AcceptorCodec.write(votes.promised(), out);
     return write(votes.accepted(), votes.value(), out).toArray();
   }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of two releases in one cluster. {@link GossipNet} checks that no node gets a datagram of a format that it does
@@ -12,18 +14,19 @@ import org.junit.jupiter.api.Test;
  */
 class RollingUpgradeTest {
 
-  @Test
-  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
+  @ParameterizedTest
+  @ValueSource(ints = {Format.FIRST, Format.SECOND})
+  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields(int former) {
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipConfig.of("c", 5));
       net.loss = seed % 4 * 0.1;
       for (int i = 0; i < 5; i++) {
-        net.add().format = Format.FIRST;
+        net.add().format = former;
       }
       net.nodes.forEach(GossipNet.Node::start);
       net.runUntilFormed(120_000);
       for (var upgraded : net.nodes) {
-        assertThat(net.nodes).allMatch(node -> format(node) == Format.FIRST);
+        assertThat(net.nodes).allMatch(node -> format(node) == former);
         upgraded.kill();
         net.run(net.random.nextInt(20_000));
         upgraded.format = Format.CURRENT;

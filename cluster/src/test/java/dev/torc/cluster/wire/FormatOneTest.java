@@ -67,7 +67,7 @@ class FormatOneTest {
   void gossipOfALaterFormatIsRefusedAndNamed() {
     byte[] later = GossipCodec.sealed(new ByteWriter(8).u8(9).u8(1));
     assertThatThrownBy(() -> GossipCodec.decode(later)).isInstanceOf(MalformedException.class)
-        .hasMessage("gossip of format 8, this node reads 1 to 2");
+        .hasMessage("gossip of format 8, this node reads 1 to 3");
   }
 
   private static Member entry(GossipMessage message) {

@@ -122,7 +122,7 @@ public final class PeerServer {
             + " (torc.cluster.name)").encode());
         return;
       }
-      joins.ask(request, frames::isOpen, answer -> frames.send(answer.encode()));
+      joins.ask(request, frames::isOpen, answer -> frames.send(answer.encode(request.newcomer().format())));
     }
 
     /** Reads the hello of a peer, and checks it. */
