@@ -39,6 +39,20 @@ class CollectionDumpsTest {
     }
   }
 
+  /** The length behind an entry of a listpack takes one more byte from 16,383 on. The entry has 5 bytes of its own. */
+  @Test
+  void noItemIsLostBehindALongOne() {
+    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+      for (int length = 16_377; length <= 16_379; length++) {
+        there.call("DEL", "long");
+        there.call("RPUSH", "long", "a", "b", "c", "d");
+        there.call("LSET", "long", "1", "x".repeat(length));
+        assertThat(here.call("RESTORE", "long", "0", (String) there.call("DUMP", "long"), "REPLACE")).isEqualTo("OK");
+        assertThat(here.call("LRANGE", "long", "0", "-1")).isEqualTo(there.call("LRANGE", "long", "0", "-1"));
+      }
+    }
+  }
+
   private static void move(Kind kind, int size, RespSocket from, RespSocket to) {
     from.call("DEL", "key");
     to.call("DEL", "key");

@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
 
 /**
  * The payload of DUMP and RESTORE, in Redis's format. It consists of the type (1 byte), the value as in an RDB file,
@@ -26,6 +27,8 @@ public final class DumpPayload {
   private static final int FOOTER_BYTES = 10;
   private static final int STRING = 0;
   private static final int LIBRARY = 0xf5;
+  /** All libraries are stored as one value. Their texts may take this many times its limit in memory. */
+  private static final long LIBRARIES_TIMES = 3;
 
   /** The content of a payload. */
   public sealed interface Content {
@@ -103,7 +106,8 @@ public final class DumpPayload {
     if (isDamaged(in)) {
       throw new IllegalArgumentException("ERR DUMP payload version or checksum are wrong");
     }
-    var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes);
+    long[] left = {LIBRARIES_TIMES * maxBytes};
+    var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes, bytes -> (left[0] -= bytes) >= 0);
     var texts = new ArrayList<Bytes>();
     while (!reader.isAtEnd()) {
       if (reader.u8() != LIBRARY) {
@@ -120,16 +124,28 @@ public final class DumpPayload {
 
   /** @param maxBytes the maximum size of a string in the value */
   public static Content read(Bytes payload, int maxBytes) {
+    return read(payload, maxBytes, bytes -> true);
+  }
+
+  /**
+   * @param maxBytes the maximum size of a string in the value
+   * @param memory gets the memory of each string before it is made. If it refuses, the result is
+   *   {@link Content.TooLong}
+   */
+  public static Content read(Bytes payload, int maxBytes, LongPredicate memory) {
     byte[] in = payload.array();
     if (isDamaged(in)) {
       return new Content.Damaged();
     }
-    var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes);
+    var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes, memory);
     try {
       int form = reader.u8();
-      return form == STRING
-          ? new Content.Value(reader.string())
-          : DumpedCollection.read(form, reader).<Content>map(it -> it).orElseGet(Content.OtherType::new);
+      if (form != STRING) {
+        return DumpedCollection.read(form, reader).<Content>map(it -> it).orElseGet(Content.OtherType::new);
+      }
+      var value = reader.string();
+      reader.checkEnd();
+      return new Content.Value(value);
     } catch (RdbReader.Refused refused) {
       return refused.isTooLong() ? new Content.TooLong() : new Content.Malformed();
     }

@@ -35,6 +35,7 @@ final class DumpedCollection {
   private static final int HASH_LISTPACK_WITH_EXPIRIES = 25;
 
   private static final int PLAIN_ITEM = 1;
+  private static final int PACKED_ITEMS = 2;
   private static final int INFINITE = 254;
   private static final int MINUS_INFINITE = 255;
   private static final int NOT_A_NUMBER = 253;
@@ -95,6 +96,7 @@ final class DumpedCollection {
       return Optional.empty();
     }
     var elements = elements(form, type, in);
+    in.checkEnd();
     boolean hasRepeated = type != ValueType.LIST
         && elements.stream().map(DumpedElement::name).distinct().count() < elements.size();
     if (elements.isEmpty() || hasRepeated) {
@@ -105,13 +107,13 @@ final class DumpedCollection {
 
   private static List<DumpedElement> elements(int form, ValueType type, RdbReader in) {
     return switch (form) {
-      case LIST_ZIPLIST, HASH_ZIPLIST, SORTED_SET_ZIPLIST -> elements(type, PackedStrings.ofZiplist(in.string()));
-      case SET_LISTPACK, HASH_LISTPACK, SORTED_SET_LISTPACK -> elements(type, PackedStrings.ofListpack(in.string()));
-      case SET_INTSET -> elements(type, PackedStrings.ofIntset(in.string()));
+      case LIST_ZIPLIST, HASH_ZIPLIST, SORTED_SET_ZIPLIST -> elements(type, PackedStrings.ofZiplist(in.packed()));
+      case SET_LISTPACK, HASH_LISTPACK, SORTED_SET_LISTPACK -> elements(type, PackedStrings.ofListpack(in.packed()));
+      case SET_INTSET -> elements(type, PackedStrings.ofIntset(in.packed()));
       case LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> elements(type, items(form == LIST_OF_LISTPACKS, in));
       case HASH_LISTPACK_WITH_EXPIRIES -> {
         in.little(Long.BYTES);
-        yield withExpiries(PackedStrings.ofListpack(in.string()));
+        yield withExpiries(PackedStrings.ofListpack(in.packed()));
       }
       default -> each(form, in);
     };
@@ -121,12 +123,12 @@ final class DumpedCollection {
   private static List<Bytes> items(boolean hasPlainItems, RdbReader in) {
     var items = new ArrayList<Bytes>();
     for (long left = in.size(); left > 0; left--) {
-      boolean isPlain = hasPlainItems && in.size() == PLAIN_ITEM;
-      var part = in.string();
-      if (isPlain) {
-        items.add(part);
+      long container = hasPlainItems ? in.size() : PACKED_ITEMS;
+      if (container == PLAIN_ITEM) {
+        items.add(in.string());
       } else {
-        items.addAll(hasPlainItems ? PackedStrings.ofListpack(part) : PackedStrings.ofZiplist(part));
+        RdbReader.check(container == PACKED_ITEMS);
+        items.addAll(hasPlainItems ? PackedStrings.ofListpack(in.packed()) : PackedStrings.ofZiplist(in.packed()));
       }
     }
     return items;

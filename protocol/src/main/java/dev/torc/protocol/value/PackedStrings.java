@@ -4,40 +4,53 @@ import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The three forms in which Redis packs the strings of a small collection into one value. Numbers are little-endian. */
+/**
+ * The three forms in which Redis packs the strings of a small collection into one value. Numbers are little-endian.
+ * Each form states its count and its size, and a value that contradicts them is malformed.
+ */
 final class PackedStrings {
   private static final int END = 0xff;
-  private static final int ZIPLIST_HEAD = 10;
-  private static final int LISTPACK_HEAD = 6;
+  private static final int LONG_LENGTH = 0xfe;
+  /** The count in the header of a ziplist or a listpack with this many entries, or more. */
+  private static final int UNCOUNTED = 0xffff;
+  private static final int MORE = 0x80;
 
   private PackedStrings() {}
 
-  /** Numbers of equal length, without a repetition. */
-  static List<Bytes> ofIntset(Bytes packed) {
-    var in = new RdbReader(packed);
+  /** Numbers of equal length. */
+  static List<Bytes> ofIntset(RdbReader in) {
     int bytes = (int) in.little(4);
     long count = in.little(4);
-    if (bytes != 2 && bytes != 4 && bytes != 8) {
-      throw RdbReader.malformed();
-    }
+    RdbReader.check(bytes == 2 || bytes == 4 || bytes == 8);
     var strings = new ArrayList<Bytes>();
-    for (long left = count & 0xffff_ffffL; left > 0; left--) {
+    for (long left = count; left > 0; left--) {
       strings.add(number(in, bytes));
     }
+    in.checkEnd();
     return strings;
   }
 
-  static List<Bytes> ofZiplist(Bytes packed) {
-    var in = new RdbReader(packed);
-    in.bytes(ZIPLIST_HEAD);
+  /** Each entry begins with the length of the entry before it. The header says where the last one is. */
+  static List<Bytes> ofZiplist(RdbReader in) {
+    long size = in.little(4);
+    long tail = in.little(4);
+    long count = in.little(2);
     var strings = new ArrayList<Bytes>();
-    for (int before = in.u8(); before != END; before = in.u8()) {
-      if (before == 0xfe) {
-        in.little(4);
-      }
+    int last = in.position();
+    for (int first = in.u8(); first != END; first = in.u8()) {
+      int from = in.position() - 1;
+      RdbReader.check((first == LONG_LENGTH ? in.little(4) : first) == from - last);
       strings.add(ziplistEntry(in));
+      last = from;
     }
+    RdbReader.check(tail == last);
+    checkHeader(in, size, count, strings);
     return strings;
+  }
+
+  private static void checkHeader(RdbReader in, long size, long count, List<Bytes> strings) {
+    RdbReader.check(size == in.position() && (count == UNCOUNTED || count == strings.size()));
+    in.checkEnd();
   }
 
   private static Bytes ziplistEntry(RdbReader in) {
@@ -56,33 +69,34 @@ final class PackedStrings {
           if (first < 0xf1 || first > 0xfd) {
             throw RdbReader.malformed();
           }
-          yield text(first - 0xf1);
+          yield in.text(first - 0xf1);
         }
       };
     };
   }
 
-  static List<Bytes> ofListpack(Bytes packed) {
-    var in = new RdbReader(packed);
-    in.bytes(LISTPACK_HEAD);
+  static List<Bytes> ofListpack(RdbReader in) {
+    long size = in.little(4);
+    long count = in.little(2);
     var strings = new ArrayList<Bytes>();
     for (int first = in.u8(); first != END; first = in.u8()) {
       int from = in.position() - 1;
       strings.add(listpackEntry(first, in));
-      in.bytes(sizeOfLength(in.position() - from));
+      checkBackLength(in, in.position() - from);
     }
+    checkHeader(in, size, count, strings);
     return strings;
   }
 
   private static Bytes listpackEntry(int first, RdbReader in) {
     if (first < 0x80) {
-      return text(first);
+      return in.text(first);
     }
     if (first < 0xc0) {
       return in.bytes(first & 0x3f);
     }
     if (first < 0xe0) {
-      return text(((first & 0x1f) << 8 | in.u8()) << 19 >> 19);
+      return in.text(((first & 0x1f) << 8 | in.u8()) << 19 >> 19);
     }
     return switch (first) {
       case 0xf0 -> in.bytes((int) in.little(4));
@@ -99,18 +113,22 @@ final class PackedStrings {
     };
   }
 
-  /** Each entry is followed by its length, with 7 bits in a byte. */
-  private static int sizeOfLength(int length) {
-    return Math.max(1, (Integer.SIZE - Integer.numberOfLeadingZeros(length) + 6) / 7);
+  /**
+   * Each entry is followed by its length, with 7 bits in a byte and the highest bits first. For the lengths 16,383,
+   * 2,097,151 and 268,435,455 Redis writes a leading zero, and Valkey 9 does not.
+   */
+  private static void checkBackLength(RdbReader in, int length) {
+    long found = in.u8();
+    RdbReader.check(found < MORE);
+    for (int more = 0; more < Integer.BYTES && found < length; more++) {
+      int next = in.u8();
+      RdbReader.check(next >= MORE);
+      found = found << 7 | next - MORE;
+    }
+    RdbReader.check(found == length);
   }
 
-  /** A signed number. */
   private static Bytes number(RdbReader in, int bytes) {
-    int above = Long.SIZE - Byte.SIZE * bytes;
-    return text(in.little(bytes) << above >> above);
-  }
-
-  private static Bytes text(long number) {
-    return Bytes.of(Long.toString(number));
+    return in.text(in.signed(bytes));
   }
 }

@@ -2,20 +2,24 @@ package dev.torc.protocol.value;
 
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 
 /**
  * Reads the parts of a value as in an RDB file. The checksum of the payload is correct, but a client can still have
- * created any content.
+ * created any content. A short payload can expand to many strings, so each string is counted before it is made.
  */
 final class RdbReader {
   private static final int COMPRESSED = 0xc3;
+  /** The memory of a string beside its bytes. */
+  private static final int EACH_BYTES = 48;
 
   private final byte[] in;
   private final int end;
   private final int maxBytes;
+  private final LongPredicate memory;
   private int at;
 
-  /** The value cannot be decoded, or a string in it is too long. */
+  /** The value cannot be decoded, or it is larger than the caller allows. */
   static final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -33,16 +37,31 @@ final class RdbReader {
     return new Refused(false);
   }
 
-  /** @param maxBytes the maximum size of a string */
-  RdbReader(byte[] in, int end, int maxBytes) {
+  static void check(boolean isWellFormed) {
+    if (!isWellFormed) {
+      throw malformed();
+    }
+  }
+
+  /**
+   * @param maxBytes the maximum size of a string
+   * @param memory gets the memory of each string, and says whether the string may be made
+   */
+  RdbReader(byte[] in, int end, int maxBytes, LongPredicate memory) {
     this.in = in;
     this.end = end;
     this.maxBytes = maxBytes;
+    this.memory = memory;
   }
 
-  /** Of a string that is packed itself. */
-  RdbReader(Bytes packed) {
-    this(packed.array(), packed.size(), Integer.MAX_VALUE);
+  /** A reader of the next string, which holds packed strings. */
+  RdbReader packed() {
+    var packed = string();
+    return new RdbReader(packed.array(), packed.size(), maxBytes, memory);
+  }
+
+  void checkEnd() {
+    check(isAtEnd());
   }
 
   int position() {
@@ -62,9 +81,22 @@ final class RdbReader {
     return DumpPayload.unsigned(in, at - bytes, bytes);
   }
 
-  Bytes bytes(int size) {
+  long signed(int bytes) {
+    int above = Long.SIZE - Byte.SIZE * bytes;
+    return little(bytes) << above >> above;
+  }
+
+  Bytes bytes(long size) {
     skip(size);
-    return Bytes.of(Arrays.copyOfRange(in, at - size, at));
+    take(size);
+    return Bytes.of(Arrays.copyOfRange(in, at - (int) size, at));
+  }
+
+  /** A number as a string. */
+  Bytes text(long number) {
+    var text = Long.toString(number);
+    take(text.length());
+    return Bytes.of(text);
   }
 
   private void skip(long bytes) {
@@ -78,25 +110,12 @@ final class RdbReader {
   Bytes string() {
     int first = u8();
     return switch (first) {
-      case DumpPayload.INT8 -> number(1);
-      case DumpPayload.INT16 -> number(2);
-      case DumpPayload.INT32 -> number(4);
+      case DumpPayload.INT8 -> text(signed(1));
+      case DumpPayload.INT16 -> text(signed(2));
+      case DumpPayload.INT32 -> text(signed(4));
       case COMPRESSED -> compressed();
-      default -> plain(size(first));
+      default -> bytes(size(first));
     };
-  }
-
-  private Bytes number(int bytes) {
-    int above = Long.SIZE - Byte.SIZE * bytes;
-    return Bytes.of(Long.toString(little(bytes) << above >> above));
-  }
-
-  private Bytes plain(long size) {
-    if (size > end - at) {
-      throw malformed();
-    }
-    checkLength(size);
-    return bytes((int) size);
   }
 
   private Bytes compressed() {
@@ -105,13 +124,13 @@ final class RdbReader {
     if (packed > end - at || size < 1 || size > Lzf.MOST_TIMES * packed) {
       throw malformed();
     }
-    checkLength(size);
+    take(size);
     skip(packed);
     return Bytes.of(Lzf.expand(in, at - (int) packed, at, (int) size).orElseThrow(RdbReader::malformed));
   }
 
-  private void checkLength(long size) {
-    if (size > maxBytes) {
+  private void take(long size) {
+    if (size > maxBytes || !memory.test(EACH_BYTES + size)) {
       throw new Refused(true);
     }
   }

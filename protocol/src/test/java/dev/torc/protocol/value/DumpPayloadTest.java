@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.value.DumpPayload.Content;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -95,6 +96,12 @@ class DumpPayloadTest {
         assertThat(value.bytes().size()).isLessThanOrEqualTo(1_000);
       }
     }
+  }
+
+  @Test
+  void librariesThatAreTooLargeTogetherAreRefused() {
+    var payload = DumpPayload.ofLibraries(Collections.nCopies(1_000, Bytes.EMPTY));
+    assertThatThrownBy(() -> DumpPayload.readLibraries(payload, 10_000)).hasMessage("ERR Failed loading library data");
   }
 
   @Test

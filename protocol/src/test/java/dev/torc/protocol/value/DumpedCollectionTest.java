@@ -6,15 +6,27 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.value.DumpPayload.Content.Elements;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The payloads are those of redis-server 7.0.15. */
 class DumpedCollectionTest {
   private static final int LIMIT = 1 << 20;
+  private static final DumpPayload.Content MALFORMED = new DumpPayload.Content.Malformed();
+  private static final byte[] ZIPLIST = {33, 0, 0, 0, 27, 0, 0, 0, 6, 0, 0, 1, 'a', 3, (byte) 0xf2, 2, (byte) 0xfe, -7,
+      3,
+      (byte) 0xc0, 0, 1, 4, (byte) 0xf0, 0, 0, -1, 5, 0x40, 2, 'b', 'c', (byte) 0xff};
+  private static final byte[] LISTPACK = HexFormat.of().parseHex("130000000400816602817602816e02dffb02ff");
+  private static final byte[] INTSET = HexFormat.of().parseHex("0200000003000000feff0100b80b");
 
   private static DumpPayload.Content read(String hex) {
     return DumpPayload.read(Bytes.of(HexFormat.of().parseHex(hex)), LIMIT);
@@ -83,9 +95,83 @@ class DumpedCollectionTest {
   /** Older versions pack small collections into a ziplist. */
   @Test
   void aZiplistIsRead() {
-    byte[] ziplist = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 'a', 3, (byte) 0xf2, 2, (byte) 0xfe, -7, 3, (byte) 0xc0, 0, 1,
-        4, (byte) 0xf0, 0, 0, -1, 5, 0x40, 2, 'b', 'c', (byte) 0xff};
-    assertThat(read(string(10, ziplist))).isEqualTo(list("a", "1", "-7", "256", "-65536", "bc"));
+    assertThat(read(string(10, ZIPLIST))).isEqualTo(list("a", "1", "-7", "256", "-65536", "bc"));
+  }
+
+  /**
+   * An entry has 5 bytes before its text. Redis writes a leading zero in two of these lengths, and Valkey 9 does not.
+   */
+  @ParameterizedTest
+  @CsvSource({"16382,7ffe", "16383,00ffff", "16383,7fff", "16384,018080", "2097150,7ffffe", "2097151,00ffffff",
+      "2097151,7fffff", "2097152,01808080"})
+  void noItemIsLostBehindAnEntryOfAnyLength(int length, String backLength) {
+    var text = "x".repeat(length - 5);
+    var entries = new RdbWriter(length).u8(0xf0).little(text.length(), 4);
+    text.chars().forEach(entries::u8);
+    var after = HexFormat.of().parseHex(backLength + "816202ff");
+    var listpack = ByteBuffer.allocate(6 + length + after.length).order(ByteOrder.LITTLE_ENDIAN);
+    listpack.putInt(listpack.capacity()).putShort((short) 2).put(entries.toBytes()).put(after);
+    var body = new RdbWriter(length).u8(18).size(1).size(2).text(Bytes.of(listpack.array())).toBytes();
+    assertThat(DumpPayload.read(DumpPayloadTest.sealed(body, 10), 4 * LIMIT)).isEqualTo(list(text, "b"));
+  }
+
+  @Test
+  void aHeaderThatContradictsItsEntriesIsMalformed() {
+    assertHeaderIsChecked(10, ZIPLIST, 11);
+    assertHeaderIsChecked(16, LISTPACK, 6);
+    assertHeaderIsChecked(11, INTSET, 8);
+  }
+
+  private static void assertHeaderIsChecked(int form, byte[] packed, int headerBytes) {
+    assertThat(read(string(form, packed))).isInstanceOf(Elements.class);
+    for (int at = 0; at < headerBytes; at++) {
+      for (int by : new int[] {-1, 1}) {
+        var changed = packed.clone();
+        changed[at] += (byte) by;
+        assertThat(read(string(form, changed))).as("form %d, byte %d", form, at).isEqualTo(MALFORMED);
+      }
+    }
+  }
+
+  @Test
+  void aWrongBackLengthIsMalformed() {
+    var changed = LISTPACK.clone();
+    changed[8]++;
+    assertThat(read(string(16, changed))).isEqualTo(MALFORMED);
+  }
+
+  @Test
+  void aListpackThatDoesNotStateItsCountIsRead() {
+    var uncounted = LISTPACK.clone();
+    uncounted[4] = -1;
+    uncounted[5] = -1;
+    assertThat(read(string(16, uncounted))).isEqualTo(HASH);
+  }
+
+  @Test
+  void bytesBehindTheEndAreMalformed() {
+    assertThat(read(string(10, longer(ZIPLIST)))).isEqualTo(MALFORMED);
+    assertThat(read(string(16, longer(LISTPACK)))).isEqualTo(MALFORMED);
+    assertThat(read(string(11, longer(INTSET)))).isEqualTo(MALFORMED);
+    assertThat(read(longer(string(16, LISTPACK)))).isEqualTo(MALFORMED);
+    assertThat(read(new byte[] {2, 1, 1, 'a', 1, 'b'})).isEqualTo(MALFORMED);
+    assertThat(read(new byte[] {0, 1, 'a', 'b'})).isEqualTo(MALFORMED);
+  }
+
+  private static byte[] longer(byte[] bytes) {
+    return Arrays.copyOf(bytes, bytes.length + 1);
+  }
+
+  @Test
+  void decodingEndsWithTheFirstStringForWhichThereIsNoMemory() {
+    var payload = DumpPayloadTest.sealed(string(10, ZIPLIST), 10);
+    var asked = new ArrayList<Long>();
+    assertThat(DumpPayload.read(payload, LIMIT, asked::add)).isInstanceOf(Elements.class);
+    assertThat(asked).as("the ziplist and its six items").hasSize(7).allMatch(bytes -> bytes > 40);
+    asked.clear();
+    assertThat(DumpPayload.read(payload, LIMIT, bytes -> asked.add(bytes) && asked.size() < 3))
+        .isEqualTo(new DumpPayload.Content.TooLong());
+    assertThat(asked).hasSize(3);
   }
 
   @Test
