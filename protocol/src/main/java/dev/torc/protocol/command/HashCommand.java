@@ -202,9 +202,10 @@ public sealed interface HashCommand extends CollectionCommand {
      * @param next 0 if there are no more
      */
     public RespValue reply(List<Field> fields, long next) {
-      var found = fields.stream().filter(field -> pattern.isEmpty() || pattern.get().matches(field.name())).toList();
-      return RespValue.array(RespValue.bulk(Long.toUnsignedString(next)),
-          namesOnly ? names(found) : RespValue.array(namesAndValues(found)));
+      var matcher = new GlobMatcher();
+      var found = matcher.filter(pattern, fields, Field::name);
+      return matcher.orError(RespValue.array(RespValue.bulk(Long.toUnsignedString(next)),
+          namesOnly ? names(found) : RespValue.array(namesAndValues(found))));
     }
   }
 

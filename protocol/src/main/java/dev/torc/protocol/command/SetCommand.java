@@ -83,8 +83,10 @@ public sealed interface SetCommand extends CollectionCommand {
      * @param next 0 if there are no more
      */
     public RespValue reply(List<Bytes> members, long next) {
-      var found = members.stream().filter(member -> pattern.isEmpty() || pattern.get().matches(member)).toList();
-      return RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.array(bulks(found)));
+      var matcher = new GlobMatcher();
+      var found = matcher.filter(pattern, members, member -> member);
+      return matcher
+          .orError(RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.array(bulks(found))));
     }
   }
 

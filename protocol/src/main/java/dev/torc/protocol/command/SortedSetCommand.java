@@ -104,13 +104,12 @@ public sealed interface SortedSetCommand extends CollectionCommand {
      */
     public RespValue reply(List<ScoredMember> members, long next) {
       var found = new ArrayList<RespValue>();
-      for (var member : members) {
-        if (pattern.isEmpty() || pattern.get().matches(member.member())) {
-          found.add(RespValue.bulk(member.member()));
-          found.add(RespValue.bulk(new RespValue.DoubleReply(member.score()).text()));
-        }
+      var matcher = new GlobMatcher();
+      for (var member : matcher.filter(pattern, members, ScoredMember::member)) {
+        found.add(RespValue.bulk(member.member()));
+        found.add(RespValue.bulk(new RespValue.DoubleReply(member.score()).text()));
       }
-      return RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.array(found));
+      return matcher.orError(RespValue.array(RespValue.bulk(Long.toUnsignedString(next)), RespValue.array(found)));
     }
   }
 

@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /** SUBSCRIBE, PUBLISH, PUBSUB and their relatives. */
 public final class PubSubParsing {
+  /** Every node matches the channel of a message with the patterns of all its clients. */
+  private static final int MOST_CHANNEL_BYTES = 64 << 10;
+
   private PubSubParsing() {}
 
   public static Parsing subscribe(Kind kind) {
@@ -22,7 +25,14 @@ public final class PubSubParsing {
   }
 
   public static Parsing publish(Kind kind) {
-    return words -> new PubSubCommand.Publish(kind, words.get(1), words.get(2));
+    return words -> new PubSubCommand.Publish(kind, channel(words.get(1)), words.get(2));
+  }
+
+  private static Bytes channel(Bytes name) {
+    if (name.size() > MOST_CHANNEL_BYTES) {
+      throw new RefusedException("ERR the channel has " + name.size() + " bytes; allowed: " + MOST_CHANNEL_BYTES);
+    }
+    return name;
   }
 
   public static Parsing names(Kind kind) {

@@ -2,6 +2,7 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TableCommand.NameFilter;
 import dev.torc.protocol.command.parse.Words;
@@ -91,16 +92,17 @@ public final class CommandReplies {
   }
 
   private static RespValue names(NameFilter filter) {
-    return bulks(CommandTable.withSubcommands().stream().filter(spec -> isListed(spec, filter)).map(CommandSpec::name)
-        .toList());
+    var matcher = new GlobMatcher();
+    return matcher.orError(bulks(CommandTable.withSubcommands().stream().filter(spec -> isListed(spec, filter, matcher))
+        .map(CommandSpec::name).toList()));
   }
 
-  private static boolean isListed(CommandSpec spec, NameFilter filter) {
+  private static boolean isListed(CommandSpec spec, NameFilter filter, GlobMatcher matcher) {
     return switch (filter) {
       case NameFilter.Everything everything -> true;
       case NameFilter.Module module -> false;
       case NameFilter.AclCategory category -> spec.categories().contains("@" + Words.lower(category.name()));
-      case NameFilter.Pattern pattern -> pattern.glob().matchesAnyCase(Bytes.of(spec.name()));
+      case NameFilter.Pattern pattern -> matcher.matchesAnyCase(pattern.glob(), Bytes.of(spec.name()));
     };
   }
 

@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
@@ -137,14 +138,15 @@ final class KeyspaceCommands {
         reply.accept(OutcomeReplies.error(outcome));
         return;
       }
-      for (var key : listed.keys()) {
-        if (pattern.matches(key.bytes())) {
-          found.add(RespValue.bulk(key.bytes()));
-          bytes += key.bytes().size() + BULK_FRAME_BYTES;
-        }
+      var matcher = new GlobMatcher();
+      for (var key : matcher.filter(Optional.of(pattern), listed.keys(), Key::bytes)) {
+        found.add(RespValue.bulk(key.bytes()));
+        bytes += key.bytes().size() + BULK_FRAME_BYTES;
       }
       from = listed.next();
-      if (bytes > keysLimitBytes) {
+      if (matcher.isExhausted()) {
+        reply.accept(GlobMatcher.error());
+      } else if (bytes > keysLimitBytes) {
         reply.accept(RespValue.error("ERR the names of the keys are longer than " + keysLimitBytes
             + " bytes together (client.output-limit); use SCAN"));
       } else if (from.isEnd()) {
@@ -190,10 +192,13 @@ final class KeyspaceCommands {
         reply.accept(OutcomeReplies.error(outcome));
         return;
       }
-      var keys = listed.keys().stream().filter(key -> pattern.isEmpty() || pattern.get().matches(key.bytes())).toList();
+      var matcher = new GlobMatcher();
+      var keys = matcher.filter(pattern, listed.keys(), Key::bytes);
       Consumer<Stream<Key>> then = found -> reply.accept(
           RespValue.array(RespValue.bulk(Long.toString(listed.next().cursor())), bulks(found.map(Key::bytes))));
-      if (type.isEmpty() || keys.isEmpty()) {
+      if (matcher.isExhausted()) {
+        reply.accept(GlobMatcher.error());
+      } else if (type.isEmpty() || keys.isEmpty()) {
         then.accept(keys.stream());
       } else {
         ofType(type.get(), keys, new ArrayList<>(), reply, then);

@@ -3,6 +3,7 @@ package dev.torc.verticles.client.command;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespValue;
@@ -48,8 +49,7 @@ final class PubSubCommands {
         reply.accept(connection.ignore(unsubscribe.kind(), unsubscribe.names()));
       case PubSubCommand.Publish publish -> reply.accept(publish(publish));
       case PubSubCommand.Names names ->
-        count(new Census.Question(names.kind(), names.pattern().orElse(ANY), List.of()), connection,
-            listeners -> reply.accept(RespValue.array(listeners.keySet().stream().map(RespValue::bulk).toList())));
+        names(new Census.Question(names.kind(), names.pattern().orElse(ANY), List.of()), connection, reply);
       case PubSubCommand.Listeners asked when asked.channels().isEmpty() -> reply.accept(RespValue.EMPTY_ARRAY);
       case PubSubCommand.Listeners asked ->
         count(new Census.Question(asked.kind(), ANY, asked.channels()), connection,
@@ -66,6 +66,15 @@ final class PubSubCommands {
         publish.kind() == Kind.SHARD ? PeerMessage.Subject.SHARD : PeerMessage.Subject.CHANNEL, publish.channel(),
         publish.message()));
     return RespValue.integer(channels.deliver(publish));
+  }
+
+  private void names(Census.Question question, ClientConnection connection, Consumer<RespValue> reply) {
+    if (census.isAnswerable(question)) {
+      count(question, connection,
+          listeners -> reply.accept(RespValue.array(listeners.keySet().stream().map(RespValue::bulk).toList())));
+    } else {
+      reply.accept(GlobMatcher.error());
+    }
   }
 
   private void count(Census.Question question, ClientConnection connection, Consumer<Map<Bytes, Long>> result) {

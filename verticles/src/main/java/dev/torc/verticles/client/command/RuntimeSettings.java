@@ -4,6 +4,7 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
@@ -67,13 +68,15 @@ public final class RuntimeSettings {
 
   RespValue matching(List<Glob> patterns) {
     var pairs = new ArrayList<RespValue>();
+    var matcher = new GlobMatcher();
     values.forEach((name, value) -> {
-      if (patterns.stream().anyMatch(pattern -> pattern.matchesAnyCase(Bytes.of(name)))) {
+      var text = Bytes.of(name);
+      if (!matcher.isExhausted() && patterns.stream().anyMatch(pattern -> matcher.matchesAnyCase(pattern, text))) {
         pairs.add(RespValue.bulk(name));
         pairs.add(RespValue.bulk(value.get()));
       }
     });
-    return new RespValue.MapReply(pairs);
+    return matcher.orError(new RespValue.MapReply(pairs));
   }
 
   /** The error if one of the settings cannot be changed so. */

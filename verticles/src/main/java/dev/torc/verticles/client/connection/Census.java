@@ -7,10 +7,12 @@ import dev.torc.cluster.wire.ByteReader;
 import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -49,8 +51,19 @@ public final class Census {
 
   /** The listeners of this node. */
   public Map<Bytes, Long> here(Question question) {
+    return here(question, new GlobMatcher());
+  }
+
+  /** Whether the pattern can be matched with the channels of this node, within the limit of steps. */
+  public boolean isAnswerable(Question question) {
+    var matcher = new GlobMatcher();
+    here(question, matcher);
+    return !matcher.isExhausted();
+  }
+
+  private Map<Bytes, Long> here(Question question, GlobMatcher matcher) {
     var names = question.names.isEmpty()
-        ? channels.names(question.kind).stream().filter(question.pattern::matches)
+        ? matcher.filter(Optional.of(question.pattern), channels.names(question.kind), name -> name).stream()
         : question.names.stream().distinct();
     var listeners = new TreeMap<Bytes, Long>();
     names.forEach(name -> listeners.put(name, (long) channels.listeners(question.kind, name)));

@@ -2,20 +2,27 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.PubSubCommand.Publish;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The clients of this node that listen to channels, over all event loops. Any thread may use it. */
 public final class Channels {
+  private static final Logger LOG = LoggerFactory.getLogger(Channels.class);
+
+  private final Set<ClientConnection> expelled = ConcurrentHashMap.newKeySet();
   private final Map<Kind, Map<Bytes, Set<ClientConnection>>> listeners = new EnumMap<>(Kind.class);
 
   private record Delivery(ClientConnection to, RespValue message) {}
@@ -54,8 +61,9 @@ public final class Channels {
     listeners.get(publish.kind()).getOrDefault(publish.channel(), Set.of())
         .forEach(client -> deliveries.add(new Delivery(client, plain)));
     if (publish.kind() == Kind.CHANNEL) {
+      var matchers = new HashMap<ClientConnection, GlobMatcher>();
       listeners.get(Kind.PATTERN).forEach((pattern, clients) -> {
-        if (new Glob(pattern).matches(publish.channel())) {
+        if (matches(new Glob(pattern), publish.channel(), clients, matchers)) {
           var matched = push(Kind.PATTERN, "message", RespValue.bulk(pattern), channel, message);
           clients.forEach(client -> deliveries.add(new Delivery(client, matched)));
         }
@@ -66,6 +74,38 @@ public final class Channels {
         .add(delivery));
     byLoop.forEach((loop, its) -> loop.run(() -> its.forEach(delivery -> delivery.to.push(delivery.message))));
     return deliveries.size();
+  }
+
+  /**
+   * Matches a pattern with the steps of one of its listeners. A listener whose steps are used up would miss messages,
+   * so it is disconnected. The publisher gets no error, because the patterns are not its own.
+   */
+  private boolean matches(Glob pattern, Bytes channel, Set<ClientConnection> clients,
+      Map<ClientConnection, GlobMatcher> matchers) {
+    for (var client : clients) {
+      if (expelled.contains(client)) {
+        continue;
+      }
+      var matcher = matchers.computeIfAbsent(client, same -> new GlobMatcher().examining(channel));
+      boolean matches = matcher.matches(pattern, channel);
+      if (!matcher.isExhausted()) {
+        return matches;
+      }
+      expel(client, channel);
+    }
+    return false;
+  }
+
+  /** The client's event loop may be busy, so its patterns are skipped until that loop has closed it. */
+  private void expel(ClientConnection client, Bytes channel) {
+    if (expelled.add(client)) {
+      client.loop().run(() -> {
+        LOG.info("closing {}: matching its patterns with a channel of {} bytes takes too many steps",
+            client.session().address, channel.size());
+        client.drop();
+        expelled.remove(client);
+      });
+    }
   }
 
   static RespValue push(Kind kind, String event, RespValue... items) {

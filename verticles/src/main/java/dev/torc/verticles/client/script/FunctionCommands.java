@@ -12,6 +12,7 @@ import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.value.DumpPayload;
@@ -200,9 +201,9 @@ final class FunctionCommands {
   }
 
   private static RespValue listed(FunctionLibraries libraries, FunctionCommand.Libraries asked) {
-    return RespValue.array(libraries.all().stream()
-        .filter(library -> asked.name().isEmpty() || asked.name().get().matches(Bytes.of(library.name())))
-        .map(library -> described(library, asked.withCode())).toList());
+    var matcher = new GlobMatcher();
+    var found = matcher.filter(asked.name(), List.copyOf(libraries.all()), library -> Bytes.of(library.name()));
+    return matcher.orError(RespValue.array(found.stream().map(it -> described(it, asked.withCode())).toList()));
   }
 
   private static RespValue described(FunctionLibrary library, boolean withCode) {
