@@ -1,7 +1,9 @@
 package dev.torc.verticles;
 
+import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
 import io.vertx.core.Future;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,6 +76,11 @@ public final class NodeLife implements TorcNode.Listener {
       }
       TorcNode.exit(1);
     });
+  }
+
+  /** Empty while no node runs. */
+  synchronized Optional<NodeState> state() {
+    return Optional.ofNullable(node.result()).map(TorcNode::state);
   }
 
   /** Lets the clients move to other nodes first. */

@@ -130,6 +130,10 @@ public final class TorcNode {
     return started.future();
   }
 
+  NodeState state() {
+    return state;
+  }
+
   /** Lets the clients move to other nodes, then stops. */
   public Future<Void> retire() {
     return orderlyStop.run().eventually(this::stop).mapEmpty();

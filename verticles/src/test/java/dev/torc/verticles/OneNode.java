@@ -1,5 +1,7 @@
 package dev.torc.verticles;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.verticles.config.NodeConfig;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -8,13 +10,16 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of one node in this process, on ports that were free. */
 public final class OneNode implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 60;
+  private static final long RELEASE_SECONDS = 20;
 
   private final NodeConfig config;
   private final NodeLife node;
@@ -78,8 +83,32 @@ public final class OneNode implements AutoCloseable {
     return RespClient.to(config.client().port());
   }
 
+  /** What connections and commands hold of each budget, and how many wait for it. Empty if all budgets are zero. */
+  public List<String> held() {
+    return node.state().stream().flatMap(state -> state.memory().budgets().entrySet().stream())
+        .filter(it -> it.getValue().heldBytes() != 0 || it.getValue().waiting() != 0)
+        .map(it -> it.getKey() + ": " + it.getValue().heldBytes() + " bytes, " + it.getValue().waiting() + " waiting")
+        .toList();
+  }
+
+  /** A node gives memory back a moment after the reply, or after the end of the connection. */
+  public void assertNothingIsHeld() {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(RELEASE_SECONDS);
+    var held = held();
+    while (!held.isEmpty() && System.nanoTime() - endNanos < 0) {
+      LockSupport.parkNanos(1_000_000);
+      held = held();
+    }
+    assertThat(held).as("the budgets of the node").isEmpty();
+  }
+
+  /** Fails if a budget is not zero. */
   @Override
   public void close() {
-    await(node.stop());
+    try {
+      assertNothingIsHeld();
+    } finally {
+      await(node.stop());
+    }
   }
 }

@@ -27,5 +27,6 @@ public abstract class SharedNode {
   @AfterEach
   void disconnect() {
     client.close();
+    node.assertNothingIsHeld();
   }
 }

@@ -196,9 +196,17 @@ public final class Cluster implements AutoCloseable {
     }
   }
 
-  /** Kills the nodes, because no test needs their data any more. */
+  /** Kills the nodes, because no test needs their data any more. Fails if a budget of a node is not zero. */
   @Override
   public void close() {
+    try {
+      Budgets.assertZero(ports());
+    } finally {
+      killAll();
+    }
+  }
+
+  private void killAll() {
     Torc.runningIn(data).forEach(ProcessHandle::destroyForcibly);
     Torc.runningIn(data).forEach(process -> process.onExit().orTimeout(60, TimeUnit.SECONDS).join());
   }

@@ -121,6 +121,10 @@ public final class SingleNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    try {
+      Budgets.assertZero(ports());
+    } finally {
+      processes.values().forEach(process -> process.destroyForcibly().onExit().join());
+    }
   }
 }

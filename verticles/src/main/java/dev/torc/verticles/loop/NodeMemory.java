@@ -1,18 +1,27 @@
 package dev.torc.verticles.loop;
 
+import java.util.LinkedHashMap;
+import java.util.SequencedMap;
+
 /**
  * The limits for large data, over all event loops of a node.
  *
  * @param commands of clients, complete or not
  * @param ahead commands that are taken in without being run, while their client reads no replies
  * @param replies that clients have not read
- * @param elements of collections that are read for a reply
+ * @param elements what running commands read or make, such as the elements of a collection
  * @param fromPeers incomplete messages of other nodes
  * @param toPeers large messages that wait to be sent
  * @param sizes the expected sizes of values
+ * @param kept what connections keep between their commands: transactions, channels, watched keys and names
  */
 public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
-    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes) {
+    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept) {
+  /** Connections may keep three quarters of the limit for commands. */
+  public NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
+      ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes) {
+    this(commands, ahead, replies, elements, fromPeers, toPeers, sizes, new ByteBudget(commands.limitBytes() / 4 * 3));
+  }
 
   /**
    * The limit for commands that are taken in without being run is half of the limit for the others. Elements have the
@@ -22,5 +31,18 @@ public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget repli
       ValueSizes sizes) {
     this(commands, new ByteBudget(commands.limitBytes() / 2), replies,
         new ByteBudget(replies.limitBytes()), fromPeers, toPeers, sizes);
+  }
+
+  /** All budgets, by their names in INFO. */
+  public SequencedMap<String, ByteBudget> budgets() {
+    var budgets = new LinkedHashMap<String, ByteBudget>();
+    budgets.put("commands", commands);
+    budgets.put("ahead", ahead);
+    budgets.put("kept", kept);
+    budgets.put("elements", elements);
+    budgets.put("replies", replies);
+    budgets.put("from_peers", fromPeers);
+    budgets.put("to_peers", toPeers);
+    return budgets;
   }
 }

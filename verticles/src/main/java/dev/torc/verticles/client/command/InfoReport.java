@@ -113,11 +113,7 @@ final class InfoReport {
     line(text, "used_memory_heap", used);
     line(text, "maxmemory", 0);
     line(text, "maxmemory_policy", "noeviction");
-    held(text, "commands", node.memory().commands());
-    held(text, "ahead", node.memory().ahead());
-    held(text, "replies", node.memory().replies());
-    held(text, "from_peers", node.memory().fromPeers());
-    held(text, "to_peers", node.memory().toPeers());
+    node.memory().budgets().forEach((name, budget) -> held(text, name, budget));
     line(text, "mem_fragmentation_ratio", "1.00");
   }
 
