@@ -101,9 +101,10 @@ lacks_archive() {
 }
 
 rehearse() {
-  local new=$archive.$$ output=-XX:ArchiveClassesAtExit
+  local sizes new=$archive.$$ output=-XX:ArchiveClassesAtExit
   [[ $archive != *.aot ]] || output=-XX:AOTCacheOutput
-  "$java" "@$options" -Xlog:disable "$output=$new" -jar "$jar" rehearse >/dev/null 2>&1 || : >"$new"
+  size_java 1024
+  "$java" "${sizes[@]}" "@$options" -Xlog:disable "$output=$new" -jar "$jar" rehearse >/dev/null 2>&1 || : >"$new"
   mv -f "$new" "$archive"
 }
 
@@ -132,6 +133,86 @@ use_unicode() {
   done
 }
 
+# Sets memory to the MiB of this machine, or to the lowest limit of the control groups of this process. The argument is
+# the root of the file system. These functions start no program on Linux, because each would delay the node.
+machine_memory() {
+  local root=${1:-} name number rest controllers group file limit
+  memory=1024
+  if [[ -r $root/proc/meminfo ]]; then
+    while read -r name number rest; do
+      [[ $name != MemTotal: ]] || { memory=$((number / 1024)); break; }
+    done <"$root/proc/meminfo"
+  elif number=$(PATH=$PATH:/usr/sbin:/sbin sysctl -n hw.memsize 2>/dev/null); then
+    memory=$((number / 1048576))
+  fi
+  [[ -r $root/proc/self/cgroup ]] || return 0
+  while IFS=: read -r number controllers group; do
+    case ,$controllers, in
+      ,,) name='' file=memory.max ;;
+      *,memory,*) name=/memory file=memory.limit_in_bytes ;;
+      *) continue ;;
+    esac
+    # A container may see its own group as the root, whatever the path says.
+    group=${group%/}/
+    while [[ $group == */* ]]; do
+      group=${group%/*} rest=$root/sys/fs/cgroup$name$group/$file
+      if [[ -r $rest ]] && read -r limit <"$rest" && [[ $limit =~ ^[0-9]{1,18}$ ]] && ((limit / 1048576 < memory)); then
+        memory=$((limit / 1048576))
+      fi
+    done
+  done <"$root/proc/self/cgroup"
+}
+
+# Sets written to the value of the key memory in a file. The node refuses a form that is not found here.
+memory_in_file() {
+  local line key='(^|[{,])[[:space:]]*"?(torc\.)?memory"?[[:space:]]*[=:][[:space:]]*"?([0-9A-Za-z. ]*)'
+  [[ -f $1 && -r $1 ]] || return 0
+  while IFS= read -r line || [[ -n $line ]]; do
+    [[ $line == *memory* ]] || continue
+    line=${line#$'\xef\xbb\xbf'} line=${line%%#*} line=${line%%//*}
+    [[ ! $line =~ $key ]] || written=${BASH_REMATCH[3]}
+  done <"$1"
+}
+
+# Sets memory to the MiB of the node. As for each key, a flag wins over the environment, and that over the file.
+node_memory() {
+  local written='' flag='' argument before='' unit size='^ *([0-9]{1,15})(\.([0-9]{1,3}))? *([A-Za-z]*) *$'
+  for argument in "$@"; do
+    case $before=$argument in
+      --config=* | check-config=*) memory_in_file "$argument" ;;
+      *=--config=*) memory_in_file "${argument#*=}" ;;
+      --set=memory=* | --set=torc.memory=* | *=--set=memory=* | *=--set=torc.memory=*) flag=${argument##*=} ;;
+    esac
+    before=$argument
+  done
+  machine_memory
+  [[ ${flag:-${TORC_MEMORY:-$written}} =~ $size ]] || return 0
+  case ${BASH_REMATCH[4]} in
+    '' | [bB] | byte*) unit=1 ;;
+    kB | kilo*) unit=1000 ;;
+    MB | mega*) unit=1000000 ;;
+    GB | giga*) unit=1000000000 ;;
+    TB | tera*) unit=1000000000000 ;;
+    [kK]*) unit=$((1 << 10)) ;;
+    [mM]*) unit=$((1 << 20)) ;;
+    [gG]*) unit=$((1 << 30)) ;;
+    [tT]*) unit=$((1 << 40)) ;;
+    *) return 0 ;;
+  esac
+  local thousandths=${BASH_REMATCH[3]}000
+  memory=$(((10#${BASH_REMATCH[1]} * unit + 10#${thousandths:0:3} * unit / 1000) / 1048576))
+}
+
+# Sets sizes to Java's options for a node with so many MiB. The class MemoryPlan has the same formulas, and explains them.
+size_java() {
+  local all=$(($1 < 512 ? 512 : $1)) heap
+  heap=$(((all - 192) * 5 / 8))
+  heap=$((heap < all / 2 ? heap : all / 2))
+  heap=$((heap < 31744 ? heap : 31744))
+  sizes=("-Xms$((heap < 256 ? heap : 256))m" "-Xmx${heap}m" "-Xmn$((heap / 4 < 128 ? heap / 4 : 128))m"
+    "-XX:MaxDirectMemorySize=$((heap / 4))m" "-Dtorc.launch.memory=$1")
+}
+
 # Prints the first word that is no option. It is the command.
 command_of() {
   local argument
@@ -142,14 +223,21 @@ command_of() {
 
 # Replaces the script by Java.
 launch() {
-  local share=() extra=() self_options=("-Dtorc.command=$called")
+  local memory sizes share=() extra=() self_options=("-Dtorc.command=$called")
   [[ -t 1 ]] || self_options+=(-Dpicocli.ansi=false)
   case $(command_of "$@") in
     server | join | replace | restore)
       make_archive
       use_archive
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
-      exec "$java" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
+      node_memory "$@"
+      size_java "$memory"
+      exec "$java" "${sizes[@]}" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} \
+        -jar "$jar" "$@"
+      ;;
+    check-config)
+      TORC_MEMORY='' node_memory "$@"
+      self_options+=("-Dtorc.launch.memory=$memory")
       ;;
     up)
       make_archive

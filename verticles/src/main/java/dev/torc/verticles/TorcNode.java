@@ -70,7 +70,7 @@ public final class TorcNode {
   private final NodeState state;
   private final Listener listener;
   private final MachineRoom room = new MachineRoom();
-  private final Scripts scripts = new Scripts();
+  private final Scripts scripts;
   private final ProgramThreads programs;
   private volatile OrderlyStop orderlyStop;
   private volatile boolean isStopping;
@@ -104,6 +104,7 @@ public final class TorcNode {
     this.vertx = vertx;
     this.state = state;
     this.listener = listener;
+    this.scripts = new Scripts(state.config().memory().heap().compiledScriptsBytes());
     this.programs = new ProgramThreads(state, scripts);
   }
 

@@ -43,7 +43,7 @@ public final class Torc {
 
   /** @param environment in addition to that of all tests */
   public static Program run(Map<String, String> environment, String... arguments) {
-    var whole = new TreeMap<>(environment());
+    var whole = new TreeMap<>(environmentFor(arguments));
     whole.putAll(environment);
     return Program.run(line(arguments), whole, new byte[0]);
   }
@@ -59,13 +59,22 @@ public final class Torc {
     line.addAll(line(arguments));
     var builder = new ProcessBuilder(line).redirectErrorStream(true)
         .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-    builder.environment().putAll(environment());
+    builder.environment().putAll(environmentFor(arguments));
     builder.environment().putAll(environment);
     try {
       return builder.start();
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
+  }
+
+  /** The command up would divide the figure. Without one, it gives each node as much at most. */
+  private static Map<String, String> environmentFor(String... arguments) {
+    var environment = new TreeMap<>(environment());
+    if (arguments.length > 0 && arguments[0].equals("up")) {
+      environment.put("TORC_MEMORY", "auto");
+    }
+    return environment;
   }
 
   private static List<String> line(String... arguments) {
@@ -80,7 +89,8 @@ public final class Torc {
    * seconds, too short for Java's second compiler to help.
    */
   public static Map<String, String> environment() {
-    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1", "TORC_JAVA",
+    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1", "TORC_MEMORY", "2GiB",
+        "TORC_JAVA",
         Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
 

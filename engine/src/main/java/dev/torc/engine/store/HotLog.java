@@ -38,6 +38,8 @@ final class HotLog {
   private static final int DATABASE_SHIFT = 24;
   /** The index has one place for this many bytes of the ring, so a bucket is rarely full. */
   private static final int BYTES_PER_PLACE = 64;
+  /** The index of a cache that holds little. */
+  private static final int FIRST_PLACES = 1 << 17;
   /** The number of places in a bucket. A bucket fits in one cache line of the processor. */
   private static final int WAYS = 8;
   private static final int LINE_BYTES = 64;
@@ -52,7 +54,8 @@ final class HotLog {
    * The index. A place holds a tag from the key's hash and the unit at which the entry begins, counted from the first
    * entry. 0 means that the place is free.
    */
-  private final long[] places;
+  private long[] places;
+  private final int allPlaces;
   private final byte[][] chunks;
   private final long[] found = new long[LOADED_KEYS];
   /** A power of two. */
@@ -66,14 +69,15 @@ final class HotLog {
 
   /**
    * @param maxBytes heap that the cache uses at most, without the headers of the arrays. The index takes an eighth of
-   *   it at once. The rest is allocated when it is needed
+   *   it. Both are allocated when they are needed
    */
   HotLog(long maxBytes) {
-    places = new long[(int) Math.min(1 << 30, Math.max(WAYS, Long.highestOneBit(maxBytes / BYTES_PER_PLACE)))];
+    allPlaces = (int) Math.min(1 << 30, Math.max(WAYS, Long.highestOneBit(maxBytes / BYTES_PER_PLACE)));
+    places = new long[Math.min(allPlaces, FIRST_PLACES)];
     long chunkBytes = Math.min(LARGEST_CHUNK_BYTES, Long.highestOneBit(maxBytes / FEWEST_CHUNKS));
     chunkUnits = (int) (chunkBytes / UNIT);
     chunkShift = Integer.numberOfTrailingZeros(chunkUnits);
-    chunks = new byte[chunkUnits == 0 ? 0 : (int) ((maxBytes - (long) Long.BYTES * places.length) / chunkBytes)][];
+    chunks = new byte[chunkUnits == 0 ? 0 : (int) ((maxBytes - (long) Long.BYTES * allPlaces) / chunkBytes)][];
   }
 
   /** Whether nothing was ever put. Then a caller can save a look into the index. */
@@ -139,6 +143,9 @@ final class HotLog {
       remove(kind, key);
       return;
     }
+    if (places.length < allPlaces && head > FIRST_PLACES * BYTES_PER_PLACE / UNIT) {
+      enlargeIndex();
+    }
     int index = indexOf(kind, key);
     if (index >= 0 && replace(places[index] & PLACE, bytes)) {
       return;
@@ -151,6 +158,19 @@ final class HotLog {
     System.arraycopy(key.bytes().array(), 0, chunk, from + HEAD, key.bytes().size());
     System.arraycopy(bytes, 0, chunk, from + HEAD + key.bytes().size(), bytes.length);
     places[index < 0 ? oldest(bucket(kind, key)) : index] = tag(key) << TAG_SHIFT | place;
+  }
+
+  /** Happens once, while the entries are few. */
+  private void enlargeIndex() {
+    var small = places;
+    places = new long[allPlaces];
+    for (long tagged : small) {
+      if (isThere(tagged)) {
+        long place = tagged & PLACE;
+        int kind = (int) INT.get(chunk(place), offset(place)) >>> Integer.SIZE - 1;
+        places[oldest(bucket(kind, keyAt(place)))] = tagged;
+      }
+    }
   }
 
   void remove(int kind, Key key) {

@@ -45,6 +45,20 @@ class HotLogTest {
     assertThat(found).isGreaterThanOrEqualTo(leastFound);
   }
 
+  @Test
+  void aLargeCacheBeginsSmallAndKeepsItsEntriesWhenItGrows() {
+    var log = new HotLog(256 * MEGABYTE);
+    assertThat(log.bytes()).isLessThanOrEqualTo(MEGABYTE);
+    var bytes = new byte[1_000];
+    for (int i = 0; i < 20_000; i++) {
+      log.put(i % 2, key(i), bytes);
+    }
+    assertThat(log.bytes()).isGreaterThan(32 * MEGABYTE);
+    for (int i = 0; i < 20_000; i++) {
+      assertThat(isTrue(log, i % 2, key(i), bytes)).as("entry %d", i).isTrue();
+    }
+  }
+
   /** False if the entry is not cached. */
   private static boolean isTrue(HotLog log, int kind, Key key, byte[] last) {
     var found = log.find(kind, key);

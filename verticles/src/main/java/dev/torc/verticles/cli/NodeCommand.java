@@ -7,6 +7,8 @@ import dev.torc.verticles.cli.NodeStarter.RunningNode;
 import dev.torc.verticles.cli.local.PortCheck;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigSources;
+import dev.torc.verticles.config.memory.JavaMemory;
+import dev.torc.verticles.config.memory.MemorySettings;
 import dev.torc.verticles.time.FileTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,12 +111,16 @@ class NodeCommand implements Callable<Integer> {
     NodeConfig written = NodeConfig
         .from(new ConfigSources(SetFlags.of(settings, warnings::add), environment, Optional.ofNullable(file),
             warnings::add));
+    written.memory().checkLaunch(MemorySettings.launchedBytes());
     NodeConfig config = written.with(PortCheck.freeClusterPort(written, warnings::add));
     System.setProperty("torc.log.level", config.log().level().name());
     System.setProperty("torc.log.format", config.log().format().name().toLowerCase(Locale.ROOT));
     // The logger reads its level when it is created.
     var log = LoggerFactory.getLogger(NodeCommand.class);
     warnings.forEach(log::warn);
+    var memory = config.memorySum(JavaMemory.directBytes());
+    log.info(memory.line());
+    memory.warnings().forEach(log::warn);
     PortCheck.of(config).inUse().ifPresent(line -> {
       throw new StartException(line);
     });
@@ -123,6 +129,7 @@ class NodeCommand implements Callable<Integer> {
     }
     var stopped = new CountDownLatch(1);
     RunningNode node = start(config);
+    JavaMemory.collectBeforeGrowing();
     Runtime.getRuntime().addShutdownHook(
         new Thread(() -> stop(node, config.client().stopDelayMillis() + STOP_MILLIS, stopped), "torc-stop"));
     stopped.await();

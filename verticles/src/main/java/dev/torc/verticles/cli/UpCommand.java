@@ -15,6 +15,7 @@ import dev.torc.verticles.config.AccessSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
+import dev.torc.verticles.config.memory.MemorySettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;
@@ -37,7 +38,8 @@ import picocli.CommandLine.Spec;
 @Command(name = "up", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Runs a cluster on this machine: starts the nodes that do not run, and follows them until Ctrl-C.",
     footer = {
-        "", "Ctrl-C stops the nodes that up started. Their data stays for the next up."})
+        "", "The nodes divide the memory of this machine, or that of --set memory=SIZE.",
+        "Ctrl-C stops the nodes that up started. Their data stays for the next up."})
 final class UpCommand implements Callable<Integer> {
 
   /** The bind addresses with which the nodes of one machine reach each other. */
@@ -78,6 +80,7 @@ final class UpCommand implements Callable<Integer> {
 
   private Map<String, String> flags = Map.of();
   private Login login = Login.NONE;
+  private MemorySettings memory;
 
   UpCommand(NodeLauncher launcher, Map<String, String> environment) {
     this.launcher = launcher;
@@ -88,6 +91,7 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     checkSettings();
     var layout = ClusterLayout.of(data, nodes, basePort);
+    var nodeLauncher = launcher.with(nodeFlags()).with(memory.dividedAmong(layout.homes().size()));
     PrintWriter out = spec.commandLine().getOut();
     var cluster = new LocalCluster(layout, out);
     var patience = new Patience();
@@ -103,7 +107,7 @@ final class UpCommand implements Callable<Integer> {
       out.println("The nodes cannot agree during a partition. End it with: " + ProgramName.with("heal --data " + data));
       out.flush();
     }
-    RingView view = bringUp(cluster, layout, patience);
+    RingView view = bringUp(cluster, nodeLauncher, layout, patience);
     out.print(RingTable.render(view));
     out.println("Try: redis-cli -p " + layout.basePort() + " set hello world");
     if (detach) {
@@ -123,7 +127,9 @@ final class UpCommand implements Callable<Integer> {
     var warnings = new LinkedHashSet<String>();
     flags = SetFlags.of(settings, warnings::add);
     var sources = new ConfigSources(flags, environment, Optional.ofNullable(config), warnings::add);
-    var bind = NodeConfig.from(sources).bind();
+    var checked = NodeConfig.from(sources);
+    var bind = checked.bind();
+    memory = checked.memory();
     login = new Login("", Optional.ofNullable(environment.get(LoginOptions.VARIABLE))
         .or(() -> AccessSettings.password(sources.settings())).orElse(""));
     warnings.forEach(warning -> spec.commandLine().getErr().println("torc: " + warning));
@@ -148,12 +154,13 @@ final class UpCommand implements Callable<Integer> {
    * Starts all missing nodes or none: if it fails, it stops the nodes that it started. Only one process at a time may
    * do this in a directory.
    */
-  private RingView bringUp(LocalCluster cluster, ClusterLayout layout, Patience patience) throws IOException {
+  private RingView bringUp(LocalCluster cluster, NodeLauncher nodeLauncher, ClusterLayout layout, Patience patience)
+      throws IOException {
     try (FileChannel channel = channel(layout); FileLock lock = channel.tryLock()) {
       if (lock == null) {
         throw new StartException("another " + ProgramName.with("up") + " is starting the nodes of " + layout.data());
       }
-      cluster.start(launcher.with(nodeFlags()), Recovering.of(recover, cluster.homes()));
+      cluster.start(nodeLauncher, Recovering.of(recover, cluster.homes()));
       RingView view = cluster.awaitAgreement(patience, login);
       layout.record();
       return view;
@@ -177,7 +184,8 @@ final class UpCommand implements Callable<Integer> {
     if (config != null) {
       line.addAll(List.of("--config", config.toAbsolutePath().toString()));
     }
-    flags.forEach((key, value) -> line.addAll(List.of("--set", key + "=" + value)));
+    flags.entrySet().stream().filter(flag -> !flag.getKey().equals(MemorySettings.KEY))
+        .forEach(flag -> line.addAll(List.of("--set", flag.getKey() + "=" + flag.getValue())));
     return line;
   }
 }

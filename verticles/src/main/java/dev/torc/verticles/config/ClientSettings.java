@@ -1,6 +1,7 @@
 package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.HeapPlan;
 
 /**
  * The port for clients, and the limits of their connections.
@@ -52,15 +53,15 @@ public record ClientSettings(int port, int maxClients, long idleTimeoutMillis, l
     Allowed.bytes("torc.client.max-inline", maxInlineBytes, 64, 1 << 20);
   }
 
-  static ClientSettings from(Settings settings, Machine machine) {
+  static ClientSettings from(Settings settings, HeapPlan heap) {
     int maxBulkBytes = settings.bytesInt("torc.client.max-bulk");
     return new ClientSettings(settings.count("torc.client.port"), settings.count("torc.client.max-clients"),
         settings.millis("torc.client.idle-timeout"), settings.millis("torc.client.command-timeout"),
         settings.millis("torc.client.login-timeout"), settings.millis("torc.client.unread-timeout"),
         settings.millis("torc.client.stop-delay"),
         settings.bytes("torc.client.output-pause"), settings.bytes("torc.client.output-limit"),
-        settings.autoOrBytes("torc.client.input-limit", machine.inputBytes(maxBulkBytes)),
-        settings.autoOrBytes("torc.client.reply-limit", machine.outputBytes()),
+        settings.autoOrBytes("torc.client.input-limit", heap.commandBytes(maxBulkBytes)),
+        settings.autoOrBytes("torc.client.reply-limit", heap.replyBytes()),
         settings.count("torc.client.max-pipelined"), maxBulkBytes,
         settings.bytesInt("torc.client.max-key"), settings.count("torc.client.max-multibulk"),
         settings.bytesInt("torc.client.max-inline"));

@@ -3,6 +3,7 @@ package dev.torc.verticles.config;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.MemorySettings;
 
 /**
  * The storage of a node.
@@ -30,13 +31,13 @@ public record EngineSettings(int shards, WriteSync fsync, long blockCacheBytes, 
     Allowed.bytes("torc.engine.low-space", lowSpaceBytes, 0, 1L << 40);
   }
 
-  static EngineSettings from(Settings settings, Machine machine) {
-    return new EngineSettings(settings.autoOrCount("torc.engine.shards", machine.shards()),
-        settings.choice("torc.engine.fsync", WriteSync.class),
-        settings.autoOrBytes("torc.engine.block-cache", machine.blockCacheBytes(1)),
-        settings.bytes("torc.engine.memtable"),
-        settings.autoOrBytes("torc.engine.hot-records", machine.hotRecordsBytes()),
-        settings.autoOrBytes("torc.engine.queue-limit", 3 * machine.queueBytes()),
+  static EngineSettings from(Settings settings, MemorySettings memory) {
+    int shards = settings.autoOrCount("torc.engine.shards", memory.heap().shards());
+    return new EngineSettings(shards, settings.choice("torc.engine.fsync", WriteSync.class),
+        settings.autoOrBytes("torc.engine.block-cache", memory.plan().blockCacheBytes()),
+        settings.autoOrBytes("torc.engine.memtable", memory.plan().memtableBytes()),
+        settings.autoOrBytes("torc.engine.hot-records", memory.heap().hotRecordsBytes()),
+        settings.autoOrBytes("torc.engine.queue-limit", memory.heap().shardQueueBytes(shards)),
         settings.bytes("torc.engine.low-space"));
   }
 }

@@ -2,6 +2,7 @@ package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
+import dev.torc.verticles.config.memory.MemorySettings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -26,7 +27,8 @@ public record FileCheck(List<String> errors, Set<String> warnings) {
     var omitted = new TreeSet<String>();
     while (true) {
       try {
-        NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file), omitted, warnings::add));
+        NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.of(file), omitted, warnings::add)).memory()
+            .checkLaunch(MemorySettings.launchedBytes());
         return new FileCheck(errors, warnings);
       } catch (ConfigException wrong) {
         if (errors.contains(wrong.getMessage())) {

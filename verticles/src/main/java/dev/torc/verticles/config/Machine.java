@@ -1,5 +1,9 @@
 package dev.torc.verticles.config;
 
+import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.HeapPlan;
+import dev.torc.verticles.config.memory.MemoryPlan;
+import dev.torc.verticles.config.memory.MemorySettings;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -11,49 +15,19 @@ import java.lang.management.ManagementFactory;
  */
 public record Machine(int cores, long memoryBytes, long heapBytes) {
 
-  private static final long MIB = 1L << 20;
-
   /** The machine that this process runs on. */
   public static Machine here() {
-    var system = ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class);
-    return new Machine(Runtime.getRuntime().availableProcessors(), system.getTotalMemorySize(),
-        Runtime.getRuntime().maxMemory());
+    long memoryBytes = MemorySettings.launchedBytes().orElseGet(
+        () -> ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class).getTotalMemorySize());
+    return new Machine(Runtime.getRuntime().availableProcessors(), memoryBytes, Runtime.getRuntime().maxMemory());
   }
 
-  /** A sixteenth of the memory, divided among the nodes on this machine, 32 MiB to 8 GiB. */
+  /** The block cache of each node, if the memory is divided among so many nodes. */
   public long blockCacheBytes(int nodes) {
-    return Math.clamp(memoryBytes / 16 / nodes, 32 * MIB, 8192 * MIB);
+    return new MemoryPlan(memoryBytes / nodes).blockCacheBytes();
   }
 
-  /** A quarter of the heap. */
-  long hotRecordsBytes() {
-    return Math.min(heapBytes / 4, 64L << 30);
-  }
-
-  int shards() {
-    return Integer.highestOneBit(Math.clamp(cores / 4, 1, 8));
-  }
-
-  /** The limit for the commands of clients: a quarter of the heap, but at least three times the longest argument. */
-  long inputBytes(int maxBulkBytes) {
-    return Math.max(heapBytes / 4, 3L * maxBulkBytes);
-  }
-
-  /** The limit for replies, and for messages that wait for peers: an eighth of the heap. */
-  long outputBytes() {
-    return Math.max(heapBytes / 8, MIB);
-  }
-
-  /** The limit for one of the node's internal queues: a twelfth of the heap. */
-  long queueBytes() {
-    return Math.max(heapBytes / 12, MIB);
-  }
-
-  /**
-   * One for every two cores. Storage, compaction and the garbage collector need the others, and with fewer loops each
-   * batch is larger.
-   */
-  int eventLoops() {
-    return Math.clamp(cores / 2, 1, 256);
+  MemorySettings memory(Settings settings) {
+    return MemorySettings.from(settings, memoryBytes, new HeapPlan(heapBytes, cores));
   }
 }

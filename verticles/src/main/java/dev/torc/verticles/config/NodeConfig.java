@@ -3,6 +3,8 @@ package dev.torc.verticles.config;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.MemorySettings;
+import dev.torc.verticles.config.memory.MemorySum;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Optional;
  * @param clusterPort the port that is announced to cluster clients
  * @param access the users and passwords
  * @param tls encryption
+ * @param memory the figure from which the automatic sizes follow
  * @param maxClockSkewMillis times of peers that are further ahead are not accepted
  */
 public record NodeConfig(String name, String bind, Optional<String> announceHost, Path data, String zone,
@@ -34,7 +37,11 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     SessionSettings session,
     GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy, ReapingSettings reaping,
     EngineSettings engine, LoopSettings loops,
-    LogSettings log, AccessSettings access, TlsSettings tls) {
+    LogSettings log, AccessSettings access, TlsSettings tls, MemorySettings memory) {
+
+  private static final long MOST_JOURNAL_BYTES = 32 << 20;
+  /** The cached ballots of an event loop. */
+  private static final long BALLOTS_BYTES = 8 << 20;
 
   public NodeConfig {
     Allowed.word("torc.name", name);
@@ -59,11 +66,36 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     }
   }
 
+  /** With the memory of this machine. */
+  public NodeConfig(String name, String bind, Optional<String> announceHost, Path data, String zone, String dataCenter,
+      int weight, int httpPort, ClusterPort clusterPort, long maxClockSkewMillis, ClientSettings client,
+      PeerSettings peer, ClusterSettings cluster, RequestSettings request, HintSettings hint, SiblingSettings siblings,
+      SessionSettings session, GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy,
+      ReapingSettings reaping, EngineSettings engine, LoopSettings loops, LogSettings log, AccessSettings access,
+      TlsSettings tls) {
+    this(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, clusterPort, maxClockSkewMillis, client,
+        peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops, log,
+        access, tls, of(Map.of()).memory);
+  }
+
+  /** What the limits of this configuration add up to. */
+  public MemorySum memorySum(long directBytes) {
+    var heap = memory.heap();
+    long caches = engine.hotRecordsBytes() + Math.min(engine.hotRecordsBytes() / 2, MOST_JOURNAL_BYTES)
+        + heap.compiledScriptsBytes() + loops.eventLoops() * BALLOTS_BYTES;
+    // Commands that are read ahead have half the limit of the others. Elements have the limit of replies once more.
+    long clients = client.inputLimitBytes() * 3 / 2 + 2 * client.replyLimitBytes()
+        + heap.scriptThreads() * heap.scriptBytes();
+    long queues = peer.queueLimitBytes() + peer.inputLimitBytes() + engine.shards() * engine.queueLimitBytes();
+    return new MemorySum(memory.plan().bytes(), heap.bytes(), directBytes,
+        engine.blockCacheBytes() + 2 * engine.memtableBytes(), caches + clients + queues);
+  }
+
   /** The same node with another port for cluster clients. */
   public NodeConfig with(ClusterPort port) {
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, port, maxClockSkewMillis,
         client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops,
-        log, access, tls);
+        log, access, tls, memory);
   }
 
   /** The configuration that results from the sources. */
@@ -86,10 +118,11 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
   }
 
   private static NodeConfig read(Settings settings, Machine machine) {
-    var client = ClientSettings.from(settings, machine);
+    var memory = machine.memory(settings);
+    var client = ClientSettings.from(settings, memory.heap());
     var request = RequestSettings.from(settings);
     long maxSkew = settings.millis("torc.clock.max-skew");
-    var peer = PeerSettings.from(settings, client.port(), machine);
+    var peer = PeerSettings.from(settings, client.port(), memory.heap());
     int httpPort = settings.autoOrPort("torc.http.port", client.port(), 1_000);
     var ports = List.of(client.port(), peer.port(), httpPort);
     var clusterPort = ClusterPort.from(settings, ClusterPort.PLAIN, ports);
@@ -103,9 +136,9 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
         SiblingSettings.from(settings, client.maxBulkBytes()),
         SessionSettings.from(settings),
         GossipSettings.from(settings), TopologySettings.from(settings), AntiEntropySettings.from(settings),
-        ReapingSettings.from(settings, request.maxTimeoutMillis(), maxSkew), EngineSettings.from(settings, machine),
-        LoopSettings.from(settings, machine),
-        LogSettings.from(settings), AccessSettings.from(settings), tls);
+        ReapingSettings.from(settings, request.maxTimeoutMillis(), maxSkew), EngineSettings.from(settings, memory),
+        LoopSettings.from(settings, memory.heap()),
+        LogSettings.from(settings), AccessSettings.from(settings), tls, memory);
   }
 
   private static Path directory(Settings settings) {

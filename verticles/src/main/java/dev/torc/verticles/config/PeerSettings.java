@@ -1,6 +1,7 @@
 package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.HeapPlan;
 import dev.torc.verticles.security.PeerTls;
 import java.util.Optional;
 
@@ -33,12 +34,13 @@ public record PeerSettings(int port, Optional<String> source, long queueLimitByt
     Allowed.millis("torc.peer.reconnect-max", reconnectMaxMillis, reconnectMinMillis, 60_000);
   }
 
-  static PeerSettings from(Settings settings, int clientPort, Machine machine) {
+  static PeerSettings from(Settings settings, int clientPort, HeapPlan heap) {
     return new PeerSettings(settings.autoOrPort("torc.peer.port", clientPort, 10_000),
         Optional.of(settings.text("torc.peer.source")).filter(address -> !address.isEmpty()),
-        settings.autoOrBytes("torc.peer.queue-limit", machine.outputBytes()), settings.bytesInt("torc.peer.chunk"),
+        settings.autoOrBytes("torc.peer.queue-limit", heap.toPeersBytes()), settings.bytesInt("torc.peer.chunk"),
         settings.bytesInt("torc.peer.frame-limit"),
-        settings.autoOrBytes("torc.peer.input-limit", machine.queueBytes()), settings.millis("torc.peer.reconnect-min"),
+        settings.autoOrBytes("torc.peer.input-limit", heap.fromPeersBytes()),
+        settings.millis("torc.peer.reconnect-min"),
         settings.millis("torc.peer.reconnect-max"), PeerTls.NONE);
   }
 

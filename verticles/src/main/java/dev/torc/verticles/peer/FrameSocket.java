@@ -21,12 +21,15 @@ import org.slf4j.LoggerFactory;
 final class FrameSocket {
   private static final Logger LOG = LoggerFactory.getLogger(FrameSocket.class);
   private static final int FRAME_ROOM = 64;
+  /** Small messages that may wait without counting in the memory for all peers. */
+  private static final int UNCOUNTED_BYTES = 1 << 20;
 
   private final NetSocket socket;
   private final LoopTurn turn;
   private final FrameQueue outgoing;
   private final FrameAssembler incoming;
   private final Consumer<byte[]> onMessage;
+  private final ByteBudget toPeers;
   private final ByteBudget.Share largeOut;
   private final ByteBudget.Share unfinished;
   private final int chunkBytes;
@@ -43,6 +46,7 @@ final class FrameSocket {
     this.socket = socket;
     this.turn = turn;
     this.onMessage = onMessage;
+    this.toPeers = memory.toPeers();
     this.largeOut = memory.toPeers().share(() -> {});
     this.unfinished = memory.fromPeers().share(() -> context.runOnContext(nothing -> socket.resume()));
     this.chunkBytes = settings.chunkBytes();
@@ -80,10 +84,19 @@ final class FrameSocket {
     closed.run();
   }
 
-  /** A large message needs room in the memory for all peers. Without room it is refused at once. */
+  /**
+   * A large message needs room in the memory for all peers, and so does a backlog of small ones. Without room it is
+   * refused at once. A backlog takes no more than it leaves free, so that slow peers leave room for the others.
+   */
   private boolean hasRoomFor(ByteWriter message) {
     if (message.size() <= chunkBytes) {
-      return true;
+      long backlog = outgoing.waitingBytes() + message.size();
+      if (backlog <= UNCOUNTED_BYTES) {
+        return true;
+      }
+      if (backlog > toPeers.limitBytes() - toPeers.heldBytes()) {
+        return false;
+      }
     }
     boolean room = largeOut.raiseNow(outgoing.waitingBytes() + message.size());
     holdsOut |= room;

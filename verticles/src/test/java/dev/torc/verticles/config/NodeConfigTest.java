@@ -7,6 +7,7 @@ import dev.torc.engine.config.WriteSync;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
+import dev.torc.verticles.config.memory.HeapPlan;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +36,7 @@ class NodeConfigTest {
     assertThat(config.cluster().readLevel()).isEqualTo(Level.SLOPPY);
     assertThat(config.cluster().crossSlot()).isTrue();
     assertThat(config.engine().blockCacheBytes()).isEqualTo(256L << 20);
-    assertThat(config.engine().hotRecordsBytes()).isEqualTo(MACHINE.heapBytes() / 4);
+    assertThat(config.engine().hotRecordsBytes()).isEqualTo(MACHINE.heapBytes() / 8);
     assertThat(config.engine().fsync()).isEqualTo(WriteSync.EVERYSEC);
     assertThat(config.hint().maxBytes()).isEqualTo(HintSettings.AUTO);
     assertThat(config.loops()).isEqualTo(new LoopSettings(1, Transport.AUTO));
@@ -44,12 +45,12 @@ class NodeConfigTest {
   @Test
   void whatMemoryIsForFollowsTheHeap() {
     NodeConfig config = NodeConfig.from(new ConfigSources(Map.of(), Map.of(), Optional.empty()), MACHINE);
-    assertThat(config.client().inputLimitBytes()).isEqualTo(96L << 20);
-    assertThat(config.client().replyLimitBytes()).isEqualTo(48L << 20);
-    assertThat(config.peer().queueLimitBytes()).isEqualTo(48L << 20);
-    assertThat(config.peer().inputLimitBytes()).isEqualTo(32L << 20);
-    assertThat(config.engine().queueLimitBytes()).isEqualTo(96L << 20);
-    assertThat(new Machine(13, 1L << 30, 1L << 30).shards()).as("rounded down").isEqualTo(2);
+    assertThat(config.client().inputLimitBytes()).isEqualTo(48L << 20);
+    assertThat(config.client().replyLimitBytes()).isEqualTo(24L << 20);
+    assertThat(config.peer().queueLimitBytes()).isEqualTo(24L << 20);
+    assertThat(config.peer().inputLimitBytes()).isEqualTo(16L << 20);
+    assertThat(config.engine().queueLimitBytes()).isEqualTo(48L << 20);
+    assertThat(new HeapPlan(1L << 30, 13).shards()).as("rounded down").isEqualTo(2);
   }
 
   @Test

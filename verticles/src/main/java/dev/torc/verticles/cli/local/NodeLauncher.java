@@ -1,6 +1,7 @@
 package dev.torc.verticles.cli.local;
 
-import dev.torc.verticles.config.Machine;
+import dev.torc.verticles.config.memory.MemoryPlan;
+import dev.torc.verticles.config.memory.MemorySettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,12 +21,6 @@ import java.util.stream.Stream;
  * @param extra flags for every node; the keys of --set begin with torc.
  */
 public record NodeLauncher(List<String> java, List<String> program, List<String> extra) {
-
-  /**
-   * The largest block cache of each node, because the nodes share the machine with other programs. Three nodes then use
-   * less than 4 GB in all.
-   */
-  private static final long MOST_CACHE_BYTES = 256L << 20;
 
   /**
    * Uses the same Java and program as this process. The property torc.jvm.options names a file of Java options, and
@@ -55,6 +50,13 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
 
   public NodeLauncher with(List<String> flags) {
     return new NodeLauncher(java, program, flags);
+  }
+
+  /** The options of the plan come first, so that those of jvm.options and TORC_JAVA_OPTS take precedence. */
+  public NodeLauncher with(MemoryPlan plan) {
+    var sized = new ArrayList<>(java);
+    sized.addAll(1, plan.javaOptions());
+    return new NodeLauncher(sized, program, extra).and("--set").and(MemorySettings.KEY + "=" + plan.bytes());
   }
 
   NodeLauncher and(String flag) {
@@ -104,10 +106,6 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
     var builder = new ProcessBuilder(line).redirectErrorStream(true)
         .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
         .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()));
-    if (!extra.contains("--config")) {
-      long cacheBytes = Math.min(MOST_CACHE_BYTES, Machine.here().blockCacheBytes(layout.nodes()));
-      builder.environment().putIfAbsent("TORC_ENGINE_BLOCK_CACHE", Long.toString(cacheBytes));
-    }
     // These ports must differ between the nodes of one machine. By default they follow from the client port.
     List.of("TORC_PEER_PORT", "TORC_HTTP_PORT").forEach(builder.environment()::remove);
     Process process = builder.start();

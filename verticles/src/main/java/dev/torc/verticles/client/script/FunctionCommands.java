@@ -69,7 +69,7 @@ final class FunctionCommands {
       case FunctionCommand.Load load -> {
         var name = new String[1];
         change(known -> {
-          var library = Functions.load(load.code());
+          var library = functions.load(load.code());
           name[0] = library.name();
           return known.with(library, load.replaces());
         }, () -> RespValue.bulk(name[0]), reply);
@@ -195,7 +195,7 @@ final class FunctionCommands {
   private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known) {
     var next = restore.policy() == FunctionCommand.Policy.FLUSH ? FunctionLibraries.NONE : known;
     for (var text : DumpPayload.readLibraries(restore.payload(), maxBytes)) {
-      next = next.with(Functions.load(text), restore.policy() == FunctionCommand.Policy.REPLACE);
+      next = next.with(functions.load(text), restore.policy() == FunctionCommand.Policy.REPLACE);
     }
     return next;
   }

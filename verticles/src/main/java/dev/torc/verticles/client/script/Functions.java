@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 public final class Functions {
   private static final Logger LOG = LoggerFactory.getLogger(Functions.class);
   private static final long MOST_LOADING_NANOS = 5_000_000_000L;
-  private static final int MEMORY_BYTES = 64 << 20;
 
+  private final long scriptBytes;
   private volatile Known known = new Known(Bytes.EMPTY, FunctionLibraries.NONE);
 
   /** @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none */
@@ -47,14 +47,23 @@ public final class Functions {
     public boolean isOver() { return SystemClock.nanos() - endNanos > 0; }
   }
 
+  /** With 64 MiB for the code that loads a library. */
+  public Functions() {
+    this(64 << 20);
+  }
+
+  Functions(long scriptBytes) {
+    this.scriptBytes = scriptBytes;
+  }
+
   Known known() {
     return known;
   }
 
   /** @throws ScriptException if the text is no library */
-  static FunctionLibrary load(Bytes text) {
+  FunctionLibrary load(Bytes text) {
     return FunctionLibrary.load(text,
-        new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, MEMORY_BYTES),
+        new ScriptInput(List.of(), List.of(), ScriptInput.FIRST_SEED, scriptBytes),
         new Loading(SystemClock.nanos() + MOST_LOADING_NANOS));
   }
 

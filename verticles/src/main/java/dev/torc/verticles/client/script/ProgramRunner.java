@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class ProgramRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramRunner.class);
-  private static final long MOST_BYTES = 64 << 20;
   /** One message carries what all programs of a batch write. Their clients wait for it. */
   private static final long MOST_WRITTEN_TOGETHER = 256 << 10;
   private static final ScriptResult TOO_LATE = new ScriptResult(End.TIME, ErrorCode.ERR.error(
@@ -44,7 +43,8 @@ final class ProgramRunner {
 
   private final NodeState node;
   private final Scripts scripts;
-  private final Functions functions = new Functions();
+  private final long scriptBytes;
+  private final Functions functions;
   private final CommandParser parser;
   private final Levels levels;
   private final AtomicInteger running = new AtomicInteger();
@@ -75,6 +75,8 @@ final class ProgramRunner {
   ProgramRunner(NodeState node, Scripts scripts) {
     this.node = node;
     this.scripts = scripts;
+    this.scriptBytes = node.config().memory().heap().scriptBytes();
+    this.functions = new Functions(scriptBytes);
     this.levels = node.levels();
     this.parser = new CommandParser(node.config().client().maxKeyBytes());
   }
@@ -207,7 +209,7 @@ final class ProgramRunner {
       }
       BooleanSupplier mustEnd = () -> isOver(endNanos) || startNanos - killedNanos < 0;
       var host = new RunningScript(run, place, parser, terms, user.get(), script.isReadOnly(), mustEnd);
-      var input = new ScriptInput(script.keys(), script.arguments(), ScriptInput.FIRST_SEED, MOST_BYTES);
+      var input = new ScriptInput(script.keys(), script.arguments(), ScriptInput.FIRST_SEED, scriptBytes);
       var ended = script.function().size() == 0
           ? scripts.add(script.text()).script().run(input, host)
           : functions.find(script.text()).call(script.function().text(), input, host);

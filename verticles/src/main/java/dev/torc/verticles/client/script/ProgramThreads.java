@@ -20,7 +20,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Runs scripts and transactions in a few threads. */
+/** Runs scripts and transactions in as many threads as the cores and the heap have room for. */
 public final class ProgramThreads implements Programs {
   private static final long MOST_MILLIS = 500;
   /** Java loads and compiles the interpreter during the first runs of a process. */
@@ -36,7 +36,7 @@ public final class ProgramThreads implements Programs {
 
   public ProgramThreads(NodeState node, Scripts scripts) {
     this.runner = new ProgramRunner(node, scripts);
-    int count = Runtime.getRuntime().availableProcessors();
+    int count = node.config().memory().heap().scriptThreads();
     this.threads = new ThreadPoolExecutor(count, count, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(MOST_WAITING),
         Thread.ofPlatform().daemon().name("torc-script-", 1).factory());
     threads.allowCoreThreadTimeOut(true);

@@ -14,13 +14,22 @@ import java.util.SequencedMap;
  * longest time are forgotten. Any thread may use it.
  */
 public final class Scripts {
-  private static final long MOST_BYTES = 64 << 20;
   /** A compiled script takes about this much more memory than its text. */
   private static final int FACTOR = 10;
 
   private final SequencedMap<String, Known> known = new LinkedHashMap<>(16, 0.75f, true);
+  private final long mostBytes;
   private long bytes;
   private long latestMarkHlc;
+
+  /** With 64 MiB. */
+  public Scripts() {
+    this(64 << 20);
+  }
+
+  public Scripts(long mostBytes) {
+    this.mostBytes = mostBytes;
+  }
 
   record Known(Bytes text, Script script) {
     private long bytes() {
@@ -42,7 +51,7 @@ public final class Scripts {
     synchronized (known) {
       if (known.putIfAbsent(script.sha1(), added) == null) {
         bytes += added.bytes();
-        while (bytes > MOST_BYTES && known.size() > 1) {
+        while (bytes > mostBytes && known.size() > 1) {
           bytes -= known.pollFirstEntry().getValue().bytes();
         }
       }

@@ -143,7 +143,7 @@ public record Settings(Config config, Consumer<String> warnings) {
     return SECRETS.contains(key) ? HIDDEN : String.valueOf(config.getValue(key).unwrapped());
   }
 
-  private boolean isAuto(String key) {
+  public boolean isAuto(String key) {
     return config.hasPath(key) && config.getValue(key).unwrapped() instanceof String text
         && text.equalsIgnoreCase(AUTO);
   }
