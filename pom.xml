@@ -53,6 +53,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <error-prone.version>2.53.0</error-prone.version>
     <async-profiler.version>4.2</async-profiler.version>
+    <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
   <dependencyManagement>

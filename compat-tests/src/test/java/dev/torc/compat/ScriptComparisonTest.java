@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.resp.RawReply;
 import dev.torc.compat.resp.RespSocket;
+import dev.torc.compat.resp.ScriptTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
@@ -12,12 +13,9 @@ import dev.torc.script.Script;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.host.ScriptHost;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -31,7 +29,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * run on a second Redis server.
  */
 class ScriptComparisonTest {
-  private static final String TABLE = "/redis/scripts.txt";
   private static final List<String> KEYS = List.of("a", "b");
   private static final List<String> ARGUMENTS = List.of("10", "abc", "", "3.0", " 0x1F ");
   private static final int RANDOM_SCRIPTS = 1000;
@@ -94,8 +91,8 @@ class ScriptComparisonTest {
   @ParameterizedTest
   @EnumSource(RespVersion.class)
   void theScriptsOfTheTableGiveTheSameReplies(RespVersion version) {
-    assertThat(table()).hasSizeGreaterThan(400);
-    assertSame(table(), version);
+    assertThat(ScriptTable.scripts()).hasSizeGreaterThan(400);
+    assertSame(ScriptTable.scripts(), version);
   }
 
   @ParameterizedTest
@@ -140,31 +137,5 @@ class ScriptComparisonTest {
 
   private static List<Bytes> bytes(List<String> words) {
     return words.stream().map(Bytes::of).toList();
-  }
-
-  private static List<String> table() {
-    var scripts = new ArrayList<String>();
-    StringBuilder open = null;
-    for (var line : lines()) {
-      if (line.equals("<<")) {
-        open = new StringBuilder();
-      } else if (line.equals(">>")) {
-        scripts.add(String.valueOf(open));
-        open = null;
-      } else if (open != null) {
-        open.append(open.isEmpty() ? "" : "\n").append(line);
-      } else if (!line.isBlank() && !line.startsWith("#")) {
-        scripts.add(line);
-      }
-    }
-    return scripts;
-  }
-
-  private static List<String> lines() {
-    try (var in = ScriptComparisonTest.class.getResourceAsStream(TABLE)) {
-      return new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.ISO_8859_1).lines().toList();
-    } catch (IOException failed) {
-      throw new UncheckedIOException(failed);
-    }
   }
 }

@@ -84,12 +84,12 @@ class GossipCodecTest {
     }
   }
 
-  private static byte[] unsealed(GossipMessage message) {
+  static byte[] unsealed(GossipMessage message) {
     byte[] whole = GossipCodec.encode(message);
     return Arrays.copyOf(whole, whole.length - 4);
   }
 
-  private static byte[] sealed(byte[] body) {
+  static byte[] sealed(byte[] body) {
     return GossipCodec.sealed(new ByteWriter(body.length + 4).raw(body, 0, body.length));
   }
 
@@ -121,7 +121,7 @@ class GossipCodecTest {
     return mutated;
   }
 
-  private static GossipMessage message(Random random) {
+  static GossipMessage message(Random random) {
     String cluster = text(random, 64);
     return switch (random.nextInt(9)) {
       case 0 ->

@@ -146,7 +146,7 @@ final class DumpedCollection {
         case HASH_WITH_TIMES -> new DumpedElement(in.string(), in.string(), Math.max(0, in.little(Long.BYTES)));
         case HASH_WITH_EXPIRIES -> {
           long after = in.size();
-          yield new DumpedElement(in.string(), in.string(), after == 0 ? 0 : first + after - 1);
+          yield new DumpedElement(in.string(), in.string(), after == 0 ? 0 : expiry(first, after));
         }
         case SORTED_SET -> scored(in.string(), Double.longBitsToDouble(in.little(Long.BYTES)));
         case SORTED_SET_OF_TEXTS -> scored(in.string(), textOfScore(in));
@@ -154,6 +154,13 @@ final class DumpedCollection {
       });
     }
     return elements;
+  }
+
+  /** @param after one more than the distance from the first expiry */
+  private static long expiry(long first, long after) {
+    long expiry = first + after - 1;
+    RdbReader.check(first >= 0 && expiry > 0);
+    return expiry;
   }
 
   private static double textOfScore(RdbReader in) {
