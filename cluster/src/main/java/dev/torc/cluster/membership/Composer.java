@@ -97,6 +97,12 @@ final class Composer {
     return new Beat(config.cluster(), wallMillis, policies, epoch, self, votes, entries.list, digests);
   }
 
+  /** Returns the heartbeat of a peer to it. This proves to the peer that the message is recent. */
+  Beat echo(long wallMillis, long policies, long epoch, MemberDigest peer) {
+    return new Beat(config.cluster(), wallMillis, policies, epoch, table.self().digest(), List.of(), List.of(),
+        List.of(peer));
+  }
+
   private List<Suspicion> votes(Room room, int targets) {
     var votes = new ArrayList<Suspicion>();
     for (Suspicion vote : detector.votes().leastSentFirst()) {

@@ -156,7 +156,7 @@ public final class Gossiper {
       if (!isSilent) {
         sendRound(event);
       }
-      clocks.review(peer -> detector.isWatched(peer) && detector.isUp(peer))
+      clocks.review(detector::isUp)
           .ifPresent(clock -> event.effects.add(new ClockJudged(clock.isTrusted(), clock.behindMillis())));
     }
     return withoutMessagesIfOwed(event.effects);
@@ -178,6 +178,7 @@ public final class Gossiper {
   private void sendRound(CurrentEvent event) {
     round++;
     own.renew(awakeMillis);
+    clocks.onRound(table.self().digest(), event.now);
     long wallMillis = event.now.wallMillis();
     var live = targets.live(config.fanout(), Optional.empty());
     beat(live, event);
@@ -246,7 +247,7 @@ public final class Gossiper {
   /** Votes come last, because a later heartbeat in the same message refutes them. */
   private void onBeat(Beat beat, Contact from, CurrentEvent event) {
     learnEntries(beat.entries(), event);
-    watchClock(beat.sender().id(), beat.wallMillis(), event);
+    watchClock(beat.sender(), beat.wallMillis(), beat.digests(), from, event);
     fetchIfLater(beat.epoch(), from, event);
     var want = composer.want(beat);
     learnDigest(beat.sender(), event);
@@ -260,7 +261,7 @@ public final class Gossiper {
   private void onSyn(Syn syn, Contact from, CurrentEvent event) {
     learnEntries(syn.entries(), event);
     if (!syn.entries().isEmpty()) {
-      watchClock(syn.entries().getFirst().id(), syn.wallMillis(), event);
+      watchClock(syn.entries().getFirst().digest(), syn.wallMillis(), syn.digests(), from, event);
     }
     fetchIfLater(syn.epoch(), from, event);
     event.answer(from, composer.ack(syn, detector.suspicions()));
@@ -276,10 +277,14 @@ public final class Gossiper {
     fetchIfViewsDiffer(ack.view(), from, event);
   }
 
-  /** Only a peer that this node monitors sends at each interval. The message of another one may be old. */
-  private void watchClock(NodeId sender, long theirWallMillis, CurrentEvent event) {
-    if (detector.isWatched(sender)) {
-      clocks.observe(sender, theirWallMillis, event.now.wallMillis(), awakeMillis);
+  private void watchClock(MemberDigest sender, long theirWallMillis, List<MemberDigest> digests, Contact from,
+      CurrentEvent event) {
+    if (!detector.isUp(sender.id())) {
+      return;
+    }
+    clocks.observe(sender.id(), theirWallMillis, digests, event.now, awakeMillis);
+    if (clocks.isFarAhead(theirWallMillis, event.now.wallMillis())) {
+      event.answer(from, composer.echo(event.now.wallMillis(), policies.digest(), epoch, sender));
     }
   }
 

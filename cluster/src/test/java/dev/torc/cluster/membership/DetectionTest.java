@@ -17,6 +17,7 @@ import dev.torc.cluster.time.Moment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes that crash, pause, are cut off and come back. */
@@ -97,6 +98,34 @@ class DetectionTest {
     net.run(30_000);
     assertThat(sleeper.saw(ClockJudged.class)).as("nor a wrong one for right")
         .extracting(ClockJudged::isTrusted).containsExactly(false);
+  }
+
+  /** The node is busy, but never so long that it notices a pause. */
+  @Test
+  void datagramsThatHaveWaitedDoNotMakeANodesOwnClockWrong() {
+    var net = standing(3);
+    var busy = net.nodes.get(2);
+    for (; busy.backlogMillis < 8_000; busy.backlogMillis += 200) {
+      net.run(1_000);
+    }
+    net.run(30_000);
+    assertThat(busy.saw(ClockJudged.class)).isEmpty();
+    assertThat(busy.gossiper.health(busy.moment()).wrongClocks()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 6000", "3, -6000", "60, 6000", "60, -6000"})
+  void onlyTheNodeWithTheWrongClockDistrustsItUntilItIsCorrected(int nodes, long aheadMillis) {
+    var net = standing(nodes);
+    var wrong = net.nodes.get(1);
+    wrong.suspendedMillis = aheadMillis;
+    net.run(12_000);
+    assertThat(wrong.saw(ClockJudged.class)).extracting(ClockJudged::isTrusted).containsExactly(false);
+    assertThat(net.nodes).anyMatch(node -> node.gossiper.health(node.moment()).wrongClocks().contains(wrong.id));
+    wrong.suspendedMillis = 0;
+    net.run(12_000);
+    assertThat(net.nodes.stream().flatMap(node -> node.saw(ClockJudged.class).stream()))
+        .extracting(ClockJudged::isTrusted).containsExactly(false, true);
   }
 
   @Test

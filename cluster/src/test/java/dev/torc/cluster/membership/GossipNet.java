@@ -109,6 +109,8 @@ final class GossipNet {
     int format = Format.CURRENT;
     boolean up, sleeps, diskFails;
     int group, failedSaves;
+    /** How long datagrams wait in a queue of this node, while its ticks are on time. */
+    int backlogMillis;
     /** The latest one that the node has heard of; empty in tests without topologies. */
     Optional<Topology> topology = Optional.empty();
 
@@ -310,7 +312,13 @@ final class GossipNet {
       if (to.address.port() == send.to().port() && !cut.test(from, to)) {
         assertThat(send.to().format()).as("the format of a datagram to %s", to.id).isLessThanOrEqualTo(to.format);
         var sender = new Contact(from.address.host(), from.address.port(), send.to().format());
-        to.receive(to.run, () -> to.perform(to.gossiper.onGossip(message, sender, to.moment())));
+        Runnable arrival = () -> to.receive(to.run,
+            () -> to.perform(to.gossiper.onGossip(message, sender, to.moment())));
+        if (to.backlogMillis == 0) {
+          arrival.run();
+        } else {
+          agenda.after(to.backlogMillis, arrival);
+        }
       }
     }
   }

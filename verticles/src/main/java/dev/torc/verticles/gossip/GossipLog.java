@@ -50,9 +50,9 @@ final class GossipLog {
       LOG.info("this node's clock is close to its peers' clocks again; it coordinates requests");
     } else {
       LOG.error(
-          "this node's clock is {} ms behind the median of its peers'; it coordinates no requests until the clock is"
+          "this node's clock is {} ms {} the median of its peers'; it coordinates no requests until the clock is"
               + " corrected",
-          judged.behindMillis());
+          Math.abs(judged.behindMillis()), judged.behindMillis() < 0 ? "ahead of" : "behind");
     }
   }
 

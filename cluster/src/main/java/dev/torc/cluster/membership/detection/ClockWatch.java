@@ -1,6 +1,9 @@
 package dev.torc.cluster.membership.detection;
 
+import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -10,21 +13,35 @@ import java.util.stream.Stream;
 /**
  * Compares this node's time of day with that of its peers. If it is far from their median, this node's clock is wrong,
  * and its writes would sort before or after all others. One peer with a wrong clock does not move the median. At least
- * two peers are needed, because of two nodes that disagree neither can tell which one is right. The time that a
- * datagram travels counts as a difference. It is small compared with the seconds that are allowed.
+ * two peers are needed, because of two nodes that disagree neither can tell which one is right.
  *
  * <p>
- * After a pause this node reads the messages that waited, and all peers seem to be behind. So it observes nothing until
- * it has caught up ({@link OwnPauses}). The earlier differences stand until then. Without them a wrong clock would
- * count as right.
+ * The difficulty: a message may have waited for seconds, in a queue of either node or during a pause. Its sender then
+ * seems to be behind. So a peer counts as far behind only if its message is proven to be recent. The proof is a recent
+ * heartbeat of this node in the message. A node sends that {@linkplain #isFarAhead echo} to each peer that is far ahead
+ * of it. That finding needs no proof, because waiting never makes a sender seem ahead.
+ *
+ * <p>
+ * A difference counts for a few rounds. During a pause ({@link OwnPauses}) the earlier differences stand. Without them
+ * a wrong clock would count as right.
  */
 public final class ClockWatch {
   private static final int FEWEST_PEERS = 2;
+  /** A difference counts for so many rounds of gossip. */
+  private static final int ROUNDS = 5;
+  /** An echo of an older heartbeat proves nothing. */
+  private static final int HEARTBEATS = 16;
 
   private final int maxSkewMillis;
   private final OwnPauses pauses;
   private final TreeMap<NodeId, Long> aheadMillis = new TreeMap<>();
+  private final TreeMap<NodeId, Long> observedInRound = new TreeMap<>();
+  /** The latest one first. */
+  private final ArrayDeque<Sent> sent = new ArrayDeque<>();
+  private long round;
   private boolean trusted = true;
+
+  private record Sent(MemberDigest digest, Moment at) {}
 
   /**
    * Whether this node's clock is near enough to its peers' clocks. Their median is {@code behindMillis} ahead of it.
@@ -36,16 +53,57 @@ public final class ClockWatch {
     this.pauses = pauses;
   }
 
-  /** Takes the time of day at which a peer sent a message, and the time at which it arrived here. */
-  public void observe(NodeId peer, long theirWallMillis, long wallMillis, long awakeMillis) {
-    if (pauses.hasCaughtUp(awakeMillis)) {
-      aheadMillis.put(peer, theirWallMillis - wallMillis);
+  /** Takes this node's heartbeat before it is sent for the first time. */
+  public void onRound(MemberDigest self, Moment now) {
+    round++;
+    sent.addFirst(new Sent(self, now));
+    if (sent.size() > HEARTBEATS) {
+      sent.removeLast();
     }
   }
 
-  /** Returns the judgement if it has changed. Drops the differences of peers that are not {@code isAlive}. */
+  /** Takes the time of day at which a peer sent a message of unknown age, and the time at which it arrived here. */
+  public void observe(NodeId peer, long theirWallMillis, long wallMillis, long awakeMillis) {
+    long ahead = theirWallMillis - wallMillis;
+    if (isFarAhead(theirWallMillis, wallMillis) || ahead >= -maxSkewMillis && pauses.hasCaughtUp(awakeMillis)) {
+      keep(peer, ahead);
+    }
+  }
+
+  /** The same for a message with these digests, which may prove that it is recent. */
+  public void observe(NodeId peer, long theirWallMillis, List<MemberDigest> digests, Moment now, long awakeMillis) {
+    long ahead = theirWallMillis - now.wallMillis();
+    if (ahead < -maxSkewMillis && digests.stream().anyMatch(digest -> mostAgeMillis(digest, now) < -(ahead / 2))) {
+      keep(peer, ahead);
+    } else {
+      observe(peer, theirWallMillis, now.wallMillis(), awakeMillis);
+    }
+  }
+
+  /** Whether the sender of a message needs an echo of its heartbeat, to compare the clocks. */
+  public boolean isFarAhead(long theirWallMillis, long wallMillis) {
+    return theirWallMillis - wallMillis > maxSkewMillis;
+  }
+
+  /** The greatest age of a message with this digest. The steady clock stands still while a machine is suspended. */
+  private long mostAgeMillis(MemberDigest digest, Moment now) {
+    for (var own : sent) {
+      if (own.digest.id().equals(digest.id()) && !own.digest.isNewerThan(digest)) {
+        return Math.max(now.steadyMillis() - own.at.steadyMillis(), now.wallMillis() - own.at.wallMillis());
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private void keep(NodeId peer, long ahead) {
+    aheadMillis.put(peer, ahead);
+    observedInRound.put(peer, round);
+  }
+
+  /** Returns the judgement if it has changed. Drops old differences, and those of peers that are not alive. */
   public Optional<Judgement> review(Predicate<NodeId> isAlive) {
-    aheadMillis.keySet().removeIf(isAlive.negate());
+    observedInRound.entrySet().removeIf(seen -> round - seen.getValue() > ROUNDS || !isAlive.test(seen.getKey()));
+    aheadMillis.keySet().retainAll(observedInRound.keySet());
     long median = medianMillis(aheadMillis.values().stream());
     boolean near = Math.abs(median) <= maxSkewMillis;
     if (near == trusted) {

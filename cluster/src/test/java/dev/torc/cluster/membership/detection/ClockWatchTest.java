@@ -3,7 +3,10 @@ package dev.torc.cluster.membership.detection;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.membership.detection.ClockWatch.Judgement;
+import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Moment;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ClockWatchTest {
@@ -52,6 +55,36 @@ class ClockWatchTest {
     assertThat(watch.wrongPeers()).containsExactly(new NodeId(2));
     hear(3, 20_000);
     assertThat(watch.wrongPeers()).as("this clock is the wrong one").isEmpty();
+  }
+
+  @Test
+  void aDifferenceThatIsNotRenewedStopsCounting() {
+    hear(1, 60_000);
+    hear(2, 60_000);
+    assertThat(watch.review(peer -> true)).contains(new Judgement(false, 60_000));
+    for (int round = 1; round <= 6; round++) {
+      watch.onRound(heartbeat(round), new Moment(0, NOW));
+    }
+    assertThat(watch.review(peer -> true)).contains(new Judgement(true, 0));
+  }
+
+  @Test
+  void peersCountAsBehindOnlyWithAnEchoOfARecentHeartbeat() {
+    var now = new Moment(7_000, NOW + 7_000);
+    watch.onRound(heartbeat(1), new Moment(0, NOW));
+    watch.onRound(heartbeat(2), now);
+    for (int peer = 1; peer <= 2; peer++) {
+      watch.observe(new NodeId(peer), NOW + 1_048, List.of(heartbeat(1)), now, 0);
+    }
+    assertThat(watch.review(peer -> true)).as("the messages may have waited").isEmpty();
+    for (int peer = 1; peer <= 2; peer++) {
+      watch.observe(new NodeId(peer), NOW + 1_048, List.of(heartbeat(2)), now, 0);
+    }
+    assertThat(watch.review(peer -> true)).contains(new Judgement(false, -5_952));
+  }
+
+  private static MemberDigest heartbeat(long number) {
+    return new MemberDigest(new NodeId(9), 1, 1, number);
   }
 
   private void hear(long peer, long aheadMillis) {
