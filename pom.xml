@@ -30,6 +30,10 @@
     <format.goal>validate</format.goal>
     <lint.failure>-Werror</lint.failure>
     <error-prone.level>-XepDisableAllWarnings</error-prone.level>
+    <!-- The tag of the tests that do not run. Tests with the tag system take long, or need more than a JDK. -->
+    <tests.excluded>system</tests.excluded>
+    <!-- Most test processes run too briefly for Java's second compiler to help. -->
+    <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
     <!-- The one place for versions. -->
     <vertx.version>5.2.3</vertx.version>
@@ -227,9 +231,14 @@
           <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <!-- Options for Java need a javac process of its own. So does Error Prone, which reads javac's packages. -->
+            <fork>true</fork>
             <compilerArgs>
               <arg>-Xlint:all,-classfile,-processing</arg>
               <arg>${lint.failure}</arg>
+              <!-- Java's second compiler would double the time of javac. -->
+              <arg>-J-XX:TieredStopAtLevel=1</arg>
+              <arg>-J-XX:+UseParallelGC</arg>
             </compilerArgs>
           </configuration>
         </plugin>
@@ -239,7 +248,11 @@
           <version>3.6.1</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseParallelGC</argLine>
+            <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseParallelGC ${tests.compiler}</argLine>
+            <excludedGroups>${tests.excluded}</excludedGroups>
+            <systemPropertyVariables>
+              <tests.excluded>${tests.excluded}</tests.excluded>
+            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -321,6 +334,28 @@
 
   <profiles>
     <profile>
+      <!-- mvn -Psystem verify: all tests. With -Dgroups=system, only those that mvn verify leaves out. -->
+      <id>system</id>
+      <modules>
+        <module>packages</module>
+      </modules>
+      <properties>
+        <tests.excluded>nothing</tests.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <!-- A class that -Dtest names runs whole. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <tests.excluded>nothing</tests.excluded>
+      </properties>
+    </profile>
+    <profile>
       <!-- mvn -Ppackages package: what an administrator installs, in packages/target. It runs no tests. -->
       <id>packages</id>
       <modules>
@@ -345,8 +380,6 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <!-- Error Prone reads javac's own packages, which only a javac process of its own can open. -->
-                <fork>true</fork>
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
@@ -379,7 +412,7 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Pnightly verify: everything, and the simulation of 10,000 worlds, an hour of a thousand nodes' gossip, and longer chaos. -->
+      <!-- mvn -Psystem,nightly verify: also the simulation of 10,000 worlds, an hour of a thousand nodes' gossip, and longer chaos. -->
       <id>nightly</id>
       <build>
         <pluginManagement>

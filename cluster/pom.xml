@@ -9,6 +9,11 @@
   <artifactId>torc-cluster</artifactId>
   <name>Torc: cluster</name>
 
+  <properties>
+    <!-- The simulation runs long enough for Java's second compiler. -->
+    <tests.compiler>-XX:+TieredCompilation</tests.compiler>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.torc</groupId>

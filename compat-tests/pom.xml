@@ -93,9 +93,7 @@
               <forkCount>3</forkCount>
               <!-- In this order, no long class runs last. -->
               <runOrder>reversealphabetical</runOrder>
-              <!-- The clients of the tests run too briefly for Java's second compiler to help. -->
-              <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1</argLine>
-              <excludedGroups>quiet,alone,last</excludedGroups>
+              <excludedGroups>quiet,alone,last,${tests.excluded}</excludedGroups>
             </configuration>
           </execution>
           <!-- These classes tolerate one other class: they mostly wait, or measure memory and not time. -->
@@ -137,4 +135,20 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>system</id>
+      <dependencies>
+        <dependency>
+          <!-- The tests install the packages, so these are built first. -->
+          <groupId>dev.torc</groupId>
+          <artifactId>torc-packages</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -109,6 +109,17 @@
     <finalName>torc</finalName>
     <plugins>
       <plugin>
+        <!-- Its tests wait for timers and sockets half of the time. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <forkCount>3</forkCount>
+          <systemPropertyVariables>
+            <tests.fork>${surefire.forkNumber}</tests.fork>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

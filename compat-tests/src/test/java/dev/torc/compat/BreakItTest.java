@@ -14,11 +14,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The demonstrations in README.md and docs/break-it.md print what they say. */
+@Tag("system")
 class BreakItTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String SHOWN = "#> ";

@@ -8,11 +8,13 @@ import dev.torc.compat.resp.RespSocket;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Data moves between Redis and Torc by DUMP and RESTORE. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class CollectionDumpsTest {
   /** Redis packs small collections, and large ones in another way. */
   private static final int[] SIZES = {1, 600};

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The commands in the documentation print what the pages say. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class DocumentationTest {
   private static final Path PAGE = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("conflicts.md");
   private static final String SHOWN = "#> ";

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Acknowledged writes survive whatever happens to the nodes. Every test leaves three running nodes. */
+@Tag("system")
 class DurabilityTest {
   private static final long EXPIRES_AT = 4_102_444_800_123L;
   private static final int READS = 200;

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.HostAndPort;
 
 /** A cluster with TLS for clients and between nodes, and sealed gossip. */
+@Tag("system")
 class EncryptionTest {
   private static final int TLS_ABOVE = 4_000;
   private static final String WITHOUT_BORINGSSL = " -Dio.netty.handler.ssl.noOpenSsl=true";

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Libraries belong to the whole cluster, and move between Redis and Torc. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class FunctionsTest {
   private static final String LIBRARY = "#!lua name=functions_test\n"
       + "redis.register_function('functions_test_add', function(keys, args)\n"

@@ -7,9 +7,11 @@ import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Torc;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code up} with a greater number of nodes than those that run. */
+@Tag("system")
 class LargerClusterTest {
   private static final int KEYS = 50;
 

@@ -12,9 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first of three nodes is isolated from the others. Each test leaves them connected. */
+@Tag("system")
 class NetworkPartitionTest {
   private static NetworkedCluster cluster;
 

@@ -9,11 +9,13 @@ import dev.torc.compat.resp.RespSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The same requests cause the same messages as in Redis, also for the clients of another node. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class NotificationsTest {
   private static final List<String> REQUESTS = List.of("DEL notify:bits notify:n {notify}2 {notify}3 {notify}4",
       "DEL {notify}5", "SET notify:a 1", "SET notify:a 2 EX 100",

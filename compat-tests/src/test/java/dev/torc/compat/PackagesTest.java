@@ -21,9 +21,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The packages that {@code mvn -Ppackages package} has built, installed in a clean directory. */
+@Tag("system")
 class PackagesTest {
   /** Where the header of a native library names the processor. */
   private static final int ELF_MACHINE = 18;

@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** deploy/torc partition and heal, on a cluster that deploy/torc up started. */
+@Tag("system")
 class PartitionCommandTest {
   private static Cluster cluster;
 

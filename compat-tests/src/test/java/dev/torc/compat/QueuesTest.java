@@ -19,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Timeout;
  * Queues of jobs and messages, from their packages. A node is killed while jobs wait. The programs share the nodes, and
  * run at the same time.
  */
+@Tag("system")
 class QueuesTest {
   private static final Map<Package, JsonObject> RESULTS = new EnumMap<>(Package.class);
 

@@ -22,12 +22,14 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * A node returns after it was away, after its disk was lost, and after its disk was damaged. Every test leaves three
  * running nodes.
  */
+@Tag("system")
 class RecoveryTest {
   private static final int KEYS = 300;
   private static final Duration PATIENCE = Duration.ofSeconds(180);

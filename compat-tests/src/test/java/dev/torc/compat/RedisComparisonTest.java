@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis and Torc give the same replies to the same commands, byte by byte. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class RedisComparisonTest {
   private static final List<String> CHANGED_AFTER_7_0 = List.of("wait", "command|getkeys", "command|help",
       "function|help", "zrank", "zrevrank");

@@ -13,11 +13,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** redis-cli and redis-benchmark, in the versions of Debian. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class RedisToolsTest {
   private static final List<String> TOOLS = List.of("redis-cli", "redis-benchmark");
 

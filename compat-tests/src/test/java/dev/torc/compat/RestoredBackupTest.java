@@ -19,11 +19,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /** A backup of one node's directory replaces the present one, twice. Both times it is the same backup. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("system")
 class RestoredBackupTest {
   private static final int KEYS = 200;
   private static final int NODE = 1;

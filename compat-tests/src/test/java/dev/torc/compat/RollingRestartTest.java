@@ -4,10 +4,12 @@ import dev.torc.compat.client.CountingClients;
 import dev.torc.compat.process.Cluster;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All nodes are restarted one after another, while clients of several kinds count. */
+@Tag("system")
 class RollingRestartTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)

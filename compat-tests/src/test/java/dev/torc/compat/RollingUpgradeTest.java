@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes of the release with format 1 are upgraded one after another. Then the cluster changes its nodes. */
 @Tag("quiet")
 @Timeout(1200)
+@Tag("system")
 class RollingUpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final int KEYS = 500;

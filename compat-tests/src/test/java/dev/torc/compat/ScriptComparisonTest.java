@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A script gives the same reply in a real Redis and in the module {@code script}, byte by byte. The module's commands
  * run on a second Redis server.
  */
+@Tag("system")
 class ScriptComparisonTest {
   private static final List<String> KEYS = List.of("a", "b");
   private static final List<String> ARGUMENTS = List.of("10", "abc", "", "3.0", " 0x1F ");

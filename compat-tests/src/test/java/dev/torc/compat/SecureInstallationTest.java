@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import redis.clients.jedis.HostAndPort;
@@ -25,6 +26,7 @@ import redis.clients.jedis.HostAndPort;
 /**
  * A new cluster as an administrator installs it: the Debian package on three hosts, certificates, and a password.
  */
+@Tag("system")
 class SecureInstallationTest {
   private static final int HOSTS = 3;
   private static final int TLS_PORT = 6380;

@@ -11,9 +11,11 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** RocksDB cannot open a database, and an operator does what the message says. */
+@Tag("system")
 class UpRecoverTest {
   private static final int KEYS = 300;
 

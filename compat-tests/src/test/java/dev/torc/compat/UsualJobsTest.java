@@ -25,12 +25,14 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Programs that people use with Redis, from their packages. Each does its usual job on three nodes, and again when one
  * has been killed. They share the nodes, and run at the same time.
  */
+@Tag("system")
 class UsualJobsTest {
   private static final int TURNS = 50;
   private static final int LIMIT = 20;

@@ -17,6 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * byte by byte, in both versions of the protocol.
  */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class WrongArgumentsTest {
   private static final int COMMANDS = 500;
   private static final Pattern OPTION = Pattern.compile("[A-Z][A-Z-]+");

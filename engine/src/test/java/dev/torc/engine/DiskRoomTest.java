@@ -24,6 +24,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import org.rocksdb.RocksDBException;
 
 /** A disk of 64 MB, which only root can mount. Clients fill it and free it again. */
 @Timeout(180)
+@Tag("system")
 class DiskRoomTest {
   private static final int VALUE_BYTES = 20_000;
   private static final int KEYS = 20_000;

@@ -40,12 +40,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a disk of 64 MB, which only root can mount. */
 @Timeout(180)
+@Tag("system")
 class FullDiskTest {
   private static final int VALUE_BYTES = 20_000;
 

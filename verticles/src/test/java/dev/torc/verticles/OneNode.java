@@ -18,6 +18,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of one node in this process, on ports that were free. */
 public final class OneNode implements AutoCloseable {
+  /** Each process of tests has its own ports, so that none takes a port that another has just found free. */
+  private static final int PORTS = 2_000;
+  private static final int FIRST_PORT = 24_000 + PORTS * Integer.getInteger("tests.fork", 0);
   private static final long PATIENCE_SECONDS = 60;
   private static final long RELEASE_SECONDS = 20;
 
@@ -55,7 +58,8 @@ public final class OneNode implements AutoCloseable {
 
   /** Different free ports, below those that the system gives to outgoing connections. */
   public static int[] freePorts(int count) {
-    return ThreadLocalRandom.current().ints(24_000, 32_000).distinct().filter(OneNode::isFree).limit(count).toArray();
+    return ThreadLocalRandom.current().ints(FIRST_PORT, FIRST_PORT + PORTS).distinct().filter(OneNode::isFree)
+        .limit(count).toArray();
   }
 
   private static boolean isFree(int port) {

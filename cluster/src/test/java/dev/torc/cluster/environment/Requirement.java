@@ -5,15 +5,18 @@ import org.junit.jupiter.api.Assumptions;
 
 /**
  * A program or a permission that a test needs. If it is missing, the test fails in CI, which sets {@code CI=true}.
- * Elsewhere the test is skipped, and a line on the console says why.
+ * Elsewhere the test is skipped, and a line on the console says why. Such a test needs the tag {@code system}, because
+ * {@code mvn verify} needs only a JDK and skips nothing.
  */
 public final class Requirement {
   private static final boolean CI = "true".equals(System.getenv("CI"));
+  private static final boolean IS_JDK_ONLY = "system".equals(System.getProperty("tests.excluded"));
 
   private Requirement() {}
 
   /** @param missing what is missing and how to get it, as in "no nft; install it (Debian: apt install nftables)" */
   public static void check(boolean met, String missing) {
+    Assertions.assertFalse(IS_JDK_ONLY, "this test needs more than a JDK, so it needs @Tag(\"system\")");
     check(met, missing, CI);
   }
 

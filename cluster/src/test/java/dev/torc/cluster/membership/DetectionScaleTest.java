@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Measures detection in clusters of up to a thousand nodes: its cost, its speed, and that no live node becomes down.
  */
+@Tag("system")
 class DetectionScaleTest {
   private static final double LOSS = 0.05;
   private static final boolean HOUR = Boolean.getBoolean("detection.hour");

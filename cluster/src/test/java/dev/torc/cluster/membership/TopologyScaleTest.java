@@ -22,9 +22,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Measures how soon a thousand nodes agree on a topology and follow it, what it costs, and what a join moves. */
+@Tag("system")
 class TopologyScaleTest {
   private static final int SIZE = 1_000;
   private static final int REPLICAS = 3;

@@ -10,12 +10,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Collections alone, with more clients than they have in {@link SimulationTest}. {@code -Dsim.seeds=N} runs N seeds,
  * and {@code -Dsim.seed=N} runs one seed and prints its trace.
  */
+@Tag("system")
 class CollectionSimulationTest {
 
   private interface Run {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
@@ -32,6 +33,7 @@ public class SimulationTest {
 
   @Test
   @Order(1)
+  @Tag("system")
   void seedsThatFailedOnceDoNotFailAgain() throws IOException {
     for (var result : runAll(onceFailed())) {
       assertThat(result.broken()).as(result.message()).isEmpty();
@@ -39,6 +41,7 @@ public class SimulationTest {
   }
 
   @Test
+  @Tag("system")
   void nothingThatWasPromisedIsBrokenUnderAnySeed() {
     if (Long.getLong("sim.seed") instanceof Long seed) {
       var result = Simulation.run(seed, true);
@@ -75,14 +78,16 @@ public class SimulationTest {
         .containsKeys(expected.toArray(Effect.Event[]::new));
   }
 
+  /** This is the share of the simulation that runs without the profile {@code system}. */
   @Test
-  void oneSeedRunsTheSameWayTwice() {
-    for (long seed = 1; seed <= 10; seed++) {
+  void theFirstSeedsBreakNothingAndRunTheSameWayTwice() {
+    LongStream.rangeClosed(1, 10).parallel().forEach(seed -> {
       var first = Simulation.run(seed, true);
       var second = Simulation.run(seed, true);
+      assertThat(first.broken()).as(first.message()).isEmpty();
       assertThat(second.trace().hashCode()).isEqualTo(first.trace().hashCode());
       assertThat(second.events()).isEqualTo(first.events());
-    }
+    });
   }
 
   /**

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * the one before has returned.
  */
 @Tag("alone")
+@Tag("system")
 class AvailabilityTest {
   private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("availability.seconds", 60));
   private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("availability.period", 10));

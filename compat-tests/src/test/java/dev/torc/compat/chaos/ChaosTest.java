@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * takes new ones. The faults and the outcomes are in target/reliability-SEED.md.
  */
 @Tag("quiet")
+@Tag("system")
 class ChaosTest {
   private static final long ALWAYS_THE_SAME = 20261130;
   private static final Duration TIME = Duration.ofSeconds(Math.round(60 * Double.parseDouble(

@@ -8,9 +8,11 @@ import dev.torc.compat.process.NetworkedCluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All machines of a cluster lose their power at the same moment. */
+@Tag("system")
 class ClusterPowerCutTest {
   private static final int NODES = 3;
   private static final int WRITES = 3_000;

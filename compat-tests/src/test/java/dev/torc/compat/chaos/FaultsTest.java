@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each fault shows its effect, because a fault without an effect proves nothing. */
+@Tag("system")
 class FaultsTest {
   private static final int CLOSED_PORT = 9;
   /** The seconds to wait for an answer that must come. */

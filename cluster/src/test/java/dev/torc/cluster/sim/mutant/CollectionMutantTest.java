@@ -8,9 +8,11 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.workload.OrderedWorkload;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation of collections finds a store that breaks a rule. */
+@Tag("system")
 class CollectionMutantTest {
   /** If the simulation changes, another seed may find the mutant. */
   private static final long FORGETFUL_SEED = 2;

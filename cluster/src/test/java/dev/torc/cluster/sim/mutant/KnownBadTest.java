@@ -15,6 +15,7 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * A change of the simulation changes what a seed does. Then the test looks for another seed, which takes longer.
  * {@link MutantSearch} with {@code -Dsim.write=true} writes the resource again.
  */
+@Tag("system")
 class KnownBadTest {
   /** Each line has the name of a mutant, a space, and the seed that finds it. */
   static final String SEEDS = "/sim/known-bad-seeds.txt";

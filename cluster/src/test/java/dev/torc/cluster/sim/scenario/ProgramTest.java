@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The shell runs programs outside of the coordinator, and their results come later. */
+@Tag("system")
 class ProgramTest {
   private static final int SEEDS = 40;
 

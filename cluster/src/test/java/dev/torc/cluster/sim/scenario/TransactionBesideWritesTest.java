@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -49,6 +50,7 @@ import org.junit.jupiter.api.Test;
  * <p>
  * Messages may arrive late, so locks are proposed again some time later.
  */
+@Tag("system")
 class TransactionBesideWritesTest {
   private static final List<Key> KEYS = List.of(Key.of(Bytes.of("{m}a")), Key.of(Bytes.of("{m}b")),
       Key.of(Bytes.of("{m}c")));
