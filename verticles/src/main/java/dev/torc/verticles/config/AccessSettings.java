@@ -6,14 +6,17 @@ import dev.torc.protocol.acl.RuleException;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserChange;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.config.file.SavedText;
 import dev.torc.verticles.config.file.Settings;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,6 +31,8 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected) {
   private static final String USERS = "torc.users";
   private static final String FILE = "-file";
   private static final long LONGEST_FILE = 1 << 20;
+  private static final Pattern AT_AN_END = Pattern.compile("^[\\s\\p{Z}]|[\\s\\p{Z}]$");
+  private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\u200b\\u2060\\ufeff&&[^\t]]");
 
   static AccessSettings from(Settings settings) {
     var users = new ArrayList<UserChange.Set>();
@@ -58,12 +63,47 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected) {
     if (file.isPresent() && !written.isEmpty()) {
       throw refused(PASSWORD, "it is set, and so is " + PASSWORD + FILE + "; allowed: one of them");
     }
-    return file.or(() -> Optional.of(written)).map(text -> text.replaceFirst("\\R\\z", ""))
-        .filter(text -> !text.isEmpty());
+    if (file.isPresent()) {
+      return Optional.of(ofFile(file.get(), settings));
+    }
+    return written.isEmpty() ? Optional.empty() : Optional.of(checked(written, PASSWORD, "it"));
+  }
+
+  /** Spaces and quotation marks are easily written into a file with a password, as by the command echo of Windows. */
+  private static String ofFile(String text, Settings settings) {
+    var name = settings.text(PASSWORD + FILE);
+    var password = checked(text, PASSWORD + FILE, name);
+    if (AT_AN_END.matcher(password).find()) {
+      throw refused(PASSWORD + FILE, name + " has a space before or after the password. Remove it; a password with"
+          + " such a space can stand in " + PASSWORD);
+    }
+    if (password.matches("\".*\"|'.*'")) {
+      settings.warnings().accept(PASSWORD + FILE + ": the quotation marks in " + name + " are a part of the password");
+    }
+    return password;
+  }
+
+  /** The password without line ends around it. */
+  private static String checked(String text, String key, String where) {
+    var lines = text.lines().filter(line -> !line.isBlank()).toList();
+    if (lines.size() != 1) {
+      throw refused(key, where + (lines.isEmpty() ? " holds no password" : " has " + lines.size() + " lines")
+          + "; allowed: one line with the password");
+    }
+    var hidden = INVISIBLE.matcher(lines.getFirst());
+    if (hidden.find()) {
+      throw refused(key, "%s has the invisible character U+%04X; allowed: characters that can be typed".formatted(where,
+          hidden.group().codePointAt(0)));
+    }
+    return lines.getFirst();
   }
 
   private static List<String> lines(Settings settings) {
-    return Stream.concat(settings.lines(USERS).stream(), file(USERS + FILE, settings).stream().flatMap(String::lines))
+    var file = file(USERS + FILE, settings);
+    if (file.filter(String::isBlank).isPresent()) {
+      settings.warnings().accept(USERS + FILE + ": " + settings.text(USERS + FILE) + " holds no users");
+    }
+    return Stream.concat(settings.lines(USERS).stream(), file.stream().flatMap(String::lines))
         .map(String::strip).filter(line -> !line.isEmpty() && !line.startsWith("#")).toList();
   }
 
@@ -75,8 +115,14 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected) {
     try {
       var path = Path.of(name);
       if (Files.size(path) <= LONGEST_FILE) {
-        return Optional.of(Files.readString(path));
+        var text = SavedText.of(Files.readAllBytes(path));
+        if (text.contains(SavedText.UNDECODED)) {
+          throw refused(key, name + " is not in UTF-8; save the file in UTF-8");
+        }
+        return Optional.of(text);
       }
+    } catch (AccessDeniedException denied) {
+      throw refused(key, "the user " + System.getProperty("user.name") + " may not read " + name);
     } catch (IOException | InvalidPathException unreadable) {
       // The exception below names what is allowed.
     }

@@ -1,5 +1,6 @@
 package dev.torc.verticles.security;
 
+import dev.torc.verticles.config.file.SavedText;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -52,7 +53,7 @@ final class Pem {
   static String read(Path file) {
     try {
       if (Files.size(file) <= LONGEST) {
-        return Files.readString(file, StandardCharsets.ISO_8859_1);
+        return new String(SavedText.withoutMark(Files.readAllBytes(file)), StandardCharsets.ISO_8859_1);
       }
       throw new IllegalArgumentException(file + " is larger than 1 MiB");
     } catch (IOException unreadable) {

@@ -5,9 +5,11 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigIncludeContext;
 import com.typesafe.config.ConfigIncluder;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigValueFactory;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -60,10 +62,54 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
       Config resolved = given.withFallback(defaults).resolve();
       new OutsideKeys(known, written, resolved).check(warnings);
       known.check(resolved);
+      checkSecrets(written, resolved);
       return new Settings(resolved, warnings);
     } catch (com.typesafe.config.ConfigException wrong) {
-      throw ConfigException.line(String.valueOf(wrong.getMessage()));
+      throw refusal(wrong);
     }
+  }
+
+  /** Files that are included are known only now. */
+  private void checkSecrets(Config written, Config resolved) {
+    for (String key : Settings.SECRETS) {
+      if (!resolved.hasPath(key)) {
+        continue;
+      }
+      var value = resolved.getValue(key);
+      Optional.ofNullable(value.origin().filename()).map(Path::of).filter(other -> !file.equals(Optional.of(other)))
+          .ifPresent(included -> checkSecrets(included, ConfigText.read(included).text()));
+      if ((value.unwrapped().equals("") || value.unwrapped().equals(List.of())) && isMeant(key, written)) {
+        warnings
+            .accept(key + " is empty, although the file gives it a value; an environment variable is empty or missing");
+      }
+    }
+  }
+
+  /** Whether the file has a value for the key, or names a variable for it. */
+  private static boolean isMeant(String key, Config written) {
+    try {
+      return written.hasPath(key) && !List.of("", List.of()).contains(written.getValue(key).unwrapped());
+    } catch (com.typesafe.config.ConfigException.NotResolved variable) {
+      return true;
+    }
+  }
+
+  private void checkSecrets(Path path, String text) {
+    if (options(path).getSyntax() == ConfigSyntax.CONF) {
+      new WrittenSecrets(path, text).check(warnings);
+    }
+  }
+
+  /** The errors of HOCON repeat the text, which may be a password. */
+  private ConfigException refusal(com.typesafe.config.ConfigException wrong) {
+    var origin = Optional.ofNullable(wrong.origin());
+    String cause = wrong instanceof com.typesafe.config.ConfigException.UnresolvedSubstitution
+        ? "has ${...}, and there is no variable of that name"
+        : "cannot be read";
+    return origin.map(ConfigOrigin::filename).map(Path::of).or(() -> file).filter(Files::isRegularFile)
+        .flatMap(path -> new WrittenSecrets(path, ConfigText.read(path).text())
+            .hiding(origin.map(ConfigOrigin::lineNumber).orElse(-1), cause))
+        .orElseGet(() -> ConfigException.line(String.valueOf(wrong.getMessage())));
   }
 
   private static Config defaults() {
@@ -103,6 +149,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
     }
     Path path = file.get();
     var text = ConfigText.read(path);
+    checkSecrets(path, text.text());
     try {
       Config written = text.isPlain()
           ? ConfigFactory.parseFile(path.toFile(), options(path))
@@ -112,8 +159,7 @@ public record ConfigSources(Map<String, String> flags, Map<String, String> envir
       }
       return written;
     } catch (com.typesafe.config.ConfigException wrong) {
-      throw RedisConf.refusal(path.toString(), text.text())
-          .orElseGet(() -> ConfigException.line(String.valueOf(wrong.getMessage())));
+      throw RedisConf.refusal(path.toString(), text.text()).orElseGet(() -> refusal(wrong));
     }
   }
 

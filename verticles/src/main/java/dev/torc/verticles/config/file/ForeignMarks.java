@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
  */
 final class ForeignMarks {
   private static final String TYPOGRAPHIC = "\u2018-\u201f\u00ab\u00bb";
-  private static final String UNDECODED = "\ufffd";
   /**
    * Strings and comments may hold any quotation mark. A value starts at the start of a line or after one of five marks.
    */
@@ -19,7 +18,7 @@ final class ForeignMarks {
       + "|(?<comment>(?:#|//).*)"
       + "|(?:^|[=:\\[{,])[\\s\\p{Z}]*(?<start>['" + TYPOGRAPHIC + "])"
       + "|\"[^\"\n]*(?<end>[" + TYPOGRAPHIC + "])"
-      + "|" + UNDECODED, Pattern.MULTILINE);
+      + "|" + SavedText.UNDECODED, Pattern.MULTILINE);
 
   private ForeignMarks() {}
 
@@ -32,7 +31,7 @@ final class ForeignMarks {
         throw ConfigException.line(file + ": " + line(text, token) + ": the quotation mark " + quote
             + " is not allowed; allowed: \"");
       }
-      if (token.group("comment") == null && token.group().contains(UNDECODED)) {
+      if (token.group("comment") == null && token.group().contains(SavedText.UNDECODED)) {
         throw ConfigException
             .line(file + ": " + line(text, token) + ": the value is not in UTF-8; save the file in UTF-8");
       }
