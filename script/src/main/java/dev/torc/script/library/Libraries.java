@@ -107,7 +107,7 @@ public final class Libraries {
 
   /** The reply for a value that a script has returned. */
   public static RespValue reply(Object value, Machine machine) {
-    return Replies.fromLua(value, ((Session) machine.state()).replies);
+    return Replies.fromLua(value, ((Session) machine.state()).replies, machine.memory().limit() / 2);
   }
 
   /** The text of an error that a script has not caught, without the place where it was raised. */

@@ -147,6 +147,7 @@ final class Matcher {
           p++;
         }
       } while (pattern(p) != ']');
+      in.machine().spendOnBytes((p - start) * 8L);
       return p + 1;
     }
     return p;
@@ -163,6 +164,7 @@ final class Matcher {
 
   /** @param end the place of the closing bracket */
   private boolean matchesSet(int c, int start, int end) {
+    in.machine().spendOnBytes((end - start) * 8L);
     int p = start;
     boolean isIn = pattern(p + 1) != '^';
     if (!isIn) {

@@ -3,6 +3,8 @@ package dev.torc.script.library;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.script.host.End;
+import dev.torc.script.host.RunStopped;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
@@ -27,8 +29,17 @@ public final class Replies {
   private static final LuaString STRING = LuaString.constant("string");
   private static final RespValue TOO_DEEP = RespValue.error("ERR reached lua stack limit");
   private static final int FORMAT_SIZE = 3;
+  /** The objects of one item of a reply. */
+  private static final long ITEM_BYTES = 48;
 
-  private Replies() {}
+  private final RespVersion version;
+  private final long mostBytes;
+  private long bytes;
+
+  private Replies(RespVersion version, long mostBytes) {
+    this.version = version;
+    this.mostBytes = mostBytes;
+  }
 
   // ---- to Lua
 
@@ -146,18 +157,36 @@ public final class Replies {
 
   // ---- from Lua
 
-  /** @param version that of the replies in the script; it decides on booleans */
-  static RespValue fromLua(Object value, RespVersion version) {
-    return fromLua(value, version, 0);
+  /**
+   * A table or a string may be in a result many times. So the reply may be far larger than the memory of the script.
+   *
+   * @param version that of the replies in the script; it decides on booleans
+   * @throws RunStopped if the reply needs more than so many bytes
+   */
+  static RespValue fromLua(Object value, RespVersion version, long mostBytes) {
+    return new Replies(version, mostBytes).fromLua(value, 0);
   }
 
-  private static RespValue fromLua(Object value, RespVersion version, int depth) {
+  private LuaString counted(LuaString text) {
+    count(text.array().length);
+    return text;
+  }
+
+  private void count(long more) {
+    bytes += more;
+    if (bytes > mostBytes) {
+      throw new RunStopped(End.MEMORY, "the reply of the script needs more than " + mostBytes + " bytes of memory");
+    }
+  }
+
+  private RespValue fromLua(Object value, int depth) {
+    count(ITEM_BYTES);
     return switch (value) {
-      case LuaString text -> RespValue.bulk(text.toBytes());
+      case LuaString text -> RespValue.bulk(counted(text).toBytes());
       case Double number -> RespValue.integer(Arguments.toInteger(number));
       case Boolean truth when version == RespVersion.RESP3 -> new RespValue.BooleanReply(truth);
       case Boolean truth -> truth ? RespValue.ONE : RespValue.NIL;
-      case LuaTable table -> depth < BaseLibrary.MAX_NESTING ? fromTable(table, version, depth + 1) : TOO_DEEP;
+      case LuaTable table -> depth < BaseLibrary.MAX_NESTING ? fromTable(table, depth + 1) : TOO_DEEP;
       case null, default -> RespValue.NIL;
     };
   }
@@ -167,43 +196,43 @@ public final class Replies {
     return Bytes.of(LuaString.bytes(text.cText())).text();
   }
 
-  private static RespValue fromTable(LuaTable table, RespVersion version, int depth) {
+  private RespValue fromTable(LuaTable table, int depth) {
     if (table.get(BaseLibrary.ERROR_FIELD) instanceof LuaString text) {
-      return RespValue.error(withoutLineEnds(line(text)));
+      return RespValue.error(withoutLineEnds(line(counted(text))));
     }
     if (table.get(OK) instanceof LuaString text) {
-      return RespValue.simple(line(text));
+      return RespValue.simple(line(counted(text)));
     }
     if (table.get(DOUBLE) instanceof Double number) {
       return new RespValue.DoubleReply(number);
     }
     if (table.get(BIG_NUMBER) instanceof LuaString digits) {
-      return new RespValue.BigNumber(digits.text());
+      return new RespValue.BigNumber(counted(digits).text());
     }
     if (table.get(VERBATIM) instanceof LuaTable text && text.get(FORMAT) instanceof LuaString format
         && text.get(STRING) instanceof LuaString string) {
-      var kind = format.cText();
-      return new RespValue.Verbatim(kind.substring(0, Math.min(kind.length(), FORMAT_SIZE)), string.toBytes());
+      var kind = counted(format).cText();
+      return new RespValue.Verbatim(kind.substring(0, Math.min(kind.length(), FORMAT_SIZE)), counted(string).toBytes());
     }
     if (table.get(MAP) instanceof LuaTable map) {
-      return new RespValue.MapReply(entries(map, true, version, depth));
+      return new RespValue.MapReply(entries(map, true, depth));
     }
     if (table.get(SET) instanceof LuaTable set) {
-      return new RespValue.SetReply(entries(set, false, version, depth));
+      return new RespValue.SetReply(entries(set, false, depth));
     }
     var items = new ArrayList<RespValue>();
     for (Object item = table.get(1); item != null; item = table.get(items.size() + 1)) {
-      items.add(fromLua(item, version, depth));
+      items.add(fromLua(item, depth));
     }
     return RespValue.array(items);
   }
 
-  private static List<RespValue> entries(LuaTable table, boolean hasValues, RespVersion version, int depth) {
+  private List<RespValue> entries(LuaTable table, boolean hasValues, int depth) {
     var entries = new ArrayList<RespValue>();
     for (int at = table.next(-1); at >= 0; at = table.next(at)) {
-      entries.add(fromLua(table.keyAt(at), version, depth));
+      entries.add(fromLua(table.keyAt(at), depth));
       if (hasValues) {
-        entries.add(fromLua(table.valueAt(at), version, depth));
+        entries.add(fromLua(table.valueAt(at), depth));
       }
     }
     return entries;

@@ -93,6 +93,10 @@ public final class Memory {
     release(held - earlier);
   }
 
+  public long limit() {
+    return limit;
+  }
+
   public long used() {
     return used;
   }
