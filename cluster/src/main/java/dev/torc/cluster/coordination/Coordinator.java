@@ -618,12 +618,13 @@ public final class Coordinator {
 
     @Override
     public void run(Coordination operation, int attempt, ChangeBatch changes) {
-      effects.add(new Effect.Run(operation.id(), attempt, changes));
+      effects.add(new Effect.Run(operation.id(), attempt, changes, operation.repeatedPrograms()));
     }
 
     @Override
     public void runOnKeys(Coordination operation, int attempt, List<Bytes> programs, ProgramInput input) {
-      effects.add(new Effect.RunOnKeys(operation.id(), attempt, programs, input, now.wallMillis()));
+      effects.add(new Effect.RunOnKeys(operation.id(), attempt, programs, input, now.wallMillis(),
+          operation.repeatedPrograms()));
     }
 
     @Override

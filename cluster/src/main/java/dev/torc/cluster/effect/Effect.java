@@ -36,18 +36,27 @@ public sealed interface Effect {
    *
    * @param operation the strong operation that waits for it
    * @param attempt the round of that operation
+   * @param repeated the programs that another replica has got before, and that may have ended it
    */
-  record Run(long operation, int attempt, ChangeBatch changes) implements Effect {}
+  record Run(long operation, int attempt, ChangeBatch changes, List<Bytes> repeated) implements Effect {
+    public Run(long operation, int attempt, ChangeBatch changes) {
+      this(operation, attempt, changes, List.of());
+    }
+  }
 
   /**
    * The program of a transaction, to run on what its keys hold. What it has done comes back with the same two numbers.
    *
    * @param operation the transaction that waits for it
    * @param attempt of that transaction
+   * @param repeated the programs that another replica has got before, and that may have ended it
    */
-  record RunOnKeys(long operation, int attempt, List<Bytes> programs, ProgramInput input, long wallMillis)
-      implements
-        Effect {}
+  record RunOnKeys(long operation, int attempt, List<Bytes> programs, ProgramInput input, long wallMillis,
+      List<Bytes> repeated) implements Effect {
+    public RunOnKeys(long operation, int attempt, List<Bytes> programs, ProgramInput input, long wallMillis) {
+      this(operation, attempt, programs, input, wallMillis, List.of());
+    }
+  }
 
   /** An event for the metrics. */
   record Announce(Event event) implements Effect {}

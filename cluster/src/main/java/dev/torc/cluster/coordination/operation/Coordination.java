@@ -6,6 +6,7 @@ import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.protocol.Bytes;
 import java.util.Arrays;
 import java.util.List;
 
@@ -84,6 +85,11 @@ public abstract class Coordination {
 
   /** The program of a transaction has ended: {@link EventContext#runOnKeys}. */
   public void onRunOnKeys(int attempt, ProgramResult result, EventContext context) {}
+
+  /** Those of the programs that it runs now which another replica has got before. */
+  public List<Bytes> repeatedPrograms() {
+    return List.of();
+  }
 
   /** The timeout has passed: the operation must answer now. */
   public abstract void onTimeout(EventContext context);

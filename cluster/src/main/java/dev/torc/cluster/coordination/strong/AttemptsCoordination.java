@@ -30,6 +30,10 @@ import dev.torc.protocol.command.Level;
  * replica stores the result, even if the operation changes nothing, and the slow one finds it. From then on the first
  * replica's own answer does not count. An operation that changed nothing there has left no trace, and another replica
  * may still apply it.
+ *
+ * <p>
+ * A script or a transaction may be the reason why the first replica is lost. So the next replica learns that it repeats
+ * the program ({@link Coordination#repeatedPrograms}), and gives it too little memory to end a node.
  */
 abstract class AttemptsCoordination extends Coordination {
   private static final int PATIENCE_PARTS = 3;

@@ -1,10 +1,14 @@
 package dev.torc.cluster.coordination.strong;
 
+import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The operations that a round decides: the first one of the key's queue, and others that wait behind it. So an
@@ -46,6 +50,13 @@ final class Batch {
           () -> fresh.add(operation));
     }
     return round.changes(fresh.stream().map(operation -> operation.asked().change()).toList(), context.now());
+  }
+
+  /** The programs among the changes that another replica has got before. */
+  List<Bytes> repeatedPrograms() {
+    return fresh.stream().map(StrongCoordination::asked).filter(Request.Propose::isAgain)
+        .flatMap(asked -> asked.change() instanceof Change.Run run ? Stream.of(run.program()) : Stream.empty())
+        .toList();
   }
 
   /**

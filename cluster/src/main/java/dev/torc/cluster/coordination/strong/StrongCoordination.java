@@ -26,6 +26,7 @@ import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
 import java.util.List;
 
@@ -289,6 +290,11 @@ public final class StrongCoordination extends Coordination {
     } else {
       onApplied(changes.apply(), context);
     }
+  }
+
+  @Override
+  public List<Bytes> repeatedPrograms() {
+    return round.batch.repeatedPrograms();
   }
 
   /** The result of an earlier round belongs to a value that may have changed. */

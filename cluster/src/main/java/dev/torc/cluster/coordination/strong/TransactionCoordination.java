@@ -24,6 +24,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -419,6 +420,12 @@ public final class TransactionCoordination extends Coordination implements Trans
       take(new ProgramResult.Ran(applied.contents(),
           List.of(new ProgramResult.Done(applied.result(), applied.writes()))), context);
     }
+  }
+
+  @Override
+  public List<Bytes> repeatedPrograms() {
+    return Stream.concat(Stream.of(this), others.stream()).filter(TransactionCoordination::isAgain)
+        .map(it -> ((TransactionChange.Run) it.asked.transaction()).program()).toList();
   }
 
   /** The result of an earlier attempt belongs to values that may have changed. */
