@@ -2,6 +2,7 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,16 +85,28 @@ public final class OneNode implements AutoCloseable {
     return config;
   }
 
+  public NodeState state() {
+    return node.state().orElseThrow();
+  }
+
   public RespClient connect() {
     return RespClient.to(config.client().port());
   }
 
   /** What connections and commands hold of each budget, and how many wait for it. Empty if all budgets are zero. */
   public List<String> held() {
-    return node.state().stream().flatMap(state -> state.memory().budgets().entrySet().stream())
-        .filter(it -> it.getValue().heldBytes() != 0 || it.getValue().waiting() != 0)
-        .map(it -> it.getKey() + ": " + it.getValue().heldBytes() + " bytes, " + it.getValue().waiting() + " waiting")
-        .toList();
+    var held = new ArrayList<String>();
+    node.state().ifPresent(state -> {
+      state.memory().budgets().forEach((name, budget) -> {
+        if (budget.heldBytes() != 0 || budget.waiting() != 0) {
+          held.add(name + ": " + budget.heldBytes() + " bytes, " + budget.waiting() + " waiting");
+        }
+      });
+      if (state.clients().channels().waitingBytes() != 0) {
+        held.add("messages: " + state.clients().channels().waitingBytes() + " bytes");
+      }
+    });
+    return held;
   }
 
   /** A node gives memory back a moment after the reply, or after the end of the connection. */

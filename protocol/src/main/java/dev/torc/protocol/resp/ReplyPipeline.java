@@ -87,7 +87,7 @@ public final class ReplyPipeline {
    */
   public boolean drainTo(RespBuffer out, int enoughBytes) {
     long before = head;
-    while (head < tail && out.size() < enoughBytes) {
+    while (head < tail && out.wholeSize() < enoughBytes) {
       int place = place(head);
       var reply = replies[place];
       if (reply == null) {

@@ -1,15 +1,57 @@
 package dev.torc.protocol.resp;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 
 /** A growing buffer of bytes for a socket, which is reused after it is emptied. It is not thread-safe. */
 public final class RespBuffer {
   private static final int FIRST_BYTES = 256;
   private static final int LARGE_BYTES = 1 << 20;
   private static final int KEPT_BYTES = 64 * 1024;
+  private static final int PIECE_BYTES = 256 * 1024;
 
   private byte[] array = new byte[FIRST_BYTES];
   private int size;
+  /** What was written before the bytes of the array; null unless the buffer has pieces. */
+  private List<byte[]> pieces;
+  private long piecesBytes;
+
+  /**
+   * A buffer that never holds a large array of its own. It keeps large values without a copy, and cuts the rest into
+   * pieces. {@link #takePieces} returns them. The other methods concern only the bytes behind the last piece.
+   */
+  public static RespBuffer inPieces() {
+    var buffer = new RespBuffer();
+    buffer.pieces = new ArrayList<>();
+    return buffer;
+  }
+
+  /** The number of bytes in the pieces and behind them. */
+  public long wholeSize() {
+    return piecesBytes + size;
+  }
+
+  /** Removes the pieces, and returns them in their order. The arrays must not be changed. */
+  public List<byte[]> takePieces() {
+    if (piecesBytes == 0) {
+      return List.of();
+    }
+    var taken = pieces;
+    pieces = new ArrayList<>();
+    piecesBytes = 0;
+    return taken;
+  }
+
+  private void endPiece() {
+    addPiece(Arrays.copyOf(array, size));
+    size = 0;
+  }
+
+  private void addPiece(byte[] piece) {
+    pieces.add(piece);
+    piecesBytes += piece.length;
+  }
 
   /** The number of bytes that were written since the last {@link #clear()}. */
   public int size() {
@@ -44,6 +86,11 @@ public final class RespBuffer {
 
   /** Reserves space for the CR LF that follows, so that a large value is not copied again for it. */
   void write(byte[] bytes) {
+    if (pieces != null && bytes.length >= KEPT_BYTES) {
+      endPiece();
+      addPiece(bytes);
+      return;
+    }
     reserve(bytes.length + 2);
     System.arraycopy(bytes, 0, array, size, bytes.length);
     size += bytes.length;
@@ -90,6 +137,9 @@ public final class RespBuffer {
   }
 
   private void reserve(int more) {
+    if (size >= PIECE_BYTES && pieces != null) {
+      endPiece();
+    }
     if (array.length - size < more) {
       long wanted = Math.max((long) size + more,
           array.length + (long) (array.length < LARGE_BYTES ? array.length : array.length / 4));

@@ -83,8 +83,9 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     var heap = memory.heap();
     long caches = engine.hotRecordsBytes() + Math.min(engine.hotRecordsBytes() / 2, MOST_JOURNAL_BYTES)
         + heap.compiledScriptsBytes() + loops.eventLoops() * BALLOTS_BYTES;
-    // Commands that are read ahead have half the limit of the others. Elements have the limit of replies once more.
-    long clients = client.inputLimitBytes() * 3 / 2 + 2 * client.replyLimitBytes()
+    // Commands that are read ahead have an eighth of the limit of commands. Connections may keep three quarters of it.
+    // Elements have the limit of replies once more.
+    long clients = client.inputLimitBytes() * 15 / 8 + 2 * client.replyLimitBytes()
         + heap.scriptThreads() * heap.scriptBytes();
     long queues = peer.queueLimitBytes() + peer.inputLimitBytes() + engine.shards() * engine.queueLimitBytes();
     return new MemorySum(memory.plan().bytes(), heap.bytes(), directBytes,

@@ -101,6 +101,7 @@ public final class ByteBudget {
     private long held;
     private long wanted;
     private boolean mayOverdraw;
+    private boolean isClosed;
 
     private Share(Runnable onGranted) {
       this.onGranted = onGranted;
@@ -120,7 +121,7 @@ public final class ByteBudget {
      */
     public boolean raise(long bytes, boolean overdraw) {
       synchronized (ByteBudget.this) {
-        if (bytes <= held) {
+        if (bytes <= held || isClosed) {
           cancel();
           return true;
         }
@@ -141,7 +142,7 @@ public final class ByteBudget {
     /** Sets the share to so many bytes, also over the limit, because they are already in use. */
     public void become(long bytes) {
       synchronized (ByteBudget.this) {
-        if (bytes == held) {
+        if (bytes == held || isClosed) {
           return;
         }
         change(this, bytes);
@@ -154,16 +155,31 @@ public final class ByteBudget {
      */
     public boolean raiseNow(long bytes) {
       synchronized (ByteBudget.this) {
-        return bytes <= held || take(this, bytes, false);
+        return bytes <= held || isClosed || take(this, bytes, false);
       }
     }
 
-    /** Releases all memory and stops waiting. */
+    /** The same, if all shares together stay within the ceiling. */
+    public boolean raiseWithin(long bytes, long ceilingBytes) {
+      synchronized (ByteBudget.this) {
+        return bytes <= held || isClosed || heldBytes + bytes - held <= ceilingBytes && take(this, bytes, false);
+      }
+    }
+
+    /** The memory of all other shares. */
+    public long othersHeld() {
+      synchronized (ByteBudget.this) {
+        return heldBytes - held;
+      }
+    }
+
+    /** Releases all memory and stops waiting. A closed share counts nothing, because no owner would release it. */
     public void close() {
       synchronized (ByteBudget.this) {
         cancel();
+        change(this, 0);
+        isClosed = true;
       }
-      become(0);
       granted().forEach(Runnable::run);
     }
 

@@ -14,15 +14,20 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs one event loop's coordinator and performs its effects. Must be called only on that loop. */
 public final class CoordinatorShell implements PeerEvents, Requests {
+  private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShell.class);
+  /** After an exception in the coordinator, the requests that it has not touched get this time for their outcomes. */
+  private static final long AFTER_FAULT_MILLIS = 3_000;
+
   private final Coordinator coordinator;
   private final StoreLinks stores;
   private final LoopTurn turn;
@@ -32,10 +37,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private Programs programs;
   private Peers peers;
   private Pulse pulse;
-  /** The callback of each open request, by the number of the request. Numbers are used again. */
-  private final List<Consumer<Outcome>> waiting = new ArrayList<>();
-  private int[] freePlaces = new int[64];
-  private int free;
+  private final OpenRequests waiting = new OpenRequests();
   /** When the last request began. */
   private Moment requested = SystemClock.now();
   private int format = Format.FIRST;
@@ -68,7 +70,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
     requested = SystemClock.after(requested);
-    perform(coordinator.onRequest(placeFor(outcome), request, requested));
+    int place = placeFor(outcome);
+    perform(() -> coordinator.onRequest(place, request, requested));
   }
 
   /** Starts all requests at once. The outcome of each arrives once, on this loop, with its place in the list. */
@@ -79,7 +82,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       int index = i;
       places[i] = placeFor(outcome -> outcomes.accept(outcome, index));
     }
-    perform(coordinator.onRequests(places, requests, SystemClock.now()));
+    perform(() -> coordinator.onRequests(places, requests, SystemClock.now()));
   }
 
   /** Passes on the timestamp that a client has seen, before the client writes. */
@@ -90,7 +93,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   @Override
   public void onPeerMessage(long origin, PeerMessage message) {
-    perform(coordinator.onPeerMessage(origin, message, SystemClock.now()));
+    perform(() -> coordinator.onPeerMessage(origin, message, SystemClock.now()));
     if (coordinator.open() > 0) {
       pulse.quicken();
     }
@@ -108,11 +111,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   @Override
   public void onPeerDown(NodeId peer) {
-    perform(coordinator.onPeerDown(peer, SystemClock.now()));
+    perform(() -> coordinator.onPeerDown(peer, SystemClock.now()));
   }
 
   public void onRing(Ring ring) {
-    perform(coordinator.onRing(ring, SystemClock.now()));
+    perform(() -> coordinator.onRing(ring, SystemClock.now()));
   }
 
   public void onFormat(int ofCluster) {
@@ -131,7 +134,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   public void onTick() {
-    perform(coordinator.onTick(SystemClock.now()));
+    perform(() -> coordinator.onTick(SystemClock.now()));
   }
 
   public int open() {
@@ -139,55 +142,55 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   private void onStored(long[] tickets, List<StoreAnswer> answers) {
-    perform(coordinator.onStored(tickets, answers, SystemClock.now()));
+    perform(() -> coordinator.onStored(tickets, answers, SystemClock.now()));
     turn.finish();
   }
 
   private int placeFor(Consumer<Outcome> outcome) {
     pulse.quicken();
-    if (free > 0) {
-      int place = freePlaces[--free];
-      waiting.set(place, outcome);
-      return place;
+    return waiting.open(outcome);
+  }
+
+  private void perform(Supplier<List<Effect>> event) {
+    try {
+      perform(event.get());
+    } catch (RuntimeException | StackOverflowError fault) {
+      onFault(fault);
     }
-    waiting.add(outcome);
-    return waiting.size() - 1;
+  }
+
+  /** The effects of the event are lost, and they may have held the outcome of any open request. */
+  private void onFault(Throwable fault) {
+    LOG.error("the coordinator ended an event with an exception", fault);
+    var open = waiting.all();
+    var lost = new Outcome.Uncertain("fault of the node: " + fault + "; a write may be applied");
+    context.owner().setTimer(AFTER_FAULT_MILLIS, timer -> open.forEach(waiter -> waiter.answer(lost)));
   }
 
   private void perform(List<Effect> effects) {
     for (int i = 0; i < effects.size(); i++) {
       switch (effects.get(i)) {
         case Effect.Store store -> stores.add(store);
-        case Effect.Reply reply -> reply(reply);
+        case Effect.Reply reply -> waiting.end((int) reply.request(), reply.outcome());
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> request(begin.request(), nobodyWaits -> {});
         case Effect.Run run ->
-          programs.run(run.changes(), applied -> context.runOnContext(nothing -> onRun(run, applied)));
+          programs.run(run, applied -> context.runOnContext(nothing -> onRun(run, applied)));
         case Effect.RunOnKeys run ->
           programs.run(run, applied -> context.runOnContext(nothing -> perform(
-              coordinator.onRunOnKeys(run.operation(), run.attempt(), applied, SystemClock.now()))));
+              () -> coordinator.onRunOnKeys(run.operation(), run.attempt(), applied, SystemClock.now()))));
       }
     }
   }
 
   /** The turn goes on, so that what follows from several results leaves together. */
   private void onRun(Effect.Run run, List<ChangeBatch.Applied> applied) {
-    perform(coordinator.onRun(run.operation(), run.attempt(), applied, SystemClock.now()));
+    perform(() -> coordinator.onRun(run.operation(), run.attempt(), applied, SystemClock.now()));
   }
 
   private void onUndelivered(long id) {
-    perform(coordinator.onUndelivered(id, SystemClock.now()));
-  }
-
-  private void reply(Effect.Reply reply) {
-    int place = (int) reply.request();
-    var outcome = waiting.set(place, null);
-    if (free == freePlaces.length) {
-      freePlaces = Arrays.copyOf(freePlaces, free * 2);
-    }
-    freePlaces[free++] = place;
-    outcome.accept(reply.outcome());
+    perform(() -> coordinator.onUndelivered(id, SystemClock.now()));
   }
 }

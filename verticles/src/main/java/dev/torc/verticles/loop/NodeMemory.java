@@ -24,12 +24,12 @@ public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget repli
   }
 
   /**
-   * The limit for commands that are taken in without being run is half of the limit for the others. Elements have the
-   * limit of replies, but apart from them: a read may reserve memory for a reply whose size it does not know.
+   * The limit for commands that are taken in without being run is an eighth of the limit for the others. Elements have
+   * the limit of replies, but apart from them: a read may reserve memory for a reply whose size it does not know.
    */
   public NodeMemory(ByteBudget commands, ByteBudget replies, ByteBudget fromPeers, ByteBudget toPeers,
       ValueSizes sizes) {
-    this(commands, new ByteBudget(commands.limitBytes() / 2), replies,
+    this(commands, new ByteBudget(commands.limitBytes() / 8), replies,
         new ByteBudget(replies.limitBytes()), fromPeers, toPeers, sizes);
   }
 

@@ -11,6 +11,11 @@ public interface Programs {
   /** @param done receives what the changes have done once, on any thread */
   void run(ChangeBatch changes, Consumer<List<ChangeBatch.Applied>> done);
 
+  /** The same, with the programs that another replica has got before. */
+  default void run(Effect.Run run, Consumer<List<ChangeBatch.Applied>> done) {
+    run(run.changes(), done);
+  }
+
   /** @param done receives what the program of a transaction has done once, on any thread */
   void run(Effect.RunOnKeys program, Consumer<ProgramResult> done);
 }

@@ -121,6 +121,7 @@ class ConnectionLimitsTest {
           Thread.onSpinWait();
         }
       });
+      clients.forEach(RespClient::close);
     } finally {
       clients.forEach(RespClient::close);
     }

@@ -13,9 +13,10 @@ import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.verticles.client.connection.ClientConnection;
+import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
+import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.security.SecureRandom;
@@ -42,7 +43,7 @@ final class AclCommands {
     return shared.current().users();
   }
 
-  void run(AclCommand command, ClientConnection connection, Consumer<RespValue> reply) {
+  void run(AclCommand command, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case AclCommand.Cat cat -> reply.accept(AclReplies.categories(cat));
       case AclCommand.DelUser deletion -> delete(deletion.names(), reply);
@@ -57,7 +58,7 @@ final class AclCommands {
       }
       case AclCommand.SetUser user -> set(user.name(), user.rules(), reply);
       case AclCommand.Users names -> reply.accept(AclReplies.names(users()));
-      case AclCommand.WhoAmI who -> reply.accept(RespValue.bulk(connection.session().identity().user().name()));
+      case AclCommand.WhoAmI who -> reply.accept(RespValue.bulk(by.identity().user().name()));
     }
   }
 
@@ -95,13 +96,13 @@ final class AclCommands {
       return;
     }
     shared.change(TopologyRequest.of(new OperatorChange.ChangeUsers(change), false), context,
-        result -> reply.accept(switch (result) {
+        CommandScope.nextStep(result -> reply.accept(switch (result) {
           case TopologyRequest.Result.Made made -> success;
           case TopologyRequest.Result.Refused refused -> ErrorCode.ERR.error(refused.why());
           case TopologyRequest.Result.Unanswered none -> ErrorCode.UNCERTAIN
               .error("too few members can be reached to decide on the change of the users; it may still be made");
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
-        }));
+        })));
   }
 
   /** Four bits make a digit, as in Redis. */

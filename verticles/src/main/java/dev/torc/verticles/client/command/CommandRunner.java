@@ -105,7 +105,7 @@ public final class CommandRunner implements CommandHandler {
         keyspace.run(request, connection.session().scope(), by, connection::isLeaving, reply);
       case ServerCommand.ConfigSet request -> server.configure(request, reply);
       case ServerCommand request -> reply.accept(server.reply(request, connection.localEnd()));
-      case AclCommand request -> users.run(request, connection, reply);
+      case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> throw new IllegalArgumentException("its handler comes first");

@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.Level;
@@ -18,6 +19,7 @@ import dev.torc.verticles.client.request.Databases;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -26,6 +28,10 @@ import java.util.function.Supplier;
 final class ConnectionCommands {
   private static final Bytes AUTH = Bytes.of("AUTH");
   private static final Bytes HELLO = Bytes.of("HELLO");
+  /** CLIENT LIST shows the names of all clients in one reply. */
+  private static final int MOST_NAME_BYTES = 1 << 10;
+  private static final RespValue NAME_TOO_LONG = ErrorCode.ERR
+      .error("the name of a client or of its library may have " + MOST_NAME_BYTES + " bytes");
 
   private final ClientRegistry clients;
   private final Supplier<UserTable> users;
@@ -52,6 +58,8 @@ final class ConnectionCommands {
         connection.logout();
         yield RespValue.RESET;
       }
+      case ConnectionCommand.Hello hello when hello.name().filter(ConnectionCommands::isTooLong).isPresent() ->
+        NAME_TOO_LONG;
       case ConnectionCommand.Hello hello -> hello(hello, connection);
       case ConnectionCommand.Auth auth -> auth(auth, AUTH, connection);
       case ConnectionCommand.Select select -> select(select.database(), session);
@@ -59,12 +67,14 @@ final class ConnectionCommands {
       case ConnectionCommand.ReadWrite readWrite -> readOnly(session, false);
       case ConnectionCommand.Asking asking -> RespValue.OK;
       case ConnectionCommand.ClientId id -> RespValue.integer(session.id);
+      case ConnectionCommand.ClientSetName name when isTooLong(name.name()) -> NAME_TOO_LONG;
       case ConnectionCommand.ClientSetName name -> {
         session.name(name.name());
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientGetName name ->
         session.name().size() == 0 ? RespValue.NIL : RespValue.bulk(session.name());
+      case ConnectionCommand.ClientSetInfo info when isTooLong(info.value()) -> NAME_TOO_LONG;
       case ConnectionCommand.ClientSetInfo info -> setInfo(info, session);
       case ConnectionCommand.ClientInfo info -> new RespValue.Verbatim(connection.line() + "\n");
       case ConnectionCommand.ClientList list -> list(list);
@@ -92,6 +102,10 @@ final class ConnectionCommands {
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
       case ConnectionCommand.ClientTrackingOff off -> RespValue.OK;
     };
+  }
+
+  private static boolean isTooLong(Bytes name) {
+    return name.size() > MOST_NAME_BYTES;
   }
 
   private RespValue hello(ConnectionCommand.Hello hello, ClientConnection connection) {
@@ -176,9 +190,10 @@ final class ConnectionCommands {
 
   private RespValue list(ConnectionCommand.ClientList list) {
     var lines = new StringBuilder();
+    var ids = Set.copyOf(list.ids());
     clients.all().stream()
         .filter(client -> list.type().map(type -> type.equals(client.session().type())).orElse(true)
-            && (list.ids().isEmpty() || list.ids().contains(client.session().id)))
+            && (ids.isEmpty() || ids.contains(client.session().id)))
         .forEach(client -> lines.append(client.line()).append('\n'));
     return new RespValue.Verbatim(lines.toString());
   }

@@ -22,6 +22,7 @@ import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,8 +63,8 @@ final class DataCommands {
       case DataCommand.Del del -> delete(del.keys(), by, reply);
       case DataCommand.MGet mget -> readAll(mget.keys(), by, reply, DataCommands::values);
       case DataCommand.MSet mset -> setAll(mset, by, reply);
-      case DataCommand.Exists exists -> readAll(exists.keys(), by, reply, DataCommands::countLive);
-      case DataCommand.Touch touch -> readAll(touch.keys(), by, reply, DataCommands::countLive);
+      case DataCommand.Exists exists -> countLive(exists.keys(), by, reply);
+      case DataCommand.Touch touch -> countLive(touch.keys(), by, reply);
       case DataCommand.StrLen length ->
         readString(length.key(), by, reply, value -> RespValue.integer(size(value)));
       case DataCommand.GetRange range -> readString(range.key(), by, reply, value -> range(range, value));
@@ -196,12 +197,9 @@ final class DataCommands {
     return RespValue.array(values);
   }
 
-  private static RespValue countLive(Outcome[] outcomes) {
-    long live = 0;
-    for (var outcome : outcomes) {
-      live += latest(outcome).isPresent() ? 1 : 0;
-    }
-    return RespValue.integer(live);
+  private void countLive(List<Bytes> keys, ConnectionTerms by, Consumer<RespValue> reply) {
+    requests.readFacts(keys, by, found -> latest(found).isPresent(), reply,
+        live -> reply.accept(RespValue.integer(Collections.frequency(live, true))));
   }
 
   private static RespValue countExisted(Outcome[] outcomes) {

@@ -22,9 +22,10 @@ import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.request.KeyRequests;
-import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -149,6 +150,8 @@ final class ElementRequests {
   void sample(Bytes key, Optional<Draw> draw, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<List<Found>> then) {
     long drawn = draw.map(Draw::count).orElse(1L);
+    // A negative count repeats elements, and each repetition is an item of the reply.
+    by.memory().charge(Math.max(0, -drawn), ReplyHold.ITEM_BYTES);
     long enough = Math.max(LEAST_SAMPLED, 4 * Math.min(MOST_SCANNED, Math.abs(drawn)));
     if (enough > MOST_SCANNED) {
       all(key, by, reply, then);
@@ -183,34 +186,36 @@ final class ElementRequests {
    * The memory for elements that a command has read. All clients together get as much as for their large replies. So a
    * large collection is refused, and does not fill the memory of the node.
    */
-  final class Room {
-    private final ByteBudget budget = requests.memory().elements();
-    private final ByteBudget.Share share = budget.share(() -> {});
+  private static final class Room {
+    private final Reservation memory;
+    private final long before;
     private long replyBytes;
-    private long memoryBytes;
 
-    /** @param before the memory of what the command has read from other keys */
-    Room(long before) {
-      this.memoryBytes = before;
+    Room(ConnectionTerms by) {
+      this.memory = by.memory();
+      this.before = memory.bytes();
     }
 
-    /** Why the elements cannot be kept with those before them; empty if they can. */
+    /** Why the elements cannot be kept with those before them; empty if they are counted now. */
     Optional<RespValue> refusal(List<Found> more) {
       replyBytes += bytes(more);
-      memoryBytes += memoryBytes(more);
-      boolean isLarge = memoryBytes > ByteBudget.LARGE_BYTES;
-      if (replyBytes <= MOST_BYTES && (!isLarge || share.raiseNow(memoryBytes))) {
-        return Optional.empty();
+      long memoryBytes = bytes(more) + more.size() * OBJECT_BYTES;
+      if (replyBytes > MOST_BYTES || memory.exceeds(memoryBytes)) {
+        return Optional.of(tooLarge());
       }
-      share.close();
-      return Optional.of(replyBytes > MOST_BYTES || memoryBytes > budget.limitBytes()
-          ? tooLarge()
-          : OutcomeReplies.NO_ROOM);
+      memory.charge(memoryBytes);
+      return Optional.empty();
+    }
+
+    /** The command drops the elements that it has read. */
+    void clear() {
+      replyBytes = 0;
+      memory.resize(before);
     }
 
     private RespValue tooLarge() {
       return ErrorCode.ERR.error("the collection is too large for one reply, which may have " + (MOST_BYTES >> 20)
-          + " MB and take " + (budget.limitBytes() >> 20) + " MB of memory (client.reply-limit); read it in parts with "
+          + " MB and take " + (memory.mostBytes() >> 20) + " MB of memory (client.reply-limit); read it in parts with "
           + "HSCAN, SSCAN or ZSCAN");
     }
 
@@ -219,33 +224,16 @@ final class ElementRequests {
      * there are.
      */
     Optional<RespValue> refusal(int elements, int nextPlace) {
-      return elements >= PAGE / 2 && (double) memoryBytes / nextPlace * Key.LAST_PLACE > 2 * budget.limitBytes()
-          ? Optional.of(tooLarge())
-          : Optional.empty();
+      return elements >= PAGE / 2
+          && (double) (memory.bytes() - before) / nextPlace * Key.LAST_PLACE > 2.0 * memory.mostBytes()
+              ? Optional.of(tooLarge())
+              : Optional.empty();
     }
-
-    /** Gives the elements to the command. Its reply then counts as one of the large replies. */
-    void pass(List<Found> found, Consumer<List<Found>> then) {
-      try {
-        then.accept(found);
-      } finally {
-        share.close();
-      }
-    }
-  }
-
-  static long memoryBytes(List<Found> elements) {
-    return bytes(elements) + elements.size() * OBJECT_BYTES;
   }
 
   /** Reads all elements. Small collections come in the order in which their elements were written. */
   void all(Bytes key, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<Found>> then) {
-    all(key, 0, by, reply, then);
-  }
-
-  /** @param before the memory of what the command has read from other keys */
-  void all(Bytes key, long before, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<Found>> then) {
-    new WholeRead(key, before, by, reply, then).next();
+    new WholeRead(key, by, reply, then).next();
   }
 
   /** Reads one page after the other. If the whole key is replaced meanwhile, the pages do not belong together. */
@@ -255,22 +243,17 @@ final class ElementRequests {
     private final Consumer<RespValue> reply;
     private final Consumer<List<Found>> then;
     private final List<Found> found = new ArrayList<>();
-    private final long before;
-    private Room room;
+    private final Room room;
     private int nextPlace;
     private VersionVector deleted;
     private int attempts;
 
-    private WholeRead(Bytes key, long before, ConnectionTerms by, Consumer<RespValue> reply,
+    private WholeRead(Bytes key, ConnectionTerms by, Consumer<RespValue> reply,
         Consumer<List<Found>> then) {
-      this.before = before;
-      this.room = new Room(before);
+      this.room = new Room(by);
       this.key = key;
       this.by = by;
-      this.reply = error -> {
-        room.share.close();
-        reply.accept(error);
-      };
+      this.reply = reply;
       this.then = then;
     }
 
@@ -293,8 +276,7 @@ final class ElementRequests {
         return;
       }
       found.clear();
-      room.share.close();
-      room = new Room(before);
+      room.clear();
       nextPlace = 0;
       next();
     }
@@ -306,7 +288,7 @@ final class ElementRequests {
       if (refusal.isPresent()) {
         reply.accept(refusal.get());
       } else if (nextPlace == Page.END) {
-        endIfEmpty(found.isEmpty() && page.isOfKey, key, by, () -> room.pass(found, then));
+        endIfEmpty(found.isEmpty() && page.isOfKey, key, by, () -> then.accept(found));
       } else {
         room.refusal(found.size(), nextPlace).ifPresentOrElse(reply, this::next);
       }
@@ -350,11 +332,7 @@ final class ElementRequests {
     if (span.limit == 0) {
       then.accept(List.of());
     } else {
-      var room = new Room(0);
-      inOrder(key, range, room, new ArrayList<>(), by, error -> {
-        room.share.close();
-        reply.accept(error);
-      }, then);
+      inOrder(key, range, new Room(by), new ArrayList<>(), by, reply, then);
     }
   }
 
@@ -372,7 +350,7 @@ final class ElementRequests {
       } else {
         boolean isEmpty = found.isEmpty() && range.skipped() == 0 && range.from().isEmpty() && range.to().isEmpty();
         endIfEmpty(isEmpty && record.isLive(SystemClock.wallMillis()), key, by,
-            () -> room.pass(found, then));
+            () -> then.accept(found));
       }
     });
   }

@@ -114,6 +114,7 @@ final class InfoReport {
     line(text, "maxmemory", 0);
     line(text, "maxmemory_policy", "noeviction");
     node.memory().budgets().forEach((name, budget) -> held(text, name, budget));
+    line(text, "torc_held_messages", node.clients().channels().waitingBytes());
     line(text, "mem_fragmentation_ratio", "1.00");
   }
 

@@ -12,9 +12,13 @@ import dev.torc.protocol.command.Glob;
 import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.Level;
+import dev.torc.protocol.resp.RespBuffer;
+import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.connection.KeyspaceScope;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
 import dev.torc.verticles.client.request.Gather;
@@ -37,7 +41,6 @@ import java.util.stream.Stream;
 final class KeyspaceCommands {
   private static final int PAGE = 1000;
   private static final int MOST_PER_SCAN = 10_000;
-  private static final int BULK_FRAME_BYTES = 8;
   private static final int TYPES_AT_ONCE = 16;
 
   private final CoordinatorShell shell;
@@ -65,7 +68,7 @@ final class KeyspaceCommands {
       case KeyspaceCommand.KvSize size -> count(new Request.CountAll(database, SlotRange.ALL), reply);
       case KeyspaceCommand.CountKeysInSlot slot -> count(new Request.CountHere(database, only(slot.slot())), reply);
       case KeyspaceCommand.KeysInSlot slot -> keysInSlot(slot, database, reply);
-      case KeyspaceCommand.Keys keys -> new Listing(database, slots(scope), keys.pattern(), reply).next();
+      case KeyspaceCommand.Keys keys -> new Listing(database, slots(scope), keys.pattern(), by.memory(), reply).next();
       case KeyspaceCommand.RandomKey random -> randomKey(database, slots(scope), reply);
       case KeyspaceCommand.Scan scan ->
         scan(page(database, slots(scope), scan.cursor(), scan.count()), scan.pattern(), scan.type(), reply);
@@ -112,17 +115,20 @@ final class KeyspaceCommands {
             : OutcomeReplies.error(outcome)));
   }
 
-  /** KEYS: collects all keys that match, page by page. */
+  /** KEYS: collects all keys that match, page by page. Each page is encoded at once, which needs the least memory. */
   private final class Listing {
     private final int database;
     private final List<SlotRange> ranges;
     private final Glob pattern;
     private final Consumer<RespValue> reply;
-    private final List<RespValue> found = new ArrayList<>();
+    private final Reservation memory;
+    private final List<RespValue> pages = new ArrayList<>();
+    private long found;
     private ScanPoint from = ScanPoint.START;
     private long bytes;
 
-    Listing(int database, List<SlotRange> ranges, Glob pattern, Consumer<RespValue> reply) {
+    Listing(int database, List<SlotRange> ranges, Glob pattern, Reservation memory, Consumer<RespValue> reply) {
+      this.memory = memory;
       this.database = database;
       this.ranges = ranges;
       this.pattern = pattern;
@@ -139,10 +145,14 @@ final class KeyspaceCommands {
         return;
       }
       var matcher = new GlobMatcher();
+      var page = new RespBuffer();
       for (var key : matcher.filter(Optional.of(pattern), listed.keys(), Key::bytes)) {
-        found.add(RespValue.bulk(key.bytes()));
-        bytes += key.bytes().size() + BULK_FRAME_BYTES;
+        RespEncoder.encode(RespValue.bulk(key.bytes()), RespVersion.RESP2, page);
+        found++;
       }
+      bytes += page.size();
+      memory.charge(page.size());
+      pages.add(new RespValue.Encoded(Bytes.of(page.take())));
       from = listed.next();
       if (matcher.isExhausted()) {
         reply.accept(GlobMatcher.error());
@@ -150,7 +160,8 @@ final class KeyspaceCommands {
         reply.accept(RespValue.error("ERR the names of the keys are longer than " + keysLimitBytes
             + " bytes together (client.output-limit); use SCAN"));
       } else if (from.isEnd()) {
-        reply.accept(RespValue.array(found));
+        pages.addFirst(new RespValue.Encoded(Bytes.of("*" + found + "\r\n")));
+        reply.accept(new RespValue.Several(pages));
       } else {
         next();
       }

@@ -8,7 +8,6 @@ import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.ElementRequests.Span;
 import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
 import dev.torc.verticles.client.request.KeyRequests;
 import java.util.ArrayList;
@@ -16,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Reads collections for commands that accept several types. */
 final class MixedReads {
@@ -39,14 +37,7 @@ final class MixedReads {
   /** @param then gets the type of each key; empty for one that does not exist */
   void types(List<Bytes> keys, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<List<Optional<ValueType>>> then) {
-    requests.gather(keys.stream().map(key -> requests.read(key, by)).toList(), by, outcomes -> {
-      var error = OutcomeReplies.error(outcomes, false);
-      if (error.isPresent()) {
-        reply.accept(error.get());
-      } else {
-        then.accept(Stream.of(outcomes).map(MixedReads::type).toList());
-      }
-    });
+    requests.readFacts(keys, by, MixedReads::type, reply, then);
   }
 
   private static Optional<ValueType> type(Outcome outcome) {
@@ -58,7 +49,7 @@ final class MixedReads {
       Consumer<List<List<ScoredMember>>> then) {
     types(keys, by, reply, types -> {
       if (types.stream().flatMap(Optional::stream).allMatch(it -> it == ValueType.SET || it == ValueType.SORTED_SET)) {
-        members(keys, types, new ArrayList<>(keys.size()), 0, by, reply, then);
+        members(keys, types, new ArrayList<>(keys.size()), by, reply, then);
       } else {
         reply.accept(RespValue.error(Errors.WRONG_TYPE));
       }
@@ -66,18 +57,18 @@ final class MixedReads {
   }
 
   private void members(List<Bytes> keys, List<Optional<ValueType>> types, List<List<ScoredMember>> read,
-      long bytes, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<List<ScoredMember>>> then) {
+      ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<List<ScoredMember>>> then) {
     int next = read.size();
     if (next == keys.size()) {
       then.accept(read);
       return;
     }
     boolean isSet = types.get(next).filter(type -> type == ValueType.SET).isPresent();
-    (isSet ? sets : sortedSets).all(keys.get(next), bytes, by, reply, found -> {
+    (isSet ? sets : sortedSets).all(keys.get(next), by, reply, found -> {
       read.add(isSet
           ? found.stream().map(it -> new ScoredMember(it.name(), 1)).toList()
           : MemberReads.members(found));
-      members(keys, types, read, bytes + ElementRequests.memoryBytes(found), by, reply, then);
+      members(keys, types, read, by, reply, then);
     });
   }
 

@@ -19,6 +19,7 @@ import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;
 import dev.torc.verticles.gossip.PolicyChange;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -160,12 +161,12 @@ final class PolicyCommands {
   }
 
   private void submit(PolicyChange change, RespValue done, Consumer<RespValue> reply) {
-    shared.change(change, context, result -> reply.accept(switch (result) {
+    shared.change(change, context, CommandScope.nextStep(result -> reply.accept(switch (result) {
       case KEPT -> done;
       case NO_ROOM -> ErrorCode.ERR.error("there are " + PolicyTable.MAX_ENTRIES
           + " policies, which is the limit; a deleted one counts for a week");
       case NOT_ON_DISK -> OutcomeReplies.error(new Outcome.Uncertain("the policy could not be written to the disk"));
-    }));
+    })));
   }
 
   private static RespValue map(Bytes prefix, Policy policy) {

@@ -13,6 +13,7 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.loop.CommandScope;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,8 +83,8 @@ final class PubSubCommands {
       result.accept(census.here(question));
       return;
     }
-    var context = vertx.getOrCreateContext();
-    long id = census.begin(question, listeners -> context.runOnContext(nothing -> result.accept(listeners)));
+    var back = CommandScope.backOn(vertx.getOrCreateContext());
+    long id = census.begin(question, listeners -> back.execute(() -> result.accept(listeners)));
     census.onAsked(id, shared.postToAll(Census.message(id, shared.current().self().id(), question)));
     vertx.setTimer(Census.PATIENCE_MILLIS, timer -> census.end(id));
   }

@@ -55,18 +55,18 @@ final class SetCommands {
 
   /** Reads several sets, one after the other. */
   private void all(List<Bytes> keys, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<List<Bytes>>> then) {
-    all(keys, new ArrayList<>(), 0, by, reply, then);
+    all(keys, new ArrayList<>(), by, reply, then);
   }
 
-  private void all(List<Bytes> keys, List<List<Bytes>> sets, long bytes, ConnectionTerms by, Consumer<RespValue> reply,
+  private void all(List<Bytes> keys, List<List<Bytes>> sets, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<List<List<Bytes>>> then) {
     if (sets.size() == keys.size()) {
       then.accept(sets);
       return;
     }
-    elements.all(keys.get(sets.size()), bytes, by, reply, found -> {
+    elements.all(keys.get(sets.size()), by, reply, found -> {
       sets.add(names(found));
-      all(keys, sets, bytes + ElementRequests.memoryBytes(found), by, reply, then);
+      all(keys, sets, by, reply, then);
     });
   }
 

@@ -25,11 +25,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.LongPredicate;
 
 /** Commands that read a key before they write it. They are strong operations, with the replies of Redis. */
 final class StrongCommands {
   private static final RespValue TOO_OLD_FOR_BITS = OutcomeReplies.needsFormat("writes of SETBIT and BITFIELD",
       SetBitFields.FORMAT);
+
+  /** What the write of a collection makes of each string of a dump. */
+  private static final long RESTORED_BYTES = 128;
 
   private final KeyRequests requests;
   private final KvCommands kv;
@@ -100,7 +104,11 @@ final class StrongCommands {
   }
 
   private void restore(StrongCommand.Restore restore, ConnectionTerms by, Consumer<RespValue> reply) {
-    switch (DumpPayload.read(restore.payload(), maxValueBytes)) {
+    LongPredicate counted = bytes -> {
+      by.memory().charge(bytes + RESTORED_BYTES);
+      return true;
+    };
+    switch (DumpPayload.read(restore.payload(), maxValueBytes, counted)) {
       case DumpPayload.Content.Value value -> restore(restore, value.bytes(), by, reply);
       case DumpPayload.Content.Damaged damaged -> refuse(restore, Errors.RESTORE_CHECKSUM, by, reply);
       case DumpPayload.Content.Malformed malformed -> refuse(restore, Errors.RESTORE_FORMAT, by, reply);

@@ -11,6 +11,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.TopologyText;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
+import dev.torc.verticles.loop.CommandScope;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +54,7 @@ final class TopologyCommands {
     }
     var nodes = names.stream().map(name -> find(name).orElseThrow()).toList();
     if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
-      shared.recover(nodes, context, result -> reply.accept(reply(result, "")));
+      shared.recover(nodes, context, CommandScope.nextStep(result -> reply.accept(reply(result, ""))));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
     }
@@ -74,7 +75,8 @@ final class TopologyCommands {
 
   private void make(OperatorChange change, boolean isForced, Consumer<RespValue> reply) {
     var remedy = isForced ? "" : ". With FORCE the change is made all the same";
-    shared.change(TopologyRequest.of(change, isForced), context, result -> reply.accept(reply(result, remedy)));
+    shared.change(TopologyRequest.of(change, isForced), context,
+        CommandScope.nextStep(result -> reply.accept(reply(result, remedy))));
   }
 
   private void replicate(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {

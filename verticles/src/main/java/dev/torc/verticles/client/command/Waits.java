@@ -8,10 +8,12 @@ import dev.torc.verticles.client.command.PopCommands.Wanted;
 import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.loop.CommandScope;
 import io.vertx.core.Context;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -46,13 +48,16 @@ final class Waits {
   void begin(Wanted wanted, BiConsumer<List<Bytes>, Consumer<Result>> attempt, ConnectionTerms by,
       Consumer<RespValue> reply) {
     if (clients.mayWait(by.line())) {
-      new Wait(wanted, attempt, by, reply).begin();
+      var wait = new Wait(wanted, attempt, by, reply);
+      wait.resume(wait::begin);
     } else {
       reply.accept(wanted.nothing());
     }
   }
 
-  private final class Wait implements BlockedClients.Command {
+  /** Its steps are those of its command. After an exception, it also leaves the lines of its keys. */
+  private final class Wait extends CommandScope implements BlockedClients.Command {
+    private final CommandScope command = CommandScope.current();
     private final Wanted wanted;
     private final BiConsumer<List<Bytes>, Consumer<Result>> attempt;
     private final ConnectionTerms by;
@@ -72,6 +77,17 @@ final class Waits {
       this.reply = reply;
     }
 
+    @Override
+    public void resume(Runnable step) {
+      command.resume(() -> runNow(step));
+    }
+
+    @Override
+    public void onFault(Throwable fault) {
+      leave(Optional.empty());
+      command.onFault(fault);
+    }
+
     /** An element may have come before the other nodes knew that this client waits. So it tries once more. */
     private void begin() {
       var keys = List.copyOf(new LinkedHashSet<>(wanted.keys().stream().map(by::key).toList()));
@@ -82,6 +98,10 @@ final class Waits {
         timer = context.owner().setTimer(millis, fired -> end(Optional.empty()));
       }
       attempt(wanted.keys());
+      // The client may have left between the steps.
+      if (!clients.mayWait(by.line())) {
+        end(Optional.empty());
+      }
     }
 
     private void attempt(List<Bytes> keys) {
@@ -107,16 +127,17 @@ final class Waits {
     }
 
     private List<Bytes> named(List<Key> keys) {
-      return wanted.keys().stream().filter(name -> keys.contains(by.key(name))).toList();
+      var some = Set.copyOf(keys);
+      return wanted.keys().stream().filter(name -> some.contains(by.key(name))).toList();
     }
 
     @Override
     public void onElements(List<Key> some) {
-      context.runOnContext(nothing -> {
+      context.runOnContext(nothing -> resume(() -> {
         if (!hasEnded && !isTrying) {
           attempt(named(some));
         }
-      });
+      }));
     }
 
     /** If the command has just removed an element, that is its reply. */
@@ -131,12 +152,18 @@ final class Waits {
     }
 
     private void finish(Optional<Key> taken, RespValue answer) {
-      hasEnded = true;
+      leave(taken);
+      reply.accept(answer);
+    }
+
+    private void leave(Optional<Key> taken) {
       if (timer != NO_TIMER) {
         context.owner().cancelTimer(timer);
       }
-      place.leave(taken);
-      reply.accept(answer);
+      if (!hasEnded && place != null) {
+        place.leave(taken);
+      }
+      hasEnded = true;
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.PubSubCommand.Publish;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.memory.SharedMessage;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,7 +27,9 @@ public final class Channels {
   private final Set<ClientConnection> expelled = ConcurrentHashMap.newKeySet();
   private final Map<Kind, Map<Bytes, Set<ClientConnection>>> listeners = new EnumMap<>(Kind.class);
 
-  private record Delivery(ClientConnection to, RespValue message) {}
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  private record Delivery(ClientConnection to, SharedMessage message) {}
 
   public Channels() {
     for (var kind : Kind.values()) {
@@ -57,18 +61,20 @@ public final class Channels {
     var channel = RespValue.bulk(publish.channel());
     var message = RespValue.bulk(publish.message());
     var deliveries = new ArrayList<Delivery>();
-    var plain = push(publish.kind(), "message", channel, message);
+    var plain = new SharedMessage(push(publish.kind(), "message", channel, message), waitingBytes);
     listeners.get(publish.kind()).getOrDefault(publish.channel(), Set.of())
         .forEach(client -> deliveries.add(new Delivery(client, plain)));
     if (publish.kind() == Kind.CHANNEL) {
       var matchers = new HashMap<ClientConnection, GlobMatcher>();
       listeners.get(Kind.PATTERN).forEach((pattern, clients) -> {
         if (matches(new Glob(pattern), publish.channel(), clients, matchers)) {
-          var matched = push(Kind.PATTERN, "message", RespValue.bulk(pattern), channel, message);
+          var matched = new SharedMessage(push(Kind.PATTERN, "message", RespValue.bulk(pattern), channel, message),
+              waitingBytes);
           clients.forEach(client -> deliveries.add(new Delivery(client, matched)));
         }
       });
     }
+    deliveries.forEach(delivery -> delivery.message.retain());
     var byLoop = new LinkedHashMap<ClientLoop, List<Delivery>>();
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())
         .add(delivery));
@@ -110,6 +116,11 @@ public final class Channels {
 
   static RespValue push(Kind kind, String event, RespValue... items) {
     return new RespValue.Push(Stream.concat(Stream.of(RespValue.bulk(kind.word(event))), Stream.of(items)).toList());
+  }
+
+  /** The memory of the messages that some listener of this node has not got yet. */
+  public long waitingBytes() {
+    return waitingBytes.get();
   }
 
   public List<Bytes> names(Kind kind) {

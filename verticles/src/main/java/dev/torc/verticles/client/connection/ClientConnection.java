@@ -4,20 +4,23 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.table.CommandSpec;
 import dev.torc.protocol.resp.ProtocolException;
 import dev.torc.protocol.resp.ReplyPipeline;
-import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespDecoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.memory.Backlog;
 import dev.torc.verticles.client.memory.InputHold;
 import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.client.memory.SharedMessage;
 import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.reply.LocalEnd;
+import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
@@ -45,7 +48,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClientConnection {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
-  private static final int WRITE_BYTES = 256 * 1024;
   private static final long PAUSE_MILLIS = 500;
   private static final long UNKNOWN_BYTES = 64 << 10;
 
@@ -57,14 +59,15 @@ public final class ClientConnection {
   private final RespDecoder decoder;
   private final ReplyPipeline pipeline;
   private final GracefulClose closing = new GracefulClose();
-  private final RespBuffer out = new RespBuffer();
+  private final ClientOutput output;
   private final ReplyOutlet outlet;
   private final InputHold input;
   private final ReplyHold replies;
   private final StrangerHold stranger;
+  private final StrangerHold smallInput;
+  private final Reservation watched;
   private final Listener listener;
   private final CommandDispatch commands;
-  private long heldBytes;
   private long partialSinceMillis;
   private long receivedNanos = SystemClock.nanos();
   private boolean flushing;
@@ -79,18 +82,20 @@ public final class ClientConnection {
     this.socket = socket;
     this.client = new ClientSocket(socket, loop.clients().gate());
     this.loop = loop;
+    this.watched = Reservation.forWatches(loop.memory());
     this.session = new ClientSession(loop.clients().nextId(), ClientSession.text(socket.remoteAddress()),
-        ClientSession.text(socket.localAddress()), Identity.first(loop.users()),
-        SystemClock.wallMillis());
+        ClientSession.text(socket.localAddress()), Identity.first(loop.users()), watched, SystemClock.wallMillis());
     this.decoder = new RespDecoder(loop.respLimits());
-    this.decoder.authenticated(session.identity.isKnown());
+    this.decoder.authenticated(session.identity().isKnown());
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
     this.stranger = loop.clients().strangerHold();
-    this.listener = new Listener(loop.clients().channels(), this);
+    this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
+    this.listener = new Listener(loop.clients().channels(), this, Reservation.forChannels(loop.memory()));
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
     var memory = loop.memory();
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
     this.replies = new ReplyHold(memory.replies(), memory.sizes(), () -> loop.run(this::onReplyGranted));
+    this.output = new ClientOutput(pipeline, outlet, listener, replies);
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);
     socket.handler(this::onData);
     socket.closeHandler(nothing -> onClosed());
@@ -113,17 +118,17 @@ public final class ClientConnection {
   }
 
   private void identify(Identity identity) {
-    session.unknownSinceMillis = session.identity.isKnown() ? loop.nowMillis() : session.unknownSinceMillis;
-    session.identity = identity;
+    session.unknownSinceMillis = session.identity().isKnown() ? loop.nowMillis() : session.unknownSinceMillis;
+    session.terms = session.terms.withIdentity(identity);
     decoder.authenticated(identity.isKnown());
     loop.clients().onIdentity(this);
   }
 
   void onUsers(UserTable users) {
-    session.identity.in(users).filter(identity -> listener.isAllowed(identity.user()))
+    session.identity().in(users).filter(identity -> listener.isAllowed(identity.user()))
         .ifPresentOrElse(this::identify, () -> {
           LOG.info("closing {}: the user {} is deleted or off, or may no longer listen to its channels",
-              session.address, session.identity.user().name());
+              session.address, session.identity().user().name());
           end();
           flushLater();
         });
@@ -150,13 +155,23 @@ public final class ClientConnection {
 
   /** With RESP2, a client that listens cannot tell other replies from messages. */
   public boolean mayOnlyListen() {
-    return session.version == RespVersion.RESP2 && listener.isActive();
+    return session.version() == RespVersion.RESP2 && listener.isActive();
   }
 
-  /** Sends a message that answers no command. On the event loop. */
-  void push(RespValue message) {
-    if (!closed && !closing.isBegun()) {
-      listener.add(message);
+  /** Sends a message that answers no command, and releases it. On the event loop. */
+  void push(SharedMessage message) {
+    if (closed || closing.isBegun()) {
+      message.release();
+      return;
+    }
+    boolean isBehind = !outlet.isFree() && listener.bytes() + listener.sendingBytes() > ByteBudget.LARGE_BYTES;
+    listener.add(message, session.version());
+    if (isBehind && loop.clients().channels().waitingBytes() > loop.limits().outputLimitBytes()
+        + loop.limits().replyLimitBytes()) {
+      LOG.warn("closing {}: it reads its messages too slowly, and those of all listeners have more than {} bytes",
+          session.address, loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes());
+      drop();
+    } else {
       checkUnread();
     }
   }
@@ -192,7 +207,7 @@ public final class ClientConnection {
 
   /** Whether the client has disconnected, or the connection closes as soon as everything is answered. */
   public boolean isLeaving() {
-    return closing.isBegun();
+    return closing.isBegun() || hasHungUp();
   }
 
   /** Whether the client has closed its side of the connection. */
@@ -231,14 +246,14 @@ public final class ClientConnection {
     } else if (patience > 0 && !paused && partialSinceMillis > 0 && nowMillis - partialSinceMillis > patience) {
       LOG.debug("closing {}: a command was not completed in time", session.address);
       drop();
-    } else if (!session.identity.isKnown() && limits.loginTimeoutMillis() > 0
+    } else if (!session.identity().isKnown() && limits.loginTimeoutMillis() > 0
         && nowMillis - session.unknownSinceMillis > limits.loginTimeoutMillis()) {
       LOG.debug("closing {}: it has not logged in in time", session.address);
       drop();
     } else if (unread > 0 && outlet.unsentBytes() > 0 && stalledMillis() > unread) {
       LOG.info("closing {}: for {} ms it has read none of its replies, and sent nothing", session.address, unread);
       drop();
-    } else if (paused && session.identity.isKnown() && millisSinceReceived() > PAUSE_MILLIS) {
+    } else if (paused && session.identity().isKnown() && millisSinceReceived() > PAUSE_MILLIS) {
       readAhead();
     }
   }
@@ -285,7 +300,7 @@ public final class ClientConnection {
 
   private void readAhead() {
     if (!isAheadFull()) {
-      readsAhead = !input.waits() && input.mayReadAhead(backlog.bytes());
+      readsAhead = !input.waits() && hasRoomAhead();
       pauseOrResume();
     } else if (outlet.stalledMillis() > PAUSE_MILLIS) {
       LOG.warn(
@@ -293,6 +308,12 @@ public final class ClientConnection {
           session.address, outputLimitBytes());
       drop();
     }
+  }
+
+  private boolean hasRoomAhead() {
+    return commands.isWaiting() || backlog.bytes() == 0
+        ? input.mayReadBehindWait(backlog.bytes())
+        : input.mayReadAhead(backlog.bytes());
   }
 
   private void onAheadGranted() {
@@ -311,11 +332,11 @@ public final class ClientConnection {
 
   /** A client that has not logged in gets little memory. */
   private long outputLimitBytes() {
-    return session.identity.isKnown() ? loop.limits().outputLimitBytes() : UNKNOWN_BYTES;
+    return session.identity().isKnown() ? loop.limits().outputLimitBytes() : UNKNOWN_BYTES;
   }
 
   private long outputPauseBytes() {
-    return session.identity.isKnown() ? loop.limits().outputPauseBytes() : UNKNOWN_BYTES / 4;
+    return session.identity().isKnown() ? loop.limits().outputPauseBytes() : UNKNOWN_BYTES / 4;
   }
 
   private void readCommands() {
@@ -342,21 +363,32 @@ public final class ClientConnection {
       }
     } catch (ProtocolException garbage) {
       onGarbage(garbage);
+    } catch (RuntimeException fault) {
+      onFault(fault);
     }
     input.onAhead(backlog.bytes());
-    readsAhead = (readsAhead || commands.isWaiting()) && !isAheadFull() && input.mayReadAhead(backlog.bytes());
+    readsAhead = (readsAhead || commands.isWaiting()) && !isAheadFull() && hasRoomAhead();
     pauseOrResume();
     watchWait();
     countStranger();
   }
 
-  /** Memory is scarce for a client that has not logged in. */
+  /** Memory is scarce for a client that has not logged in. Small input of other clients has a wide limit. */
   private void countStranger() {
-    boolean isStranger = !session.identity.isKnown() && !closed;
+    boolean isStranger = !session.identity().isKnown() && !closed;
     if (!stranger.fits(isStranger ? decoder.bufferedBytes() + backlog.bytes() + unsentBytes() : 0)) {
       LOG.info("closing {}: clients that have not logged in hold too much memory", session.address);
       drop();
+    } else if (!smallInput.fits(closed ? 0 : uncountedBytes())) {
+      LOG.warn("closing {}: incomplete commands of all clients take more than client.input-limit", session.address);
+      drop();
     }
+  }
+
+  /** The input for which the connection does not wait for memory. */
+  private long uncountedBytes() {
+    return Math.min(ByteBudget.LARGE_BYTES, decoder.bufferedBytes())
+        + Math.min(ByteBudget.LARGE_BYTES, backlog.bytes());
   }
 
   /** Other connections of the event loop come before the next chunk of a long backlog. */
@@ -364,10 +396,15 @@ public final class ClientConnection {
     givesWay = true;
     loop.run(() -> {
       givesWay = false;
-      if (!closed) {
-        readCommands();
-      }
+      readOn();
     });
+  }
+
+  /** The reason for which the next command had to wait may have ended. */
+  void readOn() {
+    if (!closed) {
+      readCommands();
+    }
   }
 
   private void onAllRead() {
@@ -384,18 +421,16 @@ public final class ClientConnection {
 
   private boolean mayRun() {
     return commands.mayTakeNext() && !input.waits() && !replies.waits()
-        && unsentBytes() + replies.expectedBytes() < (replies.isOverLimit() ? 1 : outputPauseBytes());
+        && output.memoryBytes() + replies.expectedBytes() < (replies.isOverLimit() ? 1 : outputPauseBytes());
   }
 
   private long unsentBytes() {
-    return outlet.unsentBytes() + heldBytes + listener.bytes();
+    return output.unsentBytes();
   }
 
   private void onInputGranted() {
     input.onGranted();
-    if (!closed) {
-      readCommands();
-    }
+    readOn();
   }
 
   private void onReplyGranted() {
@@ -441,8 +476,13 @@ public final class ClientConnection {
 
   /** What the user of the client lacks for a command; empty if it may run it. It is noted for ACL LOG. */
   public Optional<Denial> denial(CommandSpec spec, List<Bytes> words, AclLog.Moment moment) {
-    var user = session.identity.user();
-    var denial = session.identity.isUnrestricted() ? Optional.<Denial>empty() : user.denial(spec, words);
+    return denial(session.identity(), spec, words, moment);
+  }
+
+  /** The same for the user that a command had at its place in the pipeline. */
+  public Optional<Denial> denial(Identity identity, CommandSpec spec, List<Bytes> words, AclLog.Moment moment) {
+    var user = identity.user();
+    var denial = identity.isUnrestricted() ? Optional.<Denial>empty() : user.denial(spec, words);
     denial
         .ifPresent(it -> log(AclLog.Reason.valueOf(it.subject().name()), moment, it.object(spec, words), user.name()));
     return denial;
@@ -464,14 +504,18 @@ public final class ClientConnection {
     }
   }
 
-  /** @param bytes those of a command that is answered */
-  void onWritten(long bytes) {
-    if (!closed) {
-      input.onAnswered(bytes);
-      if (input.waits()) {
-        input.onPartial(decoder);
-      }
+  /** A command has given its memory back. The next one may need less than it waits for. */
+  void onReleased() {
+    if (!closed && input.waits()) {
+      input.onPartial(decoder);
     }
+  }
+
+  /** An exception outside of any command. The order of the replies may be broken. */
+  void onFault(Throwable fault) {
+    LOG.error("closing {}: fault of the node", session.address, fault);
+    closing.begin(false);
+    client.reset();
   }
 
   private void onGarbage(ProtocolException garbage) {
@@ -480,20 +524,43 @@ public final class ClientConnection {
       client.close();
       return;
     }
-    reply(pipeline.open(session.version), RespValue.error(garbage.errorText()), ReplyMode.ON);
+    reply(pipeline.open(session.version()), RespValue.error(garbage.errorText()), false, Long.MAX_VALUE);
   }
 
-  void reply(long ticket, RespValue reply, ReplyMode mode) {
+  /**
+   * Returns what the client gets: the reply, or an error if there is no room for the reply to a read.
+   *
+   * @param onlyReads whether the command has changed nothing
+   * @param reservedBytes what the command has reserved for its reply
+   */
+  RespValue reply(long ticket, RespValue reply, boolean onlyReads, long reservedBytes) {
     if (closed) {
-      return;
+      return reply;
     }
-    if (mode == ReplyMode.ON) {
-      pipeline.complete(ticket, reply);
-      heldBytes += ReplyHold.bytesOf(reply);
-    } else {
+    if (onlyReads && ReplyHold.bytesOf(reply) > outputLimitBytes()) {
+      return reply(ticket, ErrorCode.ERR.error("the reply has more than " + outputLimitBytes()
+          + " bytes (client.output-limit)"), false, Long.MAX_VALUE);
+    }
+    if (output.add(ticket, reply, onlyReads, reservedBytes)) {
+      checkUnread();
+      return reply;
+    }
+    loop.clients().reclaim(ClientConnection::replyBytes, loop.limits().replyLimitBytes());
+    if (onlyReads) {
+      return reply(ticket, OutcomeReplies.NO_ROOM, false, Long.MAX_VALUE);
+    }
+    LOG.warn("closing {}: unread replies of all clients are far over client.reply-limit", session.address);
+    closing.begin(false);
+    client.reset();
+    return reply;
+  }
+
+  /** The client has asked for no reply. */
+  void skip(long ticket) {
+    if (!closed) {
       pipeline.skip(ticket);
+      flushLater();
     }
-    checkUnread();
   }
 
   private void checkUnread() {
@@ -518,13 +585,15 @@ public final class ClientConnection {
     if (closed) {
       return;
     }
-    while (outlet.isFree() && (drainMessages() | pipeline.drainTo(out, WRITE_BYTES))) {
-      heldBytes = pipeline.isEmpty() ? 0 : Math.max(0, heldBytes - out.size());
-      if (out.size() > 0) {
-        outlet.write(out);
-      }
+    var out = loop.buffer();
+    try {
+      output.flush(out);
+    } catch (RuntimeException | StackOverflowError fault) {
+      out.takePieces();
+      out.clear();
+      onFault(fault);
+      return;
     }
-    replies.onUnsent(unsentBytes(), outlet.unsentBytes() > 0);
     countStranger();
     if (closing.isBegun() && pipeline.isEmpty() && outlet.isFree()) {
       closing.onAnswered(loop, client::close);
@@ -533,13 +602,9 @@ public final class ClientConnection {
     }
   }
 
-  private boolean drainMessages() {
-    return listener.drainTo(out, WRITE_BYTES, session.version, pipeline);
-  }
-
   private void onSent() {
     boolean waited = paused || closing.isBegun() || !outlet.isFree() || !pipeline.isEmpty() || replies.holds()
-        || listener.bytes() > 0;
+        || listener.bytes() + listener.sendingBytes() > 0;
     if (waited && !closed) {
       flushLater();
     }
@@ -562,12 +627,15 @@ public final class ClientConnection {
   private void onClosed() {
     closed = true;
     unblock();
-    listener.ignoreAll();
+    listener.close();
+    commands.onClosed();
+    watched.close();
     closing.begin(false);
     backlog.clear();
     input.close();
     replies.close();
     stranger.fits(0);
+    smallInput.fits(0);
     loop.onClosed(this);
   }
 }

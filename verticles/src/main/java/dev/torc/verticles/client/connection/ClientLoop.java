@@ -4,6 +4,7 @@ import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.table.CommandParser;
+import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespLimits;
 import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
@@ -43,6 +44,8 @@ public final class ClientLoop {
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
   private long nowMillis = SystemClock.wallMillis();
   private UserTable users;
+  /** Encodes the replies of one connection after the other. So an idle connection holds no buffer. */
+  private final RespBuffer buffer = RespBuffer.inPieces();
   private final SplittableRandom random = new SplittableRandom();
   /** How many keys are passed over before the next sample. */
   private int untilSample;
@@ -179,6 +182,10 @@ public final class ClientLoop {
 
   CommandMeters meters() {
     return meters;
+  }
+
+  RespBuffer buffer() {
+    return buffer;
   }
 
   NodeMemory memory() {

@@ -17,6 +17,7 @@ import java.util.function.ToLongFunction;
 public final class ClientRegistry {
   /** So many connections may be open for a moment beyond the limit, until they are refused. */
   public static final int REFUSED = 64;
+  private static final long FREE_INPUT_BYTES = 2 << 10;
 
   private final ConcurrentSkipListMap<Long, ClientConnection> connections = new ConcurrentSkipListMap<>();
   /** Those whose clients have to log in. */
@@ -34,6 +35,7 @@ public final class ClientRegistry {
   private final BlockedClients blocked = new BlockedClients();
   private final Census census = new Census(channels);
   private final AtomicLong strangerBytes = new AtomicLong();
+  private final AtomicLong smallInputBytes = new AtomicLong();
   private volatile int limit;
   private volatile boolean isProtected;
 
@@ -80,6 +82,11 @@ public final class ClientRegistry {
     return new StrangerHold(strangerBytes);
   }
 
+  /** @param limitBytes for all connections together */
+  StrangerHold smallInputHold(long limitBytes) {
+    return new StrangerHold(smallInputBytes, FREE_INPUT_BYTES, limitBytes);
+  }
+
   /** Whether clients of other machines are refused while the default user needs no password. */
   public boolean isProtected() {
     return isProtected;
@@ -115,7 +122,7 @@ public final class ClientRegistry {
 
   /** The client has logged in, or has to do so. */
   void onIdentity(ClientConnection connection) {
-    if (connection.session().identity.isKnown()) {
+    if (connection.session().identity().isKnown()) {
       strangers.remove(connection.session().id);
     } else if (connections.containsKey(connection.session().id)) {
       strangers.put(connection.session().id, connection);

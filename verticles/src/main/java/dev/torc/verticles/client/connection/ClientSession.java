@@ -5,6 +5,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.memory.Reservation;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.SocketAddress;
 import java.util.Map;
@@ -17,21 +18,22 @@ public final class ClientSession {
   /** CLIENT LIST shows this for a client that sent no command, or an unknown one. */
   static final String NO_COMMAND = "NULL";
   private static final String NOWHERE = "sub=0 psub=0 ssub=0";
+  /** The objects of a watched key, apart from its name and its dots. */
+  private static final long WATCHED_BYTES = 200;
+  private static final long DOT_BYTES = 40;
 
   public final long id;
   public final String address;
   public final String localAddress;
   public final long openedAtMillis;
-  RespVersion version = RespVersion.RESP2;
   Bytes name = Bytes.EMPTY;
   Bytes libraryName = Bytes.EMPTY;
   Bytes libraryVersion = Bytes.EMPTY;
   ReplyMode replyMode = ReplyMode.ON;
   boolean noEvict;
   boolean noTouch;
+  /** What the next command gets. */
   ConnectionTerms terms;
-  /** Only the connection changes it. */
-  Identity identity;
   /** When the client last became one that has to log in. */
   long unknownSinceMillis;
   /** Follows from the port by which the client connected. It is set before the first command. */
@@ -39,14 +41,15 @@ public final class ClientSession {
   String lastCommand = NO_COMMAND;
   /** As CLIENT LIST shows the client's channels, patterns and shard channels. */
   private String listens = NOWHERE;
-  private Map<Key, WatchedKey> watched = Map.of();
+  private final Reservation watchedMemory;
   long lastActiveMillis;
 
-  ClientSession(long id, String address, String localAddress, Identity identity, long nowMillis) {
+  ClientSession(long id, String address, String localAddress, Identity identity, Reservation watchedMemory,
+      long nowMillis) {
     this.id = id;
-    this.identity = identity;
+    this.watchedMemory = watchedMemory;
     this.unknownSinceMillis = nowMillis;
-    this.terms = ConnectionTerms.fresh(id);
+    this.terms = ConnectionTerms.fresh(id).withIdentity(identity);
     this.address = address;
     this.localAddress = localAddress;
     this.openedAtMillis = nowMillis;
@@ -63,15 +66,15 @@ public final class ClientSession {
   }
 
   public Identity identity() {
-    return identity;
+    return terms.identity();
   }
 
   public RespVersion version() {
-    return version;
+    return terms.version();
   }
 
   public void version(RespVersion newVersion) {
-    version = newVersion;
+    terms = terms.withVersion(newVersion);
   }
 
   public Bytes name() {
@@ -122,22 +125,24 @@ public final class ClientSession {
 
   /** The keys that the next transaction depends on, each with what the client may have seen of it. */
   public Map<Key, WatchedKey> watched() {
-    return watched;
+    return terms.watched();
   }
 
+  /** @throws NoRoomException if the connection may not keep so many keys */
   public void watch(Map<Key, WatchedKey> newWatched) {
-    watched = newWatched;
+    watchedMemory.resize(newWatched.entrySet().stream()
+        .mapToLong(it -> WATCHED_BYTES + it.getKey().bytes().size() + DOT_BYTES * it.getValue().dots().size()).sum());
+    terms = terms.withWatched(newWatched);
   }
 
   /** Restores the state of a new connection, as RESET requires. */
   public void reset() {
-    version = RespVersion.RESP2;
     name = Bytes.EMPTY;
     replyMode = ReplyMode.ON;
-    watched = Map.of();
+    watchedMemory.resize(0);
     noEvict = false;
     noTouch = false;
-    terms = ConnectionTerms.fresh(id);
+    terms = ConnectionTerms.fresh(id).withIdentity(identity());
   }
 
   /**
@@ -155,7 +160,7 @@ public final class ClientSession {
         + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl="
         + outputBytes + " oll=0 omem=" + outputBytes + " tot-mem=" + (queryBytes + outputBytes) + " events=r cmd="
         + lastCommand
-        + " user=" + identity.user().name().text() + " redir=-1 resp=" + version.number() + " lib-name="
+        + " user=" + identity().user().name().text() + " redir=-1 resp=" + version().number() + " lib-name="
         + libraryName.text() + " lib-ver="
         + libraryVersion.text();
   }

@@ -6,24 +6,34 @@ import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.table.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.ReplyPipeline;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.memory.InputHold;
+import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides what happens to each command of one client. The command is refused, held until CLIENT PAUSE ends, queued
  * after MULTI, or run. Commands about the connection run at once, and all others in the order that their keys need.
  */
 final class CommandDispatch {
+  private static final Logger LOG = LoggerFactory.getLogger(CommandDispatch.class);
   private static final long LONGEST_TIMER_MILLIS = 60_000;
   private static final List<String> WHILE_LISTENING = List.of("subscribe", "psubscribe", "ssubscribe", "unsubscribe",
       "punsubscribe", "sunsubscribe", "ping", "quit", "reset");
@@ -36,12 +46,16 @@ final class CommandDispatch {
   private final ReplyHold replies;
   private final Listener listener;
   private final KeyOrder order = new KeyOrder();
-  private final CommandQueue transaction = new CommandQueue();
+  private final TimeShare time;
+  /** The memory of a transaction, or of a command that waits for long. A connection has one of them at a time. */
+  private final Reservation kept;
+  private final CommandQueue transaction;
   /** The keys of all commands in progress. Each key is a request to the coordinator. */
   private int keysInProgress;
   /** A command that waits for the end of CLIENT PAUSE; until then nothing else is read. */
   private List<Bytes> held;
-  private boolean awaitsCommand;
+  /** The command whose reply comes before the next command is read; null if there is none. */
+  private Running awaited;
 
   CommandDispatch(ClientConnection connection, ReplyPipeline pipeline, InputHold input, ReplyHold replies,
       Listener listener) {
@@ -52,18 +66,26 @@ final class CommandDispatch {
     this.input = input;
     this.replies = replies;
     this.listener = listener;
+    this.time = new TimeShare(SystemClock::nanos, task -> loop.later(1, task), connection::readOn);
+    this.kept = Reservation.forTransaction(loop.memory());
+    this.transaction = new CommandQueue(kept);
+  }
+
+  void onClosed() {
+    kept.close();
   }
 
   /** Whether the next command may be read now. If not, an earlier one must first be answered, or a pause must end. */
   boolean mayTakeNext() {
-    return held == null && !awaitsCommand && !pipeline.isFull() && keysInProgress < loop.limits().maxPipelined();
+    return held == null && awaited == null && !pipeline.isFull() && keysInProgress < loop.limits().maxPipelined()
+        && !input.isFull() && !time.isUsedUp();
   }
 
   /**
-   * Whether the next command waits until this one has ended. Meanwhile the connection reads on, so that it notices when
-   * the client closes it.
+   * Whether the next command waits for one that may take long. Meanwhile the connection reads on, so that it notices
+   * when the client closes it.
    */
-  boolean isWaiting() { return awaitsCommand; }
+  boolean isWaiting() { return awaited != null && CommandHandler.mayWaitLong(awaited.command); }
 
   /** Whether a command waits for the end of CLIENT PAUSE. */
   boolean isHeld() { return held != null; }
@@ -84,57 +106,44 @@ final class CommandDispatch {
     var spec = CommandTable.find(words);
     var calls = loop.meters().of(spec);
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
-    var refusal = session.identity.isUnrestricted() ? null : refusal(words, spec);
+    var refusal = session.identity().isUnrestricted() ? null : refusal(words, spec);
     if (refusal == null && connection.mayOnlyListen() && spec != null && !WHILE_LISTENING.contains(spec.name())) {
       refusal = new Command.Refused(Errors.whileListening(spec.name()));
     }
-    var parsed = refusal == null ? loop.parser().parse(words) : refusal;
+    var parsed = refusal == null ? parse(words) : refusal;
+    var excess = input.refusal(words.size(), parsed.keys().size());
+    if (excess != null) {
+      refusal = new Command.Refused(excess);
+      parsed = refusal;
+    }
     if (hold(words, spec, parsed)) {
       return;
     }
-    var command = transaction.next(words, parsed,
-        refusal == null && spec != null && spec.accepts(words.size()));
-    if (command instanceof ConnectionCommand.ClientReply mode
-        && !(mode.mode() == ReplyMode.SKIP && session.replyMode == ReplyMode.OFF)) {
-      session.replyMode = mode.mode();
+    boolean wasOpen = transaction.isOpen();
+    var command = transaction.next(words, parsed, refusal == null && spec != null && spec.accepts(words.size()));
+    var running = new Running(words, command, calls, startNanos);
+    if (wasOpen && !transaction.isOpen() || command instanceof TransactionCommand.Unwatch) {
+      session.watch(Map.of());
     }
     if (CommandHandler.isAtOnce(command)) {
-      runAtOnce(command, calls, loop.meters().start());
-      return;
+      running.runAtOnce();
+    } else {
+      running.submit();
     }
-    long ticket = pipeline.open(session.version);
-    awaitsCommand = CommandHandler.isAwaited(command);
-    var mode = takeReplyMode();
-    var terms = session.terms;
-    var claim = new KeyOrder.Claim[1];
-    long written = input.onCommand();
-    var keys = command.keys();
-    keysInProgress += keys.size();
-    loop.sample(command, terms.database());
-    long read = command.access() == Access.WRITE ? 0 : replies.expected(keys);
-    Consumer<RespValue> answer = reply -> {
-      claim[0].done();
-      awaitsCommand = awaitsCommand && !CommandHandler.isAwaited(command);
-      keysInProgress -= keys.size();
-      loop.meters().record(calls, command, reply, BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
-      connection.reply(ticket, reply, mode);
-      if (written > 0) {
-        connection.onWritten(written);
-      }
-    };
-    Runnable start = read == 0
-        ? () -> loop.handler().run(words, command, connection, terms, answer)
-        : () -> replies.start(read, () -> loop.handler().run(words, command, connection, terms, reply -> {
-          replies.onRead(read);
-          answer.accept(reply);
-        }), () -> answer.accept(OutcomeReplies.NO_ROOM));
-    claim[0] = order.claim(command, terms.session().isPresent(), start);
-    order.submit(claim[0]);
+  }
+
+  private Command parse(List<Bytes> words) {
+    try {
+      return loop.parser().parse(words);
+    } catch (RuntimeException | StackOverflowError fault) {
+      LOG.error("a command of {} could not be parsed", session.address, fault);
+      return new Command.Refused(ErrorCode.ERR.text("fault of the node: " + fault + "; the command did not run"));
+    }
   }
 
   /** The answer to a command that the client may not run; null if it may. Other errors come first, as in Redis. */
   private Command refusal(List<Bytes> words, CommandSpec spec) {
-    if (!session.identity.isKnown()) {
+    if (!session.identity().isKnown()) {
       boolean isRefused = spec != null && spec.accepts(words.size()) && !spec.flags().contains("no_auth");
       return isRefused ? new Command.Refused(Errors.NO_AUTH) : null;
     }
@@ -156,30 +165,173 @@ final class CommandDispatch {
     return millis > 0;
   }
 
-  /**
-   * Commands about the connection itself run in the order in which they were sent, because HELLO changes the form of
-   * later replies.
-   */
-  private void runAtOnce(Command command, CommandMeters.Calls calls, long startNanos) {
-    loop.handler().run(command, connection, session.terms, reply -> {
-      long ticket = pipeline.open(session.version);
-      if (command instanceof PubSubCommand.Subscribe) {
-        listener.confirmBy(ticket);
-      }
-      loop.meters().record(calls, command, reply, startNanos);
-      connection.reply(ticket, reply,
-          command instanceof ConnectionCommand.ClientReply ? session.replyMode : takeReplyMode());
-    });
-    if (command instanceof ConnectionCommand.Quit) {
-      connection.end();
-    }
-  }
-
   private ReplyMode takeReplyMode() {
     var mode = session.replyMode;
     if (mode == ReplyMode.SKIP) {
       session.replyMode = ReplyMode.ON;
     }
     return mode;
+  }
+
+  /**
+   * One command from its last byte to its reply. It owns all that the command holds, and {@link #answer} is its only
+   * way out: for a result, a refusal and an exception alike.
+   */
+  private final class Running extends CommandScope {
+    private static final long NO_TICKET = -1;
+
+    private final List<Bytes> words;
+    private final Command command;
+    private final CommandMeters.Calls calls;
+    private final InputHold.Part arguments;
+    private final ConnectionTerms terms;
+    /** A plain GET or SET makes nothing but its reply, and is too short to be timed. */
+    private final boolean isPlain;
+    private long startNanos;
+    private long ticket = NO_TICKET;
+    private ReplyMode mode;
+    private KeyOrder.Claim claim;
+    private int keys;
+    /** The memory for the reply that the command has got before it started. */
+    private long readBytes;
+    private boolean hasEnded;
+
+    Running(List<Bytes> words, Command command, CommandMeters.Calls calls, long startNanos) {
+      this.words = words;
+      this.command = command;
+      this.calls = calls;
+      this.startNanos = startNanos;
+      this.arguments = input.take(words);
+      this.isPlain = command instanceof DataCommand.Get || command instanceof DataCommand.Set;
+      this.terms = isPlain ? session.terms : session.terms.withMemory(Reservation.forWork(loop.memory()));
+    }
+
+    /** A command about the connection gets its ticket after it has run, because HELLO changes the form of its reply. */
+    void runAtOnce() {
+      if (command instanceof ConnectionCommand.ClientReply asked
+          && !(asked.mode() == ReplyMode.SKIP && session.replyMode == ReplyMode.OFF)) {
+        session.replyMode = asked.mode();
+      }
+      startNanos = loop.meters().start();
+      time.run(() -> runNow(this::run));
+      if (command instanceof ConnectionCommand.Quit) {
+        connection.end();
+      }
+    }
+
+    void submit() {
+      takeTicket();
+      keys = command.keys().size();
+      keysInProgress += keys;
+      loop.sample(command, terms.database());
+      if (CommandHandler.isAwaited(command)) {
+        awaited = this;
+      }
+      long read = command.access() == Access.WRITE ? 0 : replies.expected(command.keys());
+      claim = order.claim(command, terms.session().isPresent(), () -> start(read));
+      order.submit(claim);
+    }
+
+    private void takeTicket() {
+      ticket = pipeline.open(session.version());
+      mode = command instanceof ConnectionCommand.ClientReply ? session.replyMode : takeReplyMode();
+      if (command instanceof PubSubCommand.Subscribe) {
+        listener.confirmBy(ticket);
+      }
+    }
+
+    private void start(long read) {
+      if (read == 0) {
+        resume(this::run);
+        return;
+      }
+      replies.start(read, () -> {
+        readBytes = read;
+        resume(this::run);
+      }, () -> answer(OutcomeReplies.NO_ROOM));
+    }
+
+    /** A command that may wait for days leaves the memory for which other commands wait. */
+    private void run() {
+      if (awaited == this && isWaiting()) {
+        kept.charge(InputHold.bytesOf(words));
+        arguments.release();
+      }
+      loop.handler().run(words, command, connection, terms, this::answer);
+    }
+
+    @Override
+    public void resume(Runnable step) {
+      if (isPlain && !time.isUsedUp()) {
+        runNow(step);
+      } else {
+        time.submit(() -> runNow(step));
+      }
+    }
+
+    @Override
+    public void onFault(Throwable fault) {
+      if (fault instanceof NoRoomException full) {
+        answer(full.reply());
+        return;
+      }
+      LOG.error("the command {} of {} ended with an exception", calls.name(), session.address, fault);
+      answer(command.access() == Access.READ
+          ? ErrorCode.ERR.error("fault of the node: " + fault)
+          : ErrorCode.UNCERTAIN.error("fault of the node: " + fault + "; the command may be applied"));
+    }
+
+    /** Only the first reply counts. */
+    private void answer(RespValue reply) {
+      if (hasEnded) {
+        return;
+      }
+      hasEnded = true;
+      try {
+        release();
+        send(reply);
+      } catch (RuntimeException | StackOverflowError fault) {
+        connection.onFault(fault);
+      }
+    }
+
+    private void release() {
+      terms.memory().close();
+      replies.onRead(readBytes);
+      keysInProgress -= keys;
+      if (awaited == this) {
+        awaited = null;
+        kept.resize(0);
+      }
+      arguments.release();
+      connection.onReleased();
+    }
+
+    private void send(RespValue reply) {
+      if (ticket == NO_TICKET) {
+        takeTicket();
+      }
+      var wanted = mode == ReplyMode.ON ? reply : confirmations(reply);
+      var given = reply;
+      if (wanted == null) {
+        connection.skip(ticket);
+      } else {
+        boolean onlyReads = command.access() == Access.READ || command instanceof KeyspaceCommand.Keys;
+        given = connection.reply(ticket, wanted, onlyReads, readBytes);
+      }
+      loop.meters().record(calls, command, given,
+          BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
+      if (claim != null) {
+        claim.done();
+      }
+    }
+  }
+
+  /** What a client gets of a reply after CLIENT REPLY OFF or SKIP: the confirmations of channels; null for nothing. */
+  private static RespValue confirmations(RespValue reply) {
+    var parts = reply instanceof RespValue.Array ofTransaction ? ofTransaction.items() : List.of(reply);
+    var pushed = parts.stream().filter(part -> part instanceof RespValue.Several several
+        && several.replies().getFirst() instanceof RespValue.Push).toList();
+    return pushed.isEmpty() ? null : new RespValue.Several(pushed);
   }
 }

@@ -5,6 +5,7 @@ import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ServerCommand;
@@ -15,7 +16,7 @@ import java.util.function.Consumer;
 
 /** Runs the commands of the connections of one event loop. */
 public interface CommandHandler {
-  /** The commands on which later ones depend before they run. */
+  /** Some of the commands on which later ones depend before they run. */
   List<String> AWAITED = List.of("SELECT", "ACL", "CONFIG", "AUTH", "HELLO");
 
   /**
@@ -32,14 +33,20 @@ public interface CommandHandler {
   }
 
   /**
-   * Whether the next command of the connection waits for this one. A command may wait for an element. Or it may change
-   * the users, and the next one may be AUTH. In a transaction, it may also select a database or log in.
+   * Whether the next command of the connection is read only after the reply to this one. A command may wait for a long
+   * time. Or it may change the users or the terms of the connection after a wait, as WATCH and EXEC do. So the terms
+   * change only between two commands, in the order of the pipeline.
    */
   static boolean isAwaited(Command command) {
-    return BlockingCommand.waits(command) || command instanceof AclCommand.SetUser
-        || command instanceof AclCommand.DelUser
-        || command instanceof ServerCommand.ConfigSet || command instanceof TransactionCommand.Exec exec
-            && exec.commands().stream().anyMatch(words -> AWAITED.stream().anyMatch(words.getFirst()::isWord));
+    return mayWaitLong(command) || command instanceof AclCommand.SetUser || command instanceof AclCommand.DelUser
+        || command instanceof ServerCommand.ConfigSet || command instanceof TransactionCommand.Exec
+        || command instanceof TransactionCommand.Watch;
+  }
+
+  /** Whether the command waits for an element or for replicas, as long as its client wants. */
+  static boolean mayWaitLong(Command command) {
+    return BlockingCommand.waits(command) || command instanceof KeyspaceCommand.Wait
+        || command instanceof KeyspaceCommand.WaitAof;
   }
 
   /**

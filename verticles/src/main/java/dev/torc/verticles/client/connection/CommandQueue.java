@@ -5,6 +5,8 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.memory.NoRoomException;
+import dev.torc.verticles.client.memory.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,6 +14,8 @@ import java.util.List;
 final class CommandQueue {
   private static final int MOST_COMMANDS = 10_000;
   private static final long MOST_BYTES = 10 << 20;
+  /** The objects of an argument while it is queued, and those that EXEC makes of it. */
+  private static final long WORD_BYTES = 256;
   private static final Command OK = new Command.Answered(RespValue.OK);
   private static final Command QUEUED = new Command.Answered(RespValue.QUEUED);
   private static final Command NESTED = new Command.Refused("ERR MULTI calls can not be nested");
@@ -23,10 +27,16 @@ final class CommandQueue {
   private static final Command TOO_LARGE = new Command.Refused("ERR transaction too large, send it without MULTI "
       + "(redis-py: transaction=False)");
 
+  private final Reservation memory;
   /** Null outside of a transaction. */
   private List<List<Bytes>> commands;
   private long bytes;
   private boolean isAborted;
+
+  /** @param memory takes the commands. After EXEC, its owner makes it empty */
+  CommandQueue(Reservation memory) {
+    this.memory = memory;
+  }
 
   boolean isOpen() { return commands != null; }
 
@@ -62,21 +72,36 @@ final class CommandQueue {
 
   private Command end(Command command) {
     commands = null;
+    memory.resize(0);
     return command;
   }
 
   private Command add(List<Bytes> words, Command command, boolean isValid) {
     if (!isValid) {
-      isAborted = true;
-      return command;
+      return abort(command);
     }
-    words.forEach(word -> bytes += word.size());
+    long size = words.stream().mapToLong(Bytes::size).sum();
+    bytes += size;
     if (bytes > MOST_BYTES || commands.size() == MOST_COMMANDS) {
-      isAborted = true;
-      commands.clear();
-      return TOO_LARGE;
+      return abort(TOO_LARGE);
+    }
+    if (isAborted) {
+      return QUEUED;
+    }
+    try {
+      memory.charge(size + WORD_BYTES * words.size());
+    } catch (NoRoomException full) {
+      return abort(new Command.Refused(full.getMessage()));
     }
     commands.add(words);
     return QUEUED;
+  }
+
+  /** EXEC will run nothing, so the commands need not be kept. */
+  private Command abort(Command refusal) {
+    isAborted = true;
+    commands.clear();
+    memory.resize(0);
+    return refusal;
   }
 }

@@ -11,6 +11,8 @@ import java.util.Optional;
  * @param isUnrestricted whether the client may do everything, so that its commands need no check
  */
 public record Identity(User user, boolean isKnown, boolean isUnrestricted) {
+  static final Identity UNKNOWN = new Identity(UserTable.OPEN.defaultUser(), false);
+
   private Identity(User user, boolean isKnown) {
     this(user, isKnown, isKnown && user.isUnrestricted());
   }

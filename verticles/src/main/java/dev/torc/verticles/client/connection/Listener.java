@@ -8,7 +8,9 @@ import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
-import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.client.memory.SharedMessage;
+import dev.torc.verticles.loop.ByteBudget;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -20,17 +22,25 @@ import java.util.SequencedSet;
 
 /** The channels to which one client listens, and the messages that wait to be sent to it. */
 final class Listener {
-  /** A message takes about this much memory beside its text. */
-  private static final int EACH_BYTES = 64;
+  /** The entries of a name in the sets of the connection and of the node. */
+  private static final int NAME_BYTES = 320;
+
+  /** @param version that of the connection when the message came */
+  private record Waiting(SharedMessage message, RespVersion version) {}
 
   private final Channels channels;
   private final ClientConnection client;
   private final Map<Kind, SequencedSet<Bytes>> names = new EnumMap<>(Kind.class);
-  private final Deque<RespValue> messages = new ArrayDeque<>();
+  private final Reservation memory;
+  private final Deque<Waiting> messages = new ArrayDeque<>();
+  /** A large message that the socket sends without a copy; null if there is none. */
+  private SharedMessage sending;
   private long bytes;
   private long confirmation = -1;
 
-  Listener(Channels channels, ClientConnection client) {
+  /** @param memory takes the names */
+  Listener(Channels channels, ClientConnection client, Reservation memory) {
+    this.memory = memory;
     this.channels = channels;
     this.client = client;
     for (var kind : Kind.values()) {
@@ -38,7 +48,10 @@ final class Listener {
     }
   }
 
+  /** @throws NoRoomException if the connection may not keep all these names. It then listens to none of the new ones */
   RespValue listen(Kind kind, List<Bytes> wanted) {
+    memory.charge(
+        wanted.stream().filter(name -> !names.get(kind).contains(name)).distinct().mapToLong(Listener::bytesOf).sum());
     var replies = new ArrayList<RespValue>();
     for (var name : wanted) {
       if (names.get(kind).add(name)) {
@@ -55,6 +68,7 @@ final class Listener {
     for (var name : unwanted.isEmpty() ? List.copyOf(names.get(kind)) : unwanted) {
       if (names.get(kind).remove(name)) {
         channels.remove(kind, name, client);
+        memory.resize(memory.bytes() - bytesOf(name));
       }
       replies.add(Channels.push(kind, "unsubscribe", RespValue.bulk(name), RespValue.integer(count(kind))));
     }
@@ -68,6 +82,16 @@ final class Listener {
     for (var kind : Kind.values()) {
       ignore(kind, List.of());
     }
+  }
+
+  /** The connection has ended. */
+  void close() {
+    ignoreAll();
+    memory.close();
+    messages.forEach(waiting -> waiting.message.release());
+    messages.clear();
+    bytes = 0;
+    onSent();
   }
 
   /** As Redis counts: channels and patterns together, and shard channels apart. */
@@ -92,9 +116,22 @@ final class Listener {
     confirmation = ticket;
   }
 
-  void add(RespValue message) {
-    messages.add(message);
-    bytes += bytesOf(message);
+  void add(SharedMessage message, RespVersion version) {
+    messages.add(new Waiting(message, version));
+    bytes += message.bytes();
+  }
+
+  /** The size of the large message that the socket is sending; 0 if there is none. */
+  long sendingBytes() {
+    return sending == null ? 0 : sending.bytes();
+  }
+
+  /** The socket has taken all that was written. */
+  void onSent() {
+    if (sending != null) {
+      sending.release();
+      sending = null;
+    }
   }
 
   /** The memory of the messages that wait. */
@@ -103,19 +140,25 @@ final class Listener {
   }
 
   /** Writes messages until the buffer has enough. True if there was one. */
-  boolean drainTo(RespBuffer out, int enoughBytes, RespVersion version, ReplyPipeline replies) {
+  boolean drainTo(RespBuffer out, int enoughBytes, ReplyPipeline replies) {
     if (messages.isEmpty() || !replies.isWritten(confirmation)) {
       return false;
     }
-    while (!messages.isEmpty() && out.size() < enoughBytes) {
-      var message = messages.poll();
-      bytes -= bytesOf(message);
-      RespEncoder.encode(message, version, out);
+    while (!messages.isEmpty() && out.wholeSize() < enoughBytes) {
+      var next = messages.poll();
+      bytes -= next.message.bytes();
+      if (next.message.bytes() > ByteBudget.LARGE_BYTES) {
+        onSent();
+        sending = next.message;
+      } else {
+        next.message.release();
+      }
+      RespEncoder.encode(next.message.value(), next.version, out);
     }
     return true;
   }
 
-  private static long bytesOf(RespValue message) {
-    return EACH_BYTES + ReplyHold.bytesOf(message);
+  private static long bytesOf(Bytes name) {
+    return NAME_BYTES + name.size();
   }
 }

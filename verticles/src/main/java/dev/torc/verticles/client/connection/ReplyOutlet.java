@@ -4,6 +4,8 @@ import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.verticles.loop.SocketWrites;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.net.NetSocket;
+import java.util.ArrayDeque;
+import java.util.Deque;
 
 /**
  * Passes encoded replies to a socket. Large replies are passed in pieces as the client reads them, because the socket
@@ -15,7 +17,8 @@ final class ReplyOutlet {
   private final NetSocket socket;
   private final ClientSocket client;
   private final Runnable onSent;
-  private byte[] current = new byte[0];
+  private final Deque<byte[]> waiting = new ArrayDeque<>(0);
+  /** The bytes of the first waiting array that the socket has. */
   private int at;
   private long unsentBytes;
   private long movedNanos;
@@ -30,7 +33,7 @@ final class ReplyOutlet {
 
   /** Whether the next bytes may be passed to the socket. */
   boolean isFree() {
-    return at == current.length && !socket.writeQueueFull();
+    return waiting.isEmpty() && !socket.writeQueueFull();
   }
 
   /** Bytes that were passed to the socket and not sent. */
@@ -52,26 +55,29 @@ final class ReplyOutlet {
     if (unsentBytes == 0) {
       movedNanos = SystemClock.nanos();
     }
-    unsentBytes += replies.size();
-    if (replies.size() <= PIECE_BYTES) {
+    unsentBytes += replies.wholeSize();
+    var pieces = replies.takePieces();
+    if (pieces.isEmpty() && replies.size() <= PIECE_BYTES) {
       send(replies.array(), 0, replies.size());
       replies.clear();
       return;
     }
-    current = replies.take();
-    at = 0;
+    waiting.addAll(pieces);
+    waiting.add(replies.take());
     pump();
   }
 
   private void pump() {
-    while (at < current.length && !socket.writeQueueFull()) {
-      int length = Math.min(PIECE_BYTES, current.length - at);
+    while (!waiting.isEmpty() && !socket.writeQueueFull()) {
+      var current = waiting.peek();
+      int from = at;
+      int length = Math.min(PIECE_BYTES, current.length - from);
       at += length;
-      send(current, at - length, length);
-    }
-    if (at == current.length && current.length > 0) {
-      current = new byte[0];
-      at = 0;
+      if (at == current.length) {
+        waiting.poll();
+        at = 0;
+      }
+      send(current, from, length);
     }
     onSent.run();
   }

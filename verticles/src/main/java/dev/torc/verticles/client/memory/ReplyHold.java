@@ -19,6 +19,8 @@ public final class ReplyHold {
 
   /** A value that is read may be here twice, because a peer sends it or gets it as a repair. */
   private static final long COPIES = 2;
+  /** An item of an array: its object, and the reference to it. */
+  public static final long ITEM_BYTES = 24;
 
   private final ByteBudget budget;
   private final ByteBudget.Share share;
@@ -47,15 +49,56 @@ public final class ReplyHold {
   public static long bytesOf(RespValue reply) {
     return switch (reply) {
       case RespValue.Bulk bulk -> bulk.bytes().size();
-      case RespValue.Array array -> array.items().stream().mapToLong(ReplyHold::bytesOf).sum();
       case RespValue.Encoded encoded -> encoded.bytes().size();
-      case RespValue.Push push -> push.items().stream().mapToLong(ReplyHold::bytesOf).sum();
-      case RespValue.Several several -> several.replies().stream().mapToLong(ReplyHold::bytesOf).sum();
-      case RespValue.SetReply set -> set.items().stream().mapToLong(ReplyHold::bytesOf).sum();
-      case RespValue.Pairs pairs -> pairs.firstsAndSeconds().stream().mapToLong(ReplyHold::bytesOf).sum();
-      case RespValue.MapReply map -> map.keysAndValues().stream().mapToLong(ReplyHold::bytesOf).sum();
-      default -> 0;
+      case RespValue.Verbatim text -> text.bytes().size();
+      case RespValue.Simple simple -> simple.text().length();
+      case RespValue.Error error -> error.text().length();
+      case RespValue.BigNumber number -> number.digits().length();
+      default -> {
+        var items = items(reply);
+        long bytes = 0;
+        for (int i = 0; i < items.size(); i++) {
+          bytes += bytesOf(items.get(i));
+        }
+        yield bytes;
+      }
     };
+  }
+
+  /** The memory of the objects of a reply, without its texts. */
+  public static long overheadOf(RespValue reply) {
+    if (reply instanceof RespValue.Bulk || reply == RespValue.OK) {
+      return 0;
+    }
+    var items = items(reply);
+    long bytes = ITEM_BYTES * items.size();
+    for (int i = 0; i < items.size(); i++) {
+      bytes += overheadOf(items.get(i));
+    }
+    return bytes;
+  }
+
+  private static List<RespValue> items(RespValue reply) {
+    return switch (reply) {
+      case RespValue.Array array -> array.items();
+      case RespValue.Push push -> push.items();
+      case RespValue.Several several -> several.replies();
+      case RespValue.SetReply set -> set.items();
+      case RespValue.Pairs pairs -> pairs.firstsAndSeconds();
+      case RespValue.MapReply map -> map.keysAndValues();
+      default -> List.of();
+    };
+  }
+
+  /**
+   * Whether there is room for a large reply whose size was not known before. Such replies may exceed the limit, because
+   * they exist already. Once the other connections hold a multiple of the limit, there is no room.
+   *
+   * @param times that multiple
+   * @param overheadBytes that of the connection's earlier replies. Its limit for unread replies counts only their texts
+   */
+  public boolean admits(int times, long overheadBytes) {
+    return share.othersHeld() + overheadBytes <= times * budget.limitBytes();
   }
 
   /**

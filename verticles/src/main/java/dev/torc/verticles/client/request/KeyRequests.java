@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -192,7 +193,7 @@ public final class KeyRequests {
     }
   }
 
-  /** Sends all requests at once, and gives one reply. They are either all reads or all writes. */
+  /** Sends all requests, and gives one reply. They are either all reads or all writes. */
   public void sendAll(List<? extends Request> requests, ConnectionTerms by, Consumer<RespValue> reply,
       Function<Outcome[], RespValue> made) {
     boolean writes = !(requests.getFirst() instanceof Request.Read);
@@ -200,19 +201,42 @@ public final class KeyRequests {
         outcomes -> reply.accept(OutcomeReplies.error(outcomes, writes).orElseGet(() -> made.apply(outcomes))));
   }
 
-  /** Sends all requests at once. When the last one has ended, the outcomes follow in the order of the requests. */
+  /**
+   * Sends all requests. When the last one has ended, the outcomes follow in the order of the requests. The values in
+   * them count against the memory of the command.
+   */
   public void gather(List<? extends Request> requests, ConnectionTerms by, Consumer<Outcome[]> whole) {
-    var gather = new Gather(requests.size(), outcomes -> {
-      for (int i = 0; i < outcomes.length; i++) {
-        learn(requests.get(i), outcomes[i], by.writes());
+    var outcomes = new Outcome[requests.size()];
+    sendEach(requests, by, (outcome, place) -> {
+      if (outcome instanceof Outcome.Found found) {
+        by.memory().charge(found.record().valueBytes());
       }
-      whole.accept(outcomes);
-    });
-    if (by.session().isPresent()) {
-      sessions.sendAll(requests, by.session().get(), gather::onOutcome);
-    } else {
-      shell.requestAll(requests, gather::onOutcome);
-    }
+      outcomes[place] = outcome;
+    }, () -> whole.accept(outcomes));
+  }
+
+  /**
+   * Reads keys for a command that needs only a fact about each. So their values are not kept.
+   *
+   * @param reply gets the first error
+   * @param then gets the facts, in the order of the keys
+   */
+  public <T> void readFacts(List<Bytes> keys, ConnectionTerms by, Function<Outcome.Found, T> fact,
+      Consumer<RespValue> reply, Consumer<List<T>> then) {
+    var facts = new Facts<>(keys.size(), fact, reply, then);
+    sendEach(keys.stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, facts::onEnd);
+  }
+
+  private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
+      Runnable end) {
+    InParts.send(requests,
+        by.session().isEmpty()
+            ? shell::requestAll
+            : (part, outcomes) -> sessions.sendAll(part, by.session().get(), outcomes),
+        memory, (outcome, place) -> {
+          learn(requests.get(place), outcome, by.writes());
+          each.accept(outcome, place);
+        }, end);
   }
 
   private void learn(Request request, Outcome outcome, RecentWrites writes) {

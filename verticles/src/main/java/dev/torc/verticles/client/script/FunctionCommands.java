@@ -134,9 +134,9 @@ final class FunctionCommands {
       if (stored.equals(functions.known().stored())) {
         next.accept(Optional.empty());
       } else {
-        threads.submit(() -> {
+        threads.submit(context, () -> {
           functions.learn(stored, maxBytes);
-          context.runOnContext(nothing -> next.accept(Optional.empty()));
+          return () -> next.accept(Optional.empty());
         }, () -> next.accept(Optional.of(BUSY)));
       }
     });
@@ -152,14 +152,14 @@ final class FunctionCommands {
 
   private void change(UnaryOperator<FunctionLibraries> edit, Supplier<RespValue> done, Consumer<RespValue> reply,
       int attempts) {
-    refresh(error -> error.ifPresentOrElse(reply, () -> threads.submit(() -> {
+    refresh(error -> error.ifPresentOrElse(reply, () -> threads.submit(context, () -> {
       var before = functions.known();
       try {
         var stored = dump(edit.apply(before.libraries()));
-        context.runOnContext(nothing -> store(before.stored(), stored, reply, done,
-            () -> change(edit, done, reply, attempts - 1), attempts));
+        return () -> store(before.stored(), stored, reply, done,
+            () -> change(edit, done, reply, attempts - 1), attempts);
       } catch (ScriptException | IllegalArgumentException refused) {
-        context.runOnContext(nothing -> reply.accept(RespValue.error(refused.getMessage())));
+        return () -> reply.accept(RespValue.error(refused.getMessage()));
       }
     }, () -> reply.accept(BUSY))));
   }

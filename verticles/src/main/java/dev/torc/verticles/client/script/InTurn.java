@@ -1,5 +1,7 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.verticles.loop.CommandScope;
+
 /** Does several things on an event loop, one after the other. Each may end at once or later. */
 final class InTurn {
   /** One of the things. */
@@ -25,12 +27,13 @@ final class InTurn {
     for (int place = first; place < count; place++) {
       int following = place + 1;
       State[] state = {State.RUNNING};
-      step.run(place, () -> {
+      int current = place;
+      CommandScope.current().resume(() -> step.run(current, () -> {
         if (state[0] == State.WAITING) {
           run(following, count, step, end);
         }
         state[0] = State.ENDED;
-      });
+      }));
       if (state[0] == State.RUNNING) {
         state[0] = State.WAITING;
         return;

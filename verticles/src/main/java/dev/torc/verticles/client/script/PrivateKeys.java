@@ -30,6 +30,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.client.connection.WatchedKey;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.loop.Requests;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +40,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.ToIntFunction;
@@ -56,7 +59,9 @@ import java.util.stream.Stream;
  * it is missing here, the program continues with what is known of it. So one run finds many of them ({@link #lacks}).
  * The same holds for keys that the program has not declared. Parts of collections are read, but not locked.
  */
-final class PrivateKeys implements Requests {
+final class PrivateKeys implements Requests, AutoCloseable {
+  /** The objects of the copy of a key. */
+  private static final long COPY_BYTES = 400;
   private static final int MOST_MOVED = 1_000;
   /** A program that takes some elements from an end often takes more, and so do those behind it. */
   private static final int LEAST_READ = 16;
@@ -94,12 +99,15 @@ final class PrivateKeys implements Requests {
   private final SequencedSet<Key> lackedElements = new LinkedHashSet<>();
   private final SequencedSet<Key> lackedKeys = new LinkedHashSet<>();
   private final SequencedSet<ProgramInput.Part> lackedParts = new LinkedHashSet<>();
+  private final Set<Key> writtenKeys = new TreeSet<>();
   private final long wallMillis;
   /** What each key held before the programs. */
   private final Map<Key, StoredRecord> found = new TreeMap<>();
   /** The program that runs now. */
   private Program program;
   private RandomGenerator random;
+  /** What each program has made. The copies keep it until all programs have ended. */
+  private final List<Reservation> memory = new ArrayList<>();
   private int pushed;
   /** The random number of the first push. All others have it too, so that their order is that of the commands. */
   private long firstPush;
@@ -118,11 +126,26 @@ final class PrivateKeys implements Requests {
     this.wallMillis = wallMillis;
   }
 
-  /** From here on, {@link #undo} takes back all writes. */
-  void begin(Program next) {
+  /**
+   * From here on, {@link #undo} takes back all writes.
+   *
+   * @param made takes what the program writes. It is closed with the copies
+   */
+  void begin(Program next, Reservation made) {
+    memory.add(made);
     program = next;
     random = new SplittableRandom(next.seed());
     copies.begin();
+  }
+
+  /** That of the program that runs now. */
+  Reservation memory() {
+    return memory.getLast();
+  }
+
+  @Override
+  public void close() {
+    memory.forEach(Reservation::close);
   }
 
   void undo() {
@@ -228,6 +251,7 @@ final class PrivateKeys implements Requests {
           || program.keys().getFirst().slot() != asked.slot()) {
         throw new UndeclaredKey(asked);
       }
+      memory().charge(COPY_BYTES + asked.bytes().size());
       lackedKeys.add(asked);
       copies.add(asked, StoredRecord.EMPTY);
     }
@@ -235,7 +259,9 @@ final class PrivateKeys implements Requests {
   }
 
   private void set(Key key, Content content) {
-    record(key);
+    long before = record(key).valueBytes();
+    // A new value of a key replaces the one that a program has written before, but not the one that the key held.
+    memory().charge(Math.max(0, content.value().size() - (writtenKeys.add(key) ? 0 : before)));
     if (!key.isElement() && !content.isCollection()) {
       copyWhatWasRead(key);
     }
@@ -283,6 +309,7 @@ final class PrivateKeys implements Requests {
   private StoredRecord element(Key collection, Bytes id) {
     var key = collection.element(id);
     if (!copies.contains(key)) {
+      memory().charge(COPY_BYTES + key.bytes().size());
       lackedElements.add(key);
       copies.add(key, seen.getOrDefault(key, StoredRecord.EMPTY));
     }

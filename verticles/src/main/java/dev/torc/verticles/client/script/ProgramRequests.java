@@ -56,7 +56,7 @@ final class ProgramRequests {
   private void send(Program program, boolean usesElements, ConnectionTerms by,
       BiConsumer<RespValue, List<ProgramReply.Message>> reply) {
     if (program.keys().isEmpty()) {
-      threads.run(program, result -> context.runOnContext(nothing -> onResult(program, result, by, reply)));
+      threads.run(program, context, result -> onResult(program, result, by, reply));
       return;
     }
     if (requests.format() < Change.Run.FORMAT) {

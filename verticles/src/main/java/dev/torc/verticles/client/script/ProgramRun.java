@@ -8,8 +8,11 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.client.request.ProgramReply;
+import dev.torc.verticles.loop.NodeMemory;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,11 +30,16 @@ final class ProgramRun implements KeyEvents {
   private final List<KeyEvent> events = new ArrayList<>();
   private final List<ProgramReply.Message> messages = new ArrayList<>();
   private final int maxBytes;
+  private final NodeMemory memory;
+  private final long mostBytes;
   private long messageBytes;
   private int firstEvent;
   private int firstMessage;
 
-  ProgramRun(PrivateKeys keys, NodeState node) {
+  /** @param mostBytes limits each kind of memory that the program uses, below the limits of the node */
+  ProgramRun(PrivateKeys keys, NodeState node, long mostBytes) {
+    this.memory = node.memory();
+    this.mostBytes = mostBytes;
     this.keys = keys;
     this.isOn = node.notifications().isOn();
     this.commands = KeyCommands.over(keys, node, this);
@@ -54,8 +62,25 @@ final class ProgramRun implements KeyEvents {
   /** @param command one of those that {@link KeyCommands#accepts} names */
   RespValue run(Command command, ConnectionTerms terms) {
     var reply = new ArrayList<RespValue>(1);
-    commands.run(command, terms, reply::add);
+    try (var work = Reservation.forWork(memory, mostBytes)) {
+      commands.run(command, terms.withMemory(work), reply::add);
+    }
     return reply.getFirst();
+  }
+
+  /** Counts the reply of a step. It is encoded when the program has ended, and that is a second copy. */
+  RespValue keep(RespValue reply) {
+    keys.memory().charge(2 * ReplyHold.bytesOf(reply) + ReplyHold.overheadOf(reply));
+    return reply;
+  }
+
+  long mostBytes() {
+    return mostBytes;
+  }
+
+  /** The greatest size of an argument. */
+  int maxBytes() {
+    return maxBytes;
   }
 
   /** One message between nodes carries all that the scripts of a program publish. */
@@ -81,6 +106,7 @@ final class ProgramRun implements KeyEvents {
 
   @Override
   public void send(KeyEvent event) {
+    keys.memory().charge(MESSAGE_BYTES);
     events.add(event);
   }
 }

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.message.ProgramInput;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.Key;
@@ -19,6 +19,8 @@ import dev.torc.script.host.End;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.memory.NoRoomException;
+import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.request.Levels;
 import dev.torc.verticles.client.request.ProgramReply;
 import dev.torc.verticles.time.SystemClock;
@@ -38,6 +40,10 @@ final class ProgramRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramRunner.class);
   /** One message carries what all programs of a batch write. Their clients wait for it. */
   private static final long MOST_WRITTEN_TOGETHER = 256 << 10;
+  private static final long REPEATED_BYTES = 4 << 20;
+  private static final RespValue NOT_REPEATED = ErrorCode.TRYAGAIN.error("the node that ran the script or transaction "
+      + "gave no answer, and another node takes over only those that need up to " + REPEATED_BYTES
+      + " bytes of memory; nothing was written");
   private static final ScriptResult TOO_LATE = new ScriptResult(End.TIME, ErrorCode.ERR.error(
       "the scripts of the transaction ran too long together and were stopped; none of its commands was applied"));
 
@@ -100,17 +106,22 @@ final class ProgramRunner {
    * Runs programs one after the other. Only the first one may be slow or write much. If the batch reaches a limit, the
    * next programs are left out, and later run without this one.
    */
-  ProgramResult run(List<Program> programs, ProgramInput input, long wallMillis, long firstNanos, long batchNanos) {
-    var keys = new PrivateKeys(input, wallMillis);
+  ProgramResult run(Effect.RunOnKeys batch, long firstNanos, long batchNanos) {
+    try (var keys = new PrivateKeys(batch.input(), batch.wallMillis())) {
+      return run(batch, keys, firstNanos, batchNanos);
+    }
+  }
+
+  private ProgramResult run(Effect.RunOnKeys batch, PrivateKeys keys, long firstNanos, long batchNanos) {
     var done = new ArrayList<ProgramResult.Done>();
     long endNanos = SystemClock.nanos() + batchNanos;
-    for (var program : programs) {
+    for (var program : batch.programs()) {
       boolean isFirst = done.isEmpty();
       long leftNanos = isFirst ? firstNanos : endNanos - SystemClock.nanos();
       if (leftNanos <= 0 || !isFirst && keys.writtenBytes() > MOST_WRITTEN_TOGETHER) {
         break;
       }
-      var ended = run(program, keys, leftNanos);
+      var ended = run(Program.decode(program), batch.repeated().contains(program), keys, leftNanos);
       if (ended.isOverLimit() && !isFirst) {
         break;
       }
@@ -124,27 +135,36 @@ final class ProgramRunner {
     return levels.strong(key.bytes()).replicas();
   }
 
-  /** A program that fails leaves the others of its batch alone. */
-  Ended run(Program program, PrivateKeys keys, long mostNanos) {
-    keys.begin(program);
-    var ended = start(program, keys, mostNanos);
+  /**
+   * A program that fails leaves the others of its batch alone.
+   *
+   * @param isRepeated whether another replica has got the program and has not answered. The program may have ended that
+   *   replica. So it gets so little memory here that it cannot end this one
+   */
+  Ended run(Program program, boolean isRepeated, PrivateKeys keys, long mostNanos) {
+    long mostBytes = isRepeated ? REPEATED_BYTES : Long.MAX_VALUE;
+    keys.begin(program, Reservation.forWork(node.memory(), mostBytes));
+    var ended = start(program, new ProgramRun(keys, node, mostBytes), keys, mostNanos);
     if (!ended.isApplied()) {
       keys.undo();
     }
     return ended;
   }
 
-  private Ended start(Program program, PrivateKeys keys, long mostNanos) {
+  private Ended start(Program program, ProgramRun run, PrivateKeys keys, long mostNanos) {
     try {
       if (!program.watched().entrySet().stream().allMatch(seen -> keys.isUnchanged(seen.getKey(), seen.getValue()))) {
         return Ended.without(RespValue.NIL_ARRAY, program);
       }
-      return run(program, new ProgramRun(keys, node), keys, SystemClock.nanos() + mostNanos);
+      return run(program, run, keys, SystemClock.nanos() + mostNanos);
     } catch (PrivateKeys.UndeclaredKey undeclared) {
       return new Ended(new ChangeResult.Lacks(undeclared.key()), false, false);
     } catch (PrivateKeys.Undeclared part) {
       return new Ended(new ChangeResult.Lacks(program.keys().getFirst()), false, false);
-    } catch (RuntimeException fault) {
+    } catch (NoRoomException full) {
+      var error = isRepeated(run) ? NOT_REPEATED : RespValue.error(full.getMessage() + "; nothing was written");
+      return new Ended(Ended.encoded(error, List.of(), List.of(), program), false, true);
+    } catch (RuntimeException | StackOverflowError fault) {
       if (keys.isComplete()) {
         LOG.error("a script or transaction ended with a fault of this node, and wrote nothing", fault);
       }
@@ -164,7 +184,7 @@ final class ProgramRunner {
       switch (step) {
         case Program.Words words -> {
           var command = parser.parse(words.words());
-          replies.add(run(command, terms, run));
+          replies.add(run.keep(run(command, terms, run)));
           terms = KeyCommands.after(command, terms);
         }
         case Program.Script script -> {
@@ -173,7 +193,10 @@ final class ProgramRunner {
             var error = program.isTransaction() ? TOO_LATE.reply() : ended.reply();
             return new Ended(Ended.encoded(error, List.of(), List.of(), program), false, isOver(endNanos));
           }
-          replies.add(ended.reply());
+          if (ended.end() == End.MEMORY && isRepeated(run)) {
+            return Ended.without(NOT_REPEATED, program);
+          }
+          replies.add(run.keep(ended.reply()));
         }
         case Program.Later later -> replies.add(RespValue.NIL);
       }
@@ -190,6 +213,10 @@ final class ProgramRunner {
     } catch (PrivateKeys.Undeclared part) {
       return RespValue.NIL;
     }
+  }
+
+  private static boolean isRepeated(ProgramRun run) {
+    return run.mostBytes() == REPEATED_BYTES;
   }
 
   private static boolean isOver(long endNanos) {
@@ -209,7 +236,8 @@ final class ProgramRunner {
       }
       BooleanSupplier mustEnd = () -> isOver(endNanos) || startNanos - killedNanos < 0;
       var host = new RunningScript(run, place, parser, terms, user.get(), script.isReadOnly(), mustEnd);
-      var input = new ScriptInput(script.keys(), script.arguments(), ScriptInput.FIRST_SEED, scriptBytes);
+      var input = new ScriptInput(script.keys(), script.arguments(), ScriptInput.FIRST_SEED,
+          Math.min(scriptBytes, run.mostBytes()));
       var ended = script.function().size() == 0
           ? scripts.add(script.text()).script().run(input, host)
           : functions.find(script.text()).call(script.function().text(), input, host);

@@ -6,11 +6,14 @@ import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.ProgramInput;
 import dev.torc.cluster.message.ProgramResult;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.Programs;
 import dev.torc.verticles.time.SystemClock;
+import io.vertx.core.Context;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +22,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Runs scripts and transactions in as many threads as the cores and the heap have room for. */
 public final class ProgramThreads implements Programs {
@@ -52,6 +56,15 @@ public final class ProgramThreads implements Programs {
    */
   @Override
   public void run(ChangeBatch changes, Consumer<List<ChangeBatch.Applied>> done) {
+    run(changes, List.of(), done);
+  }
+
+  @Override
+  public void run(Effect.Run run, Consumer<List<ChangeBatch.Applied>> done) {
+    run(run.changes(), run.repeated(), done);
+  }
+
+  private void run(ChangeBatch changes, List<Bytes> repeated, Consumer<List<ChangeBatch.Applied>> done) {
     submit(() -> {
       long endNanos = SystemClock.nanos() + 1_000_000 * BATCH_MILLIS;
       done.accept(changes.apply((encoded, current, place) -> {
@@ -60,9 +73,10 @@ public final class ProgramThreads implements Programs {
         if (leftNanos <= 0) {
           return Optional.empty();
         }
-        var keys = new PrivateKeys(ProgramInput.of(program.keys(), List.of(current)), changes.wallMillis());
-        var ended = runner.run(program, keys, leftNanos);
-        return place > 0 && ended.isOverLimit() ? Optional.empty() : Optional.of(applied(ended, keys));
+        try (var keys = new PrivateKeys(ProgramInput.of(program.keys(), List.of(current)), changes.wallMillis())) {
+          var ended = runner.run(program, repeated.contains(encoded), keys, leftNanos);
+          return place > 0 && ended.isOverLimit() ? Optional.empty() : Optional.of(applied(ended, keys));
+        }
       }));
     }, () -> done.accept(
         changes.apply((encoded, current, place) -> Optional
@@ -84,22 +98,43 @@ public final class ProgramThreads implements Programs {
   public void run(Effect.RunOnKeys effect, Consumer<ProgramResult> done) {
     var first = Program.decode(effect.programs().getFirst());
     submit(
-        () -> done.accept(runner.run(effect.programs().stream().map(Program::decode).toList(), effect.input(),
-            effect.wallMillis(), mostNanos(first), 1_000_000 * BATCH_MILLIS)),
+        () -> done.accept(runner.run(effect, mostNanos(first), 1_000_000 * BATCH_MILLIS)),
         () -> done.accept(new ProgramResult.Ran(Collections.nCopies(effect.input().keys().size(), Optional.empty()),
             List.of(new ProgramResult.Done(refused(first), false)))));
   }
 
-  /** Runs a script that declares no key. */
-  void run(Program program, Consumer<ChangeResult> result) {
-    submit(() -> {
-      var keys = new PrivateKeys(ProgramInput.of(List.of(), List.of()), SystemClock.wallMillis());
-      result.accept(runner.run(program, keys, mostNanos(program)).result());
+  /**
+   * Runs a script that declares no key.
+   *
+   * @param result called on the event loop
+   */
+  void run(Program program, Context loop, Consumer<ChangeResult> result) {
+    submit(loop, () -> {
+      try (var keys = new PrivateKeys(ProgramInput.of(List.of(), List.of()), SystemClock.wallMillis())) {
+        var ended = runner.run(program, false, keys, mostNanos(program));
+        return () -> result.accept(ended.result());
+      }
     }, () -> result.accept(refused(program)));
   }
 
-  /** Runs a task that is too long for an event loop. */
-  void submit(Runnable task, Runnable refused) {
+  /**
+   * Runs a step of the current command that is too long for an event loop. An exception ends the command.
+   *
+   * @param step returns the next step, which runs on the event loop
+   */
+  void submit(Context loop, Supplier<Runnable> step, Runnable refused) {
+    var command = CommandScope.current();
+    var back = CommandScope.backOn(loop);
+    submit(() -> {
+      try {
+        back.execute(step.get());
+      } catch (RuntimeException | StackOverflowError fault) {
+        back.execute(() -> command.onFault(fault));
+      }
+    }, refused);
+  }
+
+  private void submit(Runnable task, Runnable refused) {
     try {
       threads.execute(task);
     } catch (RejectedExecutionException full) {

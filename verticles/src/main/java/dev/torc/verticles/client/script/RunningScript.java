@@ -3,6 +3,7 @@ package dev.torc.verticles.client.script;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.table.CommandParser;
@@ -60,6 +61,9 @@ final class RunningScript implements ScriptHost {
     }
     if (isReadOnly && spec.flags().contains("write")) {
       return RespValue.error(Errors.SCRIPT_READ_ONLY);
+    }
+    if (words.stream().anyMatch(word -> word.size() > run.maxBytes())) {
+      return ErrorCode.ERR.error("an argument has more than " + run.maxBytes() + " bytes (client.max-bulk)");
     }
     var denial = user.denial(spec, words);
     if (denial.isPresent()) {

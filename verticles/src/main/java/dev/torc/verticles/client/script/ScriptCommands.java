@@ -49,14 +49,14 @@ public final class ScriptCommands implements CommandHandler {
     this.requests = requests;
     this.levels = node.levels();
     this.threads = threads;
-    this.scripts = new StoredScripts(scripts, threads, requests, context);
+    this.scripts = new StoredScripts(scripts, threads, requests, node.memory(), context);
     this.functions = new FunctionCommands(threads.functions(), threads, requests, context,
         node.config().client().maxBulkBytes());
     this.calls = new ScriptCalls(this.scripts, functions);
     this.programs = new ProgramRequests(requests, KeyCommands.over(requests, node, node.notifications()), threads,
         context, node.config());
     this.transactions = new Transactions(this, new CommandParser(node.config().client().maxKeyBytes()),
-        new Watches(requests, levels), programs, calls);
+        new Watches(requests, levels, node.memory()), programs, calls);
   }
 
   /** At the level STRONG, a command on a collection is a transaction of its own. */
@@ -105,7 +105,7 @@ public final class ScriptCommands implements CommandHandler {
   }
 
   private void call(Command call, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
-    calls.find(call, connection.session().identity().user().name(), script -> send(script, call, connection, by, reply),
+    calls.find(call, by.identity().user().name(), script -> send(script, call, connection, by, reply),
         reply);
   }
 
@@ -113,7 +113,7 @@ public final class ScriptCommands implements CommandHandler {
   private void send(Program.Step step, Command command, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
     var keys = List.copyOf(new TreeSet<>(command.keys().stream().map(by::key).toList()));
-    programs.send(new Program(connection.session().version(), by.database(), keys, false, List.of(step), Map.of(),
+    programs.send(new Program(by.version(), by.database(), keys, false, List.of(step), Map.of(),
         by.session().isPresent()), by, (answer, messages) -> {
           messages.forEach(message -> run(message.publish(), connection, by, receivers -> {}));
           reply.accept(answer);

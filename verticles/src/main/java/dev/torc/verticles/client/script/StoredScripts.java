@@ -13,9 +13,11 @@ import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptException;
 import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.request.Facts;
+import dev.torc.verticles.client.request.InParts;
+import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -36,15 +38,18 @@ final class StoredScripts {
   private static final Key MARK = Key.of(Key.LAST_DATABASE, Bytes.of("scripts"));
   private static final RespValue TOO_OLD = OutcomeReplies.needsFormat("SCRIPT LOAD and SCRIPT FLUSH",
       Change.Run.FORMAT);
+  private static final int SHA_BYTES = 40;
   private static final RespValue NO_SCRIPT = RespValue.error(Errors.NO_SCRIPT);
 
   private final Scripts scripts;
   private final ProgramThreads threads;
   private final Requests requests;
+  private final NodeMemory memory;
   private final Context context;
 
   /** @param context the event loop */
-  StoredScripts(Scripts scripts, ProgramThreads threads, Requests requests, Context context) {
+  StoredScripts(Scripts scripts, ProgramThreads threads, Requests requests, NodeMemory memory, Context context) {
+    this.memory = memory;
     this.scripts = scripts;
     this.threads = threads;
     this.requests = requests;
@@ -53,12 +58,12 @@ final class StoredScripts {
 
   /** Adds the script to the cache of this node. */
   void compile(Bytes text, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
-    threads.submit(() -> {
+    threads.submit(context, () -> {
       try {
         var known = scripts.add(text);
-        context.runOnContext(nothing -> next.accept(known));
+        return () -> next.accept(known);
       } catch (ScriptException noScript) {
-        context.runOnContext(nothing -> failed.accept(RespValue.error(noScript.getMessage())));
+        return () -> failed.accept(RespValue.error(noScript.getMessage()));
       }
     }, () -> failed.accept(ErrorCode.BUSY.error("too many scripts are waiting")));
   }
@@ -67,7 +72,7 @@ final class StoredScripts {
     var known = scripts.find(sha);
     if (known.isPresent()) {
       next.accept(known.get());
-    } else if (isTooOld()) {
+    } else if (isTooOld() || sha.size() != SHA_BYTES) {
       failed.accept(NO_SCRIPT);
     } else {
       requests.request(read(sha), outcome -> {
@@ -97,23 +102,20 @@ final class StoredScripts {
   void exists(List<Bytes> shas, Consumer<RespValue> reply) {
     var exist = new RespValue[shas.size()];
     Arrays.setAll(exist, place -> scripts.find(shas.get(place)).isPresent() ? RespValue.ONE : RespValue.ZERO);
-    var places = IntStream.range(0, exist.length).filter(place -> exist[place] == RespValue.ZERO).toArray();
+    var places = IntStream.range(0, exist.length)
+        .filter(place -> exist[place] == RespValue.ZERO && shas.get(place).size() == SHA_BYTES).toArray();
     if (places.length == 0 || isTooOld()) {
       reply.accept(RespValue.array(exist));
       return;
     }
-    int[] open = {places.length};
-    var failed = new ArrayList<Outcome>();
-    requests.requestAll(IntStream.of(places).mapToObj(place -> read(shas.get(place))).toList(), (outcome, number) -> {
-      if (!(outcome instanceof Outcome.Found found)) {
-        failed.add(outcome);
-      } else if (text(found).isPresent()) {
-        exist[places[number]] = RespValue.ONE;
+    var stored = new Facts<>(places.length, found -> text(found).isPresent(), reply, found -> {
+      for (int i = 0; i < places.length; i++) {
+        exist[places[i]] = found.get(i) ? RespValue.ONE : RespValue.ZERO;
       }
-      if (--open[0] == 0) {
-        reply.accept(failed.isEmpty() ? RespValue.array(exist) : OutcomeReplies.error(failed.getFirst()));
-      }
+      reply.accept(RespValue.array(exist));
     });
+    InParts.send(IntStream.of(places).mapToObj(place -> read(shas.get(place))).toList(), requests::requestAll, memory,
+        stored::onOutcome, stored::onEnd);
   }
 
   void flush(Consumer<RespValue> reply) {

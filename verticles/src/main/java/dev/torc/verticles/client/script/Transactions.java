@@ -6,6 +6,7 @@ import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.PubSubCommand;
@@ -24,6 +25,8 @@ import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.client.connection.WatchedKey;
+import dev.torc.verticles.client.memory.NoRoomException;
+import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.request.ProgramReply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,23 +62,18 @@ final class Transactions {
     switch (command) {
       case TransactionCommand.Exec exec -> exec(exec, connection, by, reply);
       case TransactionCommand.Watch watch ->
-        watches.watch(watch.keys().stream().map(by::key).toList(), connection.session(), reply);
-      case TransactionCommand.Discard discard -> forget(connection, reply);
-      case TransactionCommand.Unwatch unwatch -> forget(connection, reply);
+        watches.watch(watch.keys().stream().map(by::key).toList(), by.watched(), connection.session()::watch, reply);
+      // The connection has dropped its watched keys at the place of the command.
+      case TransactionCommand.Discard discard -> reply.accept(RespValue.OK);
+      case TransactionCommand.Unwatch unwatch -> reply.accept(RespValue.OK);
       case TransactionCommand.Multi multi -> throw new IllegalArgumentException("the connection answers it");
     }
   }
 
-  private static void forget(ClientConnection connection, Consumer<RespValue> reply) {
-    connection.session().watch(Map.of());
-    reply.accept(RespValue.OK);
-  }
-
   private void exec(TransactionCommand.Exec exec, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    var watched = connection.session().watched();
-    connection.session().watch(Map.of());
-    var commands = exec.commands().stream().map(words -> command(words, connection)).toList();
+    var watched = by.watched();
+    var commands = exec.commands().stream().map(words -> command(words, connection, by)).toList();
     if (connection.session().scope() == KeyspaceScope.NODE
         && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
       reply.accept(RespValue.error(Errors.SELECT_IN_CLUSTER));
@@ -102,8 +100,8 @@ final class Transactions {
   }
 
   /** The rights of the user may have changed since the command was queued. */
-  private Command command(List<Bytes> words, ClientConnection connection) {
-    return connection.denial(CommandTable.find(words), words, AclLog.Moment.MULTI)
+  private Command command(List<Bytes> words, ClientConnection connection, ConnectionTerms by) {
+    return connection.denial(by.identity(), CommandTable.find(words), words, AclLog.Moment.MULTI)
         .<Command>map(denial -> new Command.Refused(denial.errorAtExec())).orElseGet(() -> parser.parse(words));
   }
 
@@ -165,7 +163,7 @@ final class Transactions {
 
     void begin(List<Key> keys, Map<Key, WatchedKey> watched) {
       InTurn.run(commands.size(), this::prepare, () -> programs.send(
-          new Program(connection.session().version(), by.database(), keys, true, steps, watched,
+          new Program(by.version(), by.database(), keys, true, steps, watched,
               by.session().isPresent()),
           by, this::onAnswer));
     }
@@ -173,7 +171,7 @@ final class Transactions {
     private void prepare(int place, Runnable next) {
       var command = commands.get(place);
       if (ScriptCalls.isCall(command)) {
-        calls.find(command, connection.session().identity().user().name(), script -> {
+        calls.find(command, by.identity().user().name(), script -> {
           steps.add(script);
           next.run();
         }, error -> {
@@ -221,11 +219,21 @@ final class Transactions {
         var it = later.get(number);
         others.run(it.command, connection, by, answer -> {
           if (!it.isOfScript) {
-            replies.set(it.place, answer);
+            replies.set(it.place, counted(answer, by));
           }
           next.run();
         });
       }, () -> reply.accept(RespValue.array(replies)));
+    }
+  }
+
+  /** The reply of a command waits for those of the others. If there is no room for it, an error takes its place. */
+  private static RespValue counted(RespValue answer, ConnectionTerms by) {
+    try {
+      by.memory().charge(ReplyHold.bytesOf(answer) + ReplyHold.overheadOf(answer));
+      return answer;
+    } catch (NoRoomException full) {
+      return ErrorCode.ERR.error("the command has run, but its reply was dropped: " + full.getMessage());
     }
   }
 
@@ -236,8 +244,9 @@ final class Transactions {
     var replies = new ArrayList<RespValue>();
     InTurn.run(commands.size(), (place, next) -> others.run(words.get(place),
         BlockingCommand.inTransaction(commands.get(place)), connection, terms[0], answer -> {
-          replies.add(answer);
-          terms[0] = KeyCommands.after(commands.get(place), terms[0]);
+          replies.add(commands.size() == 1 ? answer : counted(answer, by));
+          // The connection reads no command before the reply to EXEC. So only this transaction has changed its terms.
+          terms[0] = connection.session().terms().withMemory(by.memory());
           next.run();
         }), () -> reply.accept(RespValue.array(replies)));
   }

@@ -1,0 +1,180 @@
+package dev.torc.verticles.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.RespClient;
+import dev.torc.verticles.SharedNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What a connection holds or makes counts against a budget. After each test, all budgets are zero. */
+@Timeout(value = 30, unit = TimeUnit.SECONDS, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ClientMemoryTest extends SharedNode {
+  private static final String MIB = "v".repeat(1 << 20);
+  private static final String HALF = MIB.substring(1 << 19);
+  private static final String NEEDS_MORE = "needs more than the";
+
+  private final List<RespClient> others = new ArrayList<>();
+
+  @BeforeAll
+  static void start() {
+    node = OneNode.start(directory, Map.of("client.max-bulk", "1 MiB", "client.input-limit", "8 MiB",
+        "client.reply-limit", "4 MiB", "client.output-limit", "8 MiB", "request.timeout", "1 minute",
+        "engine.memtable", "32 MiB"));
+    try (var first = node.connect()) {
+      IntStream.range(0, 10).forEach(i -> assertThat(first.ask("SET large" + i + " " + HALF)).isEqualTo("+OK"));
+      assertThat(first.ask("RPUSH list" + words("", 1_000))).isEqualTo(":1000");
+      assertThat(first.ask("SADD set " + "m".repeat(60_000))).isEqualTo(":1");
+    }
+  }
+
+  private static String words(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> " " + prefix + i).collect(Collectors.joining());
+  }
+
+  private RespClient other() {
+    others.add(node.connect());
+    return others.getLast();
+  }
+
+  @AfterEach
+  void closeOthers() {
+    others.forEach(RespClient::close);
+  }
+
+  @Test
+  void aLargeCommandHoldsNothingAfterAnyKindOfReply() {
+    for (var command : List.of("SET k " + MIB + " " + MIB, "NOSUCH " + MIB, "ECHO " + MIB, "AUTH " + MIB)) {
+      client.ask(command);
+      node.assertNothingIsHeld();
+    }
+  }
+
+  @Test
+  void openTransactionsDoNotBlockOtherClients() {
+    for (int i = 0; i < 4; i++) {
+      assertThat(other().askAll("MULTI", "SET k " + MIB)).containsExactly("+OK", "+QUEUED");
+    }
+    assertThat(client.ask("SET k " + MIB)).isEqualTo("+OK");
+    assertThat(client.askAll("MULTI", "SET k " + MIB, "SET l " + MIB, "EXEC")).satisfiesExactly(
+        multi -> assertThat(multi).isEqualTo("+OK"), fits -> assertThat(fits).isEqualTo("+QUEUED"),
+        full -> assertThat(full).startsWith("-BUSY").contains("client.input-limit"),
+        exec -> assertThat(exec).startsWith("-EXECABORT"));
+    assertThat(others.getFirst().ask("DISCARD")).isEqualTo("+OK");
+    others.stream().skip(1).forEach(other -> assertThat(other.ask("EXEC")).isEqualTo("[+OK]"));
+    node.assertNothingIsHeld();
+  }
+
+  @Test
+  void aClientThatWaitsHoldsNoMemoryForWhichOthersWait() {
+    other().send("BLPOP" + words("k".repeat(1_000), 2_000) + " 0");
+    other().send("BLPOP nothing 0");
+    while (!client.ask("INFO clients").contains("blocked_clients:2")) {
+      Thread.onSpinWait();
+    }
+    assertThat(client.ask("SET k " + MIB)).isEqualTo("+OK");
+    assertThat(client.ask("INFO memory")).contains("torc_held_commands:0", "torc_held_ahead:0");
+  }
+
+  @Test
+  void emptyArgumentsOfATransactionCount() {
+    client.ask("MULTI");
+    client.sendRaw(("*10002\r\n$5\r\nRPUSH\r\n$1\r\nl\r\n" + "$0\r\n\r\n".repeat(10_000)).repeat(3));
+    assertThat(client.read(3).getLast()).contains(NEEDS_MORE, "client.input-limit");
+    assertThat(client.ask("EXEC")).startsWith("-EXECABORT");
+  }
+
+  @Test
+  void aCommandWithTooManyArgumentsIsRefused() {
+    assertThat(client.ask("SADD many" + words("", 40_000))).startsWith("-ERR the command has 40002 arguments");
+  }
+
+  @Test
+  void channelsCountWithTheirNamesAndEntries() {
+    assertThat(client.ask("SUBSCRIBE" + words("c", 10_000))).contains(NEEDS_MORE, "channels");
+    assertThat(client.askAll("SUBSCRIBE a" + HALF, "SUBSCRIBE" + words(HALF, 5)).getLast()).contains(NEEDS_MORE);
+    assertThat(client.ask("UNSUBSCRIBE")).endsWith(":0]");
+    node.assertNothingIsHeld();
+  }
+
+  @Test
+  void watchedKeysCount() {
+    var prefix = "k".repeat(900);
+    assertThat(client.ask("WATCH" + words(prefix + "a", 1_000))).isEqualTo("+OK");
+    assertThat(client.ask("WATCH" + words(prefix + "b", 1_000))).contains(NEEDS_MORE, "watched keys");
+    assertThat(client.ask("UNWATCH")).isEqualTo("+OK");
+    node.assertNothingIsHeld();
+  }
+
+  @Test
+  void theNamesOfAClientAreShort() {
+    for (var command : List.of("CLIENT SETNAME ", "CLIENT SETINFO LIB-NAME ", "HELLO 2 SETNAME ")) {
+      assertThat(client.ask(command + "n".repeat(1_025))).endsWith("may have 1024 bytes");
+    }
+  }
+
+  @Test
+  void productsOfTwoLimitedQuantitiesAreRefused() {
+    for (var command : List.of("SORT list" + " GET #".repeat(1_000), "SORT list BY *" + HALF,
+        "MGET" + words("large", 10), "BITOP OR to" + " large0".repeat(10), "SRANDMEMBER set -1000000")) {
+      assertThat(client.ask(command)).contains(NEEDS_MORE, "client.reply-limit");
+    }
+    assertThat(client.ask("SRANDMEMBER set -1000")).contains("client.output-limit");
+  }
+
+  @Test
+  void commandsThatNeedNoValuesDoNotKeepThem() {
+    assertThat(client.ask("EXISTS" + words("large", 10).repeat(10))).isEqualTo(":100");
+    assertThat(client.ask("WATCH" + words("large", 10))).isEqualTo("+OK");
+  }
+
+  @Test
+  void theRepliesAndWritesOfProgramsCountWhileTheyGrow() {
+    assertThat(client.ask("EVAL local\tt={1}for\ti=1,30\tdo\tt={t,t}end\treturn\tt 0"))
+        .startsWith("-ERR the reply of the script needs more than");
+    assertThat(client.ask("EVAL for\ti=1,9\tdo\tredis.call('setrange','{a}'..i,1e6,'x')end 1 {a}"))
+        .contains(NEEDS_MORE, "nothing was written");
+    assertThat(client.ask("EVAL return\tredis.call('set',KEYS[1],('x'):rep(2e6)) 1 k")).contains("client.max-bulk");
+    assertThat(client.askAll(("MULTI,SET t 1" + ",GET large0".repeat(10) + ",EXEC").split(",")).getLast())
+        .contains(NEEDS_MORE, "nothing was written");
+    assertThat(client.ask("EXISTS t {a}1")).isEqualTo(":0");
+  }
+
+  @Test
+  void aProgramThatRunsAgainForAnotherPageGivesItsMemoryBack() {
+    for (int i = 0; i < 3; i++) {
+      client.ask("RPUSH long" + words("i".repeat(100), 700));
+    }
+    assertThat(client.ask("EVAL return\tredis.call('lpos',KEYS[1],'a') 1 long")).isEqualTo("nil");
+  }
+
+  @Test
+  void unreadRepliesOfUnknownSizeDoNotAddUpWithoutLimit() {
+    for (int i = 0; i < 12; i++) {
+      other().send("SRANDMEMBER set -130", "SET done" + i + " 1");
+      while (!client.ask("EXISTS done" + i).equals(":1")) {
+        Thread.onSpinWait();
+      }
+    }
+    assertThat(node.state().memory().replies().heldBytes()).isLessThan((4 + 8) << 20);
+  }
+
+  @Test
+  void aMessageCountsOnceForAllItsListeners() {
+    for (int i = 0; i < 20; i++) {
+      other().ask("SUBSCRIBE news");
+    }
+    assertThat(client.askAll("PUBLISH news " + MIB, "PUBLISH news " + MIB)).containsOnly(":20");
+    assertThat(node.state().clients().channels().waitingBytes()).isLessThan(3 << 20);
+    others.forEach(other -> assertThat(other.read(2)).containsOnly("['message', 'news', '" + MIB + "']"));
+  }
+}
