@@ -246,11 +246,19 @@
                   <type>file</type>
                   <src>${project.build.directory}/deb/torc.conf</src>
                   <dst>/etc/torc/torc.conf</dst>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>640</filemode>
+                  </mapper>
                 </data>
                 <data>
                   <type>file</type>
                   <src>${project.basedir}/src/deb/default</src>
                   <dst>/etc/default/torc</dst>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>640</filemode>
+                  </mapper>
                 </data>
                 <data>
                   <type>file</type>
@@ -317,11 +325,19 @@
                   <type>file</type>
                   <src>${project.build.directory}/deb/torc.conf</src>
                   <dst>/etc/torc/torc.conf</dst>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>640</filemode>
+                  </mapper>
                 </data>
                 <data>
                   <type>file</type>
                   <src>${project.basedir}/src/deb/default</src>
                   <dst>/etc/default/torc</dst>
+                  <mapper>
+                    <type>perm</type>
+                    <filemode>640</filemode>
+                  </mapper>
                 </data>
                 <data>
                   <type>file</type>

@@ -84,6 +84,7 @@ class PackagesTest {
         dpkg --install "$1"
         unit=/lib/systemd/system/torc.service
         ! command -v systemd-analyze || systemd-analyze verify "$unit"
+        test "$(stat -c '%a %U:%G' /etc/torc/torc.conf)" = '640 root:torc'
         torc check-config /etc/torc/torc.conf
         grep -x ' *protected-mode = yes' /etc/torc/torc.conf
         setting() { sed -n "s/^$1=//p" "$unit"; }
