@@ -19,15 +19,17 @@ import java.util.zip.CRC32;
  * compared when they are read. So they are listed only with their sizes, and the list is made at once.
  *
  * <pre>
- * torc-backup-1 node millis
+ * torc-backup-1 node millis name id    (name and id from format 3 on; earlier releases ignore them)
  * size checksum path            (a line for each file; the checksum of a table file is -)
  * end checksum                  (of the lines above)
  * </pre>
  *
  * @param node the copied one
  * @param takenMillis its wall time then
+ * @param name of the backup; empty if the copy does not say
+ * @param id the same random word in all copies of one backup; empty if the copy does not say
  */
-public record Backup(Path directory, NodeId node, long takenMillis) {
+public record Backup(Path directory, NodeId node, long takenMillis, String name, String id) {
   static final String DATABASE = "database";
   static final String POLICIES = "policies";
   private static final String LIST = "torc.backup";
@@ -35,9 +37,13 @@ public record Backup(Path directory, NodeId node, long takenMillis) {
   private static final String END = "end";
   private static final String UNCHECKED = "-";
 
+  public Backup(Path directory, NodeId node, long takenMillis) {
+    this(directory, node, takenMillis, "", "");
+  }
+
   /** Writes the list, without which the copy is not complete. */
   void seal() throws IOException {
-    var list = new StringBuilder(FORMAT + " " + node + " " + takenMillis + "\n");
+    var list = new StringBuilder((FORMAT + " " + node + " " + takenMillis + " " + name + " " + id).strip() + "\n");
     try (var files = Files.walk(directory)) {
       for (var file : files.filter(Files::isRegularFile).sorted().toList()) {
         list.append(Files.size(file)).append(' ').append(hasOwnChecksums(file) ? UNCHECKED : checksum(file)).append(' ')
@@ -77,7 +83,8 @@ public record Backup(Path directory, NodeId node, long takenMillis) {
       var words = lines[i].split(" ", 3);
       check(directory.resolve(words[2]), Long.parseLong(words[0]), words[1]);
     }
-    return new Backup(directory, new NodeId(Long.parseUnsignedLong(head[1], 16)), Long.parseLong(head[2]));
+    return new Backup(directory, new NodeId(Long.parseUnsignedLong(head[1], 16)), Long.parseLong(head[2]),
+        head.length > 3 ? head[3] : "", head.length > 4 ? head[4] : "");
   }
 
   private static void check(Path file, long size, String checksum) throws IOException {

@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * How a running node is copied. Each step begins when all nodes have completed the one before:
@@ -24,6 +26,7 @@ import org.rocksdb.RocksDBException;
  * </ol>
  */
 public final class BackupSteps {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
   /** After this time a node continues as usual, because the program that asked for the backup may have ended. */
   public static final long HOLD_MILLIS = 10_000;
 
@@ -84,15 +87,21 @@ public final class BackupSteps {
    * @return the directory of the copy
    */
   public Path finish(String name, byte[] policies) {
+    return finish(name, "", policies);
+  }
+
+  /** @param id the same word for all nodes, and another one for each backup */
+  public Path finish(String name, String id, byte[] policies) {
     database.keepAll(0);
     requireNone(name);
     step(open -> {
       var copy = backups.resolve(UNFINISHED);
       SyncedFile.write(copy.resolve(Backup.POLICIES), policies);
-      new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis()).seal();
+      new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis(), name, id).seal();
       Files.move(copy, backups.resolve(name), StandardCopyOption.ATOMIC_MOVE);
       SyncedFile.sync(backups);
     });
+    LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(name));
     return backups.resolve(name);
   }
 

@@ -11,6 +11,7 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.SetAside;
+import dev.torc.engine.files.DatabaseIds;
 import dev.torc.engine.files.DirectoryInUseException;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.ForgottenMark;
@@ -73,6 +74,7 @@ public final class RocksEngine implements AutoCloseable {
   public static RocksEngine open(EngineConfig config, EngineHost host) {
     var lock = DirectoryLock.take(config.directory());
     try {
+      DatabaseIds.requireOne(config.directory().resolve(Tables.DIRECTORY));
       var engine = new RocksEngine(lock, Database.open(config, host), host);
       engine.shards.forEach(StorageShard::start);
       engine.upkeep.start();

@@ -20,6 +20,7 @@ import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.wire.TopologyCodec;
 import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
+import dev.torc.engine.BackupSet;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
@@ -50,8 +51,6 @@ import java.util.TreeMap;
  */
 public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced) {
   private static final long MEMORY_BYTES = 512 << 20;
-  /** The copies of one backup are made within seconds, and clocks may differ. */
-  private static final long MOST_APART_MILLIS = 120_000;
   private static final String DEFAULT = "default";
   /** The new nodes, until all of them are complete. */
   private static final String UNFINISHED = ".unfinished";
@@ -93,7 +92,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     }
   }
 
-  private static void checkCopies(List<Backup> backups) {
+  private void checkCopies(List<Backup> backups) {
     var nodes = new TreeMap<NodeId, Path>();
     for (var backup : backups) {
       var other = nodes.put(backup.node(), backup.directory());
@@ -101,13 +100,9 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         throw new StartException(other + " and " + backup.directory() + " are copies of the same node");
       }
     }
-    var first = backups.stream().min(Comparator.comparing(Backup::takenMillis)).orElseThrow();
-    var last = backups.stream().max(Comparator.comparing(Backup::takenMillis)).orElseThrow();
-    long apart = last.takenMillis() - first.takenMillis();
-    if (apart > MOST_APART_MILLIS) {
-      throw new StartException(last.directory() + " was made " + apart / 60_000 + " minutes later than "
-          + first.directory() + ". All copies must be of the same backup");
-    }
+    new BackupSet(backups).stranger(isForced).ifPresent(why -> {
+      throw new StartException(why);
+    });
   }
 
   private void checkCoverage(int slotsInDoubt) {

@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,7 +54,7 @@ class ReleasedDataTest {
   @ParameterizedTest
   @CsvSource({"killed, 90", "stopped, 0"})
   void dataOfAnEarlierReleaseOpensWhole(String end, int hints) throws Exception {
-    unpack("/released/" + end + "-at-ddc4c12.zip");
+    unpack("/released/" + end + "-at-ddc4c12.zip", directory);
     // The second opening reads what the first one has written in the present format.
     for (int opening = 0; opening < 2; opening++) {
       try (var engine = open()) {
@@ -68,6 +69,17 @@ class ReleasedDataTest {
         var found = (StoreAnswer.Held) one(engine, new StoreStep.Fetch(other, StoreStep.Fetch.NO_LIMIT));
         assertThat(live(found.record())).containsExactly("of database 1");
       }
+    }
+  }
+
+  /** A backup of that release is a copy of a stopped node's directory, which another machine opens. */
+  @Test
+  void aBackupOfAnEarlierReleaseOpensWholeOnAnotherMachine() throws Exception {
+    unpack("/released/stopped-at-ddc4c12.zip", directory);
+    try (var engine = open("another-boot")) {
+      assertThat(engine.slots().isCatchingUp()).isFalse();
+      assertIsWhole(engine);
+      assertIsKept(engine, 0);
     }
   }
 
@@ -135,9 +147,12 @@ class ReleasedDataTest {
   }
 
   private RocksEngine open() throws IOException {
+    return open(Files.readString(directory.resolve("torc.boot")).lines().findFirst().orElseThrow());
+  }
+
+  private RocksEngine open(String bootId) {
     var identity = NodeIdentity.ofDirectory(directory, new SplittableRandom(1));
     assertThat(identity.generation()).isPositive();
-    var bootId = Files.readString(directory.resolve("torc.boot")).lines().findFirst().orElseThrow();
     var host = new EngineHost(() -> new Moment(1_000, WRITTEN_MILLIS), new SplittableRandom(1),
         new Boot(bootId, directory), broken -> {
           throw new AssertionError(broken);
@@ -145,7 +160,7 @@ class ReleasedDataTest {
     return RocksEngine.open(EngineConfig.of(directory, 64 << 20).withShards(1).withLowSpaceBytes(0), host);
   }
 
-  private void unpack(String resource) throws IOException {
+  static void unpack(String resource, Path directory) throws IOException {
     try (var packed = new ZipInputStream(ReleasedDataTest.class.getResourceAsStream(resource))) {
       for (var entry = packed.getNextEntry(); entry != null; entry = packed.getNextEntry()) {
         var file = directory.resolve(entry.getName());

@@ -191,8 +191,13 @@ public sealed interface KvCommand extends Command {
    * Ends the hold, and makes the copy available.
    *
    * @param name of its directory
+   * @param id the same word for all nodes, and another one for each backup; empty if there is none
    */
-  record BackupFinish(String name) implements Backup {}
+  record BackupFinish(String name, String id) implements Backup {
+    public BackupFinish(String name) {
+      this(name, "");
+    }
+  }
 
   /** KV.POLICY GET: the policy of exactly this prefix. */
   record PolicyGet(Bytes prefix) implements KvCommand {}

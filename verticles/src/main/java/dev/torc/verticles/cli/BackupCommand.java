@@ -7,9 +7,11 @@ import dev.torc.verticles.cli.local.ProgramName;
 import dev.torc.verticles.cli.ring.NodeQuery;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.time.SystemClock;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
@@ -60,7 +62,8 @@ final class BackupCommand implements Callable<Integer> {
       throw new StartException("there is no backup: it took " + tookMillis + " ms to copy the nodes, allowed are "
           + BackupSteps.HOLD_MILLIS + " ms. Try again when the disks have less work");
     }
-    var copies = askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "FINISH", name), failures);
+    var id = UUID.randomUUID().toString();
+    var copies = askAll(nodes, node -> finish(node.within(PREPARE_MILLIS), id), failures);
     var out = spec.commandLine().getOut();
     copies.forEach((node, directory) -> out.println(node + "  " + nodes.get(node).host() + ":" + directory));
     out.flush();
@@ -71,13 +74,33 @@ final class BackupCommand implements Callable<Integer> {
     return failures.isEmpty() ? 0 : 1;
   }
 
-  /** Asks all nodes at once, and removes those that fail. Returns the answers. */
-  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, int millis, List<String> words,
+  /** A node of a release before format 3 takes no id. */
+  private String finish(NodeQuery node, String id) throws IOException {
+    try {
+      return node.text(List.of("KV.BACKUP", "FINISH", name, id));
+    } catch (StartException refused) {
+      if (!refused.getMessage().startsWith("wrong number of arguments")) {
+        throw refused;
+      }
+      return node.text(List.of("KV.BACKUP", "FINISH", name));
+    }
+  }
+
+  private interface Step {
+    String on(NodeQuery node) throws IOException;
+  }
+
+  private static void askAll(Map<String, NodeQuery> nodes, int millis, List<String> words,
       Map<String, String> failures) {
+    askAll(nodes, node -> node.within(millis).text(words), failures);
+  }
+
+  /** Asks all nodes at once, and removes those that fail. Returns the answers. */
+  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, Step step, Map<String, String> failures) {
     var answers = new TreeMap<String, String>();
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       var asked = new TreeMap<String, Future<String>>();
-      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> query.within(millis).text(words))));
+      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.on(query))));
       asked.forEach((node, answer) -> {
         try {
           answers.put(node, answer.get());

@@ -33,7 +33,8 @@ final class RestoreCommand implements Callable<Integer> {
       description = "A new directory. It gets a directory for each node: n1, n2, ...")
   private Path target;
 
-  @Option(names = "--force", description = "Restore although acknowledged writes may be missing.")
+  @Option(names = "--force",
+      description = "Restore although acknowledged writes may be missing, or although the times of older copies differ.")
   private boolean force;
 
   @Parameters(arity = "1..*", paramLabel = "COPY",

@@ -20,6 +20,17 @@ public final class BackupParsing {
     return name;
   }
 
+  /** The word after the name; empty if there is none. */
+  public static String id(List<Bytes> words) {
+    if (words.size() > 4) {
+      throw new RefusedException(Errors.SYNTAX);
+    }
+    if (words.size() == 4 && !isName(words.get(3).text())) {
+      throw new RefusedException(Errors.notAllowed("id", words.get(3), ALLOWED));
+    }
+    return words.size() == 4 ? words.get(3).text() : "";
+  }
+
   /** The name becomes that of a directory, so it must not lead out of the parent. */
   public static boolean isName(String name) {
     return !name.isEmpty() && name.length() <= LONGEST && isLetterOrDigit(name.charAt(0))

@@ -46,9 +46,9 @@ final class KvSpecs {
         words -> new KvCommand.BackupHold());
     backup.row("TAKE", 2, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Copies this node's database while it is held.", words -> new KvCommand.BackupTake());
-    backup.row("FINISH name", 3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
-        "Ends the hold, and returns the directory of the complete copy.",
-        words -> new KvCommand.BackupFinish(BackupParsing.name(words)));
+    backup.row("FINISH name [id]", -3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
+        "Ends the hold, and returns the directory of the complete copy. The id marks the copies of one backup.",
+        words -> new KvCommand.BackupFinish(BackupParsing.name(words), BackupParsing.id(words)));
   }
 
   private static void oneKey(CommandGroup group) {

@@ -9,12 +9,18 @@ import dev.torc.protocol.resp.RespValue;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** KV.BACKUP. */
 record BackupCommands(Vertx vertx, BackupSteps steps, Supplier<PolicyTable> policies) {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupCommands.class);
   void run(KvCommand.Backup command, Consumer<RespValue> reply) {
     vertx.executeBlocking(() -> perform(command)).onSuccess(reply::accept)
-        .onFailure(failed -> reply.accept(ErrorCode.ERR.error(failed.getMessage())));
+        .onFailure(failed -> {
+          LOG.warn("this node makes no copy for a backup: {}", failed.getMessage());
+          reply.accept(ErrorCode.ERR.error(failed.getMessage()));
+        });
   }
 
   private RespValue perform(KvCommand.Backup command) {
@@ -24,7 +30,7 @@ record BackupCommands(Vertx vertx, BackupSteps steps, Supplier<PolicyTable> poli
       case KvCommand.BackupTake take -> steps.take();
       case KvCommand.BackupFinish finish -> {
         var all = PolicyTable.of(policies.get().entries());
-        return RespValue.bulk(steps.finish(finish.name(), PolicyCodec.encode(all)).toString());
+        return RespValue.bulk(steps.finish(finish.name(), finish.id(), PolicyCodec.encode(all)).toString());
       }
     }
     return RespValue.OK;
