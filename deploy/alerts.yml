@@ -28,6 +28,13 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not serve: the cluster has not formed"
+      - alert: TorcCouncilLost
+        expr: torc_council_lost == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: the council cannot vote, so no user can be revoked and no node added"
+          description: "Start the nodes that are down. If their disks are lost, run torc topology recover; torc status says how"
       - alert: TorcClockWrong
         expr: increase(torc_coordination_events_total{event="clock_too_far_ahead"}[10m]) > 0
         labels: {severity: critical}

@@ -28,6 +28,7 @@ import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
+import dev.torc.verticles.http.ReadProbe;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.LoopMachines;
 import dev.torc.verticles.loop.LoopTurn;
@@ -178,8 +179,13 @@ final class LoopVerticle extends VerticleBase {
           case TopologyRequest.Result.Refused refused -> JoinRequest.Answer.refused(refused.why());
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
           case TopologyRequest.Result.Unanswered none ->
-            JoinRequest.Answer.refused("too few members can be reached to decide on it");
+            JoinRequest.Answer.refused("too few members can be reached to decide on it"
+                + node.shared().councilTrouble().map(trouble -> "; " + trouble).orElse(""));
         }));
+  }
+
+  ReadProbe readProbe() {
+    return new ReadProbe(context, shell, node.config().cluster().readLevel());
   }
 
   /** Ends the connections of clients, and completes all open requests. From any thread. */

@@ -84,6 +84,9 @@ final class NodeMetrics {
     gauge("torc.ring.alive", "nodes of the ring that are up and reachable", node, state -> state.view().alive().size());
     gauge("torc.topology.epoch", "number of the topology that this node follows", node,
         state -> state.view().epoch());
+    gauge("torc.council.lost", "1 while no majority of the council can vote, so that users and nodes cannot change",
+        node,
+        state -> state.shared().councilTrouble().isPresent() ? 1 : 0);
     gauge("torc.topology.slots.left", "slots whose owners are not the wanted ones yet", node,
         state -> state.view().balance().slotsLeft());
     gauge("torc.nodes.wanted", "how many nodes the cluster should have, for its disks, its load and its replicas", node,

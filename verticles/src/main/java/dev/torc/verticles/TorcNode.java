@@ -236,7 +236,7 @@ public final class TorcNode {
         .compose(deployed -> current.future())
         .compose(known -> Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList()))
         .onSuccess(open -> gossip.announce(Member.Service.SERVING))
-        .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, () -> {
+        .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble, () -> {
           metrics.refresh(state.view(), state.rounds());
           return registry.scrape();
         })))

@@ -72,9 +72,9 @@ public final class Agreement {
   /**
    * A change that this node is to bring about.
    *
-   * @param lost for a recovery, the members that are lost for good; otherwise empty
+   * @param lost for a recovery, what is lost; otherwise empty
    */
-  private record Wish(long id, TopologyChange change, Optional<List<NodeId>> lost, long endsAtMillis) {
+  private record Wish(long id, TopologyChange change, Optional<Recovery.Loss> lost, long endsAtMillis) {
     private Wish(long id, TopologyChange change, long endsAtMillis) {
       this(id, change, Optional.empty(), endsAtMillis);
     }
@@ -248,7 +248,12 @@ public final class Agreement {
    * asks first. If a majority answers, the recovery ends as a change that is done, and nothing has changed.
    */
   public List<TopologyEffect> recover(long id, List<NodeId> lost, long timeoutMillis, Moment now) {
-    wishes.add(new Wish(id, Optional::of, Optional.of(lost), now.steadyMillis() + timeoutMillis));
+    return recover(id, new Recovery.Loss(lost, List.of(), List.of(0)), timeoutMillis, now);
+  }
+
+  /** The same, with all that is known of the loss. */
+  public List<TopologyEffect> recover(long id, Recovery.Loss loss, long timeoutMillis, Moment now) {
+    wishes.add(new Wish(id, Optional::of, Optional.of(loss), now.steadyMillis() + timeoutMillis));
     return onTick(now);
   }
 
@@ -263,8 +268,10 @@ public final class Agreement {
   }
 
   /** All members get the topology that this node makes. */
-  private void decideAlone(long id, List<NodeId> lost, List<TopologyEffect> effects) {
-    var recovery = Recovery.of(topology, lost, new Seat(self, votes.seat()));
+  private void decideAlone(long id, Recovery.Loss loss, List<TopologyEffect> effects) {
+    var emptied = topology.council().stream().filter(seat -> seat.number() != Seat.UNKNOWN).map(Seat::node)
+        .filter(voteless::contains).toList();
+    var recovery = Recovery.of(topology, loss.withEmptied(emptied), new Seat(self, votes.seat()));
     follow(recovery.topology(), effects);
     recovery.topology().members().stream().map(TopologyMember::id).filter(node -> !node.equals(self))
         .forEach(node -> effects.add(new Send(node, new Chosen(recovery.topology()))));

@@ -11,20 +11,47 @@ import dev.torc.cluster.ring.TopologyMember.Standing;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * A topology that no council chose, because a majority of it is lost for good. One surviving node makes it. The lost
  * nodes must be off. The surviving owners of each slot keep it, and the slots then move as usual.
  *
  * @param topology the new one
- * @param slotsInDoubt how many slots have lost a majority of their owners, so that acknowledged writes may be gone
+ * @param slotsInDoubt how many slots have lost the data of a majority of their owners, for some N, so that acknowledged
+ *   writes may be gone
  */
 public record Recovery(Topology topology, int slotsInDoubt) {
   /** No epoch that the lost council may have chosen is as late. */
   private static final long AHEAD = 1_000;
 
-  /** @param seat of the node that makes the topology; it alone is the next council */
+  /**
+   * What the cluster has lost.
+   *
+   * @param lost members that do not return
+   * @param emptied members that have returned without their data
+   * @param counts each N that keys may have; 0 for that of the cluster
+   */
+  public record Loss(List<NodeId> lost, List<NodeId> emptied, List<Integer> counts) {
+    Loss withEmptied(List<NodeId> more) {
+      return new Loss(lost, Stream.concat(emptied.stream(), more.stream()).toList(), counts);
+    }
+
+    private boolean hasMajorityOf(Holders owners) {
+      return counts.stream().map(owners::first).anyMatch(
+          nodes -> 2 * nodes.stream().filter(node -> lost.contains(node) || emptied.contains(node)).count() > nodes
+              .size());
+    }
+  }
+
+  /** For a cluster that has lost these members, and whose keys all have its N. */
   public static Recovery of(Topology present, List<NodeId> lost, Seat seat) {
+    return of(present, new Loss(lost, List.of(), List.of(0)), seat);
+  }
+
+  /** @param seat of the node that makes the topology; it alone is the next council */
+  public static Recovery of(Topology present, Loss loss, Seat seat) {
+    var lost = loss.lost();
     var members = present.members().stream()
         .map(member -> lost.contains(member.id()) ? new TopologyMember(member.place(), Standing.DEAD) : member)
         .toList();
@@ -37,8 +64,7 @@ public record Recovery(Topology topology, int slotsInDoubt) {
       var before = present.owners().of(slot);
       // The later nodes of the list have no records of the slot, so they must not count yet.
       var left = new Holders(before.first(0).stream().filter(node -> !lost.contains(node)).toList(), before.replicas());
-      int gone = before.first(0).size() - left.nodes().size();
-      inDoubt += 2 * gone > before.first(0).size() ? 1 : 0;
+      inDoubt += loss.hasMajorityOf(before) ? 1 : 0;
       owners.put(slot, left.isNone() ? target.of(slot) : left);
       if (!present.moving().of(slot).isNone()) {
         moving.put(slot, Holders.NONE);

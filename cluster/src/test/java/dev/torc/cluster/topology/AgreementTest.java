@@ -8,6 +8,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
+import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.AgreementSimulation.Mutant;
@@ -71,6 +72,35 @@ class AgreementTest {
       assertThat(recoveredBy(by, council(List.of(2L, 3L)))).as("by " + by).hasSize(1)
           .hasOnlyElementsOfType(TopologyEffect.Recovered.class);
     }
+  }
+
+  @Test
+  void aRecoveryCountsTheSlotsOfMembersThatHaveLostTheirDisks() {
+    assertThat(recoveredBy(1, council(List.of(2L, 3L)))).containsExactly(new TopologyEffect.Recovered(7, Slot.COUNT));
+  }
+
+  @Test
+  void aRollCallFindsTheMembersThatHaveLostTheirVotes() {
+    assertThat(rollCall(council(List.of(2L)), 3).trouble(AgreementTest::name)).isEmpty();
+    assertThat(rollCall(council(List.of(2L, 3L)), 3).trouble(AgreementTest::name)).get().asString()
+        .endsWith("of its 3 members, n2, n3 have lost the votes with the disk. Run: torc topology recover");
+    assertThat(rollCall(council(List.of(2L)), 2).trouble(AgreementTest::name)).get().asString()
+        .contains("n3 is down, and n2 has lost the votes").endsWith("torc topology recover --lost n3");
+  }
+
+  /** @param up so many of the nodes, from the first one on */
+  private static CouncilState rollCall(Map<NodeId, Agreement> nodes, int up) {
+    var call = new RollCall(5);
+    var now = new Moment(0, 0);
+    for (var question : call.onTick(nodes.get(new NodeId(1)).topology(), node -> node.value() <= up, now)) {
+      nodes.get(question.to()).onMessage(new NodeId(1), question.message(), now)
+          .forEach(answer -> call.onMessage(question.to(), ((TopologyEffect.Send) answer).message()));
+    }
+    return call.state(node -> node.value() <= up);
+  }
+
+  private static String name(NodeId node) {
+    return "n" + node.value();
   }
 
   @Test

@@ -53,6 +53,16 @@ class RecoveryTest {
   }
 
   @Test
+  void emptiedMembersAndKeysWithFewerReplicasCountInTheDoubt() {
+    var seat = new Seat(node(3), 77);
+    var both = new Recovery.Loss(List.of(node(1)), List.of(node(2)), List.of(0));
+    assertThat(Recovery.of(cluster(3, 3), both, seat).slotsInDoubt()).isEqualTo(Slot.COUNT);
+    assertThat(Recovery.of(cluster(3, 3), both, seat).topology().member(node(2)).orElseThrow().isIn()).isTrue();
+    var single = new Recovery.Loss(List.of(node(1)), List.of(), List.of(0, 1));
+    assertThat(Recovery.of(cluster(3, 3), single, seat).slotsInDoubt()).isBetween(Slot.COUNT / 4, Slot.COUNT / 2);
+  }
+
+  @Test
   void slotsThatWereMovingStayWithTheirOwners() {
     var joining = new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow();
     var moving = TopologyExamples.moved(joining);

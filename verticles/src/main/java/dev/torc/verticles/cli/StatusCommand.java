@@ -12,7 +12,8 @@ import picocli.CommandLine.Spec;
 
 /** Prints the ring as one node sees it, and the repairs that the nodes have still to do. */
 @Command(name = "status", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Prints the ring as one node sees it, and the repairs that are still to do.")
+    description = "Prints the ring as one node sees it, and the repairs that are still to do.",
+    footer = {"", "The exit code is 1 if the node does not answer, or if the cluster has not formed."})
 final class StatusCommand implements Callable<Integer> {
 
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -38,6 +39,6 @@ final class StatusCommand implements Callable<Integer> {
     view.advice().forEach(line -> out.println("Advice: " + line));
     view.warnings().forEach(line -> out.println("Warning: " + line));
     out.flush();
-    return 0;
+    return view.ready() ? 0 : 1;
   }
 }

@@ -10,6 +10,7 @@ import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Balance;
+import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Target;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
@@ -92,6 +93,10 @@ final class Publication {
       users = latest;
       publish();
     }
+  }
+
+  void onCouncil(CouncilState council) {
+    shared.publish(council);
   }
 
   Ring ring() {

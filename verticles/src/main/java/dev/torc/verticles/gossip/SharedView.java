@@ -2,10 +2,12 @@ package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.engine.config.EngineException;
 import io.vertx.core.Context;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -25,6 +27,7 @@ public final class SharedView {
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private volatile ClusterView current;
 
+  private volatile CouncilState council = CouncilState.NONE;
   private volatile Receiver receiver;
   private volatile Topologies topologies;
   private volatile Outlet outlet;
@@ -41,6 +44,17 @@ public final class SharedView {
 
   public ClusterView current() {
     return current;
+  }
+
+  /** Why the council cannot vote, and what to do; empty if it can. */
+  public Optional<String> councilTrouble() {
+    return council.trouble(current::name);
+  }
+
+  /** The error for a change on which no majority of the council has answered. */
+  public String whyUnanswered(String change) {
+    return "too few members can be reached to decide on " + change + "; it may still be made"
+        + councilTrouble().map(trouble -> "; " + trouble).orElse("");
   }
 
   /** Passes the current view to the listener at once, and each later one, on the given context. */
@@ -128,6 +142,10 @@ public final class SharedView {
     if (worker != null) {
       worker.context.runOnContext(nothing -> event.run());
     }
+  }
+
+  void publish(CouncilState state) {
+    council = state;
   }
 
   void publish(ClusterView view) {

@@ -8,6 +8,7 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
@@ -17,6 +18,8 @@ import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Precautions;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.topology.Rebalancer;
+import dev.torc.cluster.topology.Recovery;
+import dev.torc.cluster.topology.RollCall;
 import dev.torc.cluster.topology.TopologyEffect;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
@@ -52,6 +55,8 @@ public final class Topologies {
   private final TreeMap<Long, Consumer<TopologyRequest.Result>> waiting = new TreeMap<>();
   private Agreement agreement;
   private Rebalancer rebalancer;
+  private RollCall rollCall;
+  private TopologyLog log;
   private Progress progress;
   private long nextId = 1;
   /** A topology that was chosen, but could not be written yet. */
@@ -107,6 +112,17 @@ public final class Topologies {
     configured.onTick(agreement.topology(), this::request, now);
     publication.onUsers(configured.on(agreement.topology().users().table()));
     moveOn(now);
+    callRoll(now);
+  }
+
+  private void callRoll(Moment now) {
+    var self = gossiper.self().id();
+    for (var question : rollCall.onTick(agreement.topology(), gossiper::alive, now)) {
+      perform(question.to().equals(self) ? agreement.onMessage(self, question.message(), now) : List.of(question));
+    }
+    var council = rollCall.state(gossiper::alive);
+    publication.onCouncil(council);
+    log.onCouncil(council, now);
   }
 
   private void askForLatest(Consumer<Boolean> answer, Moment now) {
@@ -142,6 +158,8 @@ public final class Topologies {
     }
     agreement = new Agreement(self, topology, votes, random);
     rebalancer = new Rebalancer(self);
+    rollCall = new RollCall(random.nextLong());
+    log = new TopologyLog(this::name, topology, now);
     publication.onTopology(topology);
     gossip.accept(gossiper.onTopology(topology, now));
   }
@@ -172,6 +190,7 @@ public final class Topologies {
 
   void onMessage(NodeId from, TopologyMessage message) {
     if (agreement != null) {
+      rollCall.onMessage(from, message);
       perform(agreement.onMessage(from, message, SystemClock.now()));
     }
   }
@@ -227,14 +246,15 @@ public final class Topologies {
       case TopologyRequest.Result.Unanswered none -> new TopologyRequest.Result.Refused(
           "a majority of the council is up, but has not answered in " + CHANGE_MILLIS + " ms. Try again");
       case TopologyRequest.Result.Recovered recovered -> {
-        LOG.warn("an operator has recovered the cluster without {}; {} slots may have lost writes",
-            lost.stream().map(this::name).toList(), recovered.slotsInDoubt());
+        LOG.warn("an operator has recovered the cluster{}; {} slots may have lost writes",
+            lost.isEmpty() ? "" : " without " + lost.stream().map(this::name).toList(), recovered.slotsInDoubt());
         yield made;
       }
       case TopologyRequest.Result.Refused refused -> made;
     }));
     followPeers();
-    perform(agreement.recover(id, lost, CHANGE_MILLIS, SystemClock.now()));
+    var loss = new Recovery.Loss(lost, rollCall.emptied(), ReplicaCounts.of(gossiper.policies().whole()).inUse());
+    perform(agreement.recover(id, loss, CHANGE_MILLIS, SystemClock.now()));
   }
 
   /** An effect that relies on a write follows only after that write. */
@@ -242,6 +262,8 @@ public final class Topologies {
     try {
       for (var effect : effects) {
         switch (effect) {
+          case TopologyEffect.Send own when own.to().equals(gossiper.self().id()) ->
+            rollCall.onMessage(own.to(), own.message());
           case TopologyEffect.Send send -> post.accept(send.to(),
               new PeerMessage.OfTopology(0, 0, gossiper.self().id(), send.message()));
           case TopologyEffect.SaveVotes save -> keeping.votes(save.votes());
@@ -279,6 +301,7 @@ public final class Topologies {
     unsaved = Optional.of(topology);
     keeping.topology(topology);
     unsaved = Optional.empty();
+    log.onTopology(topology);
     publication.onUsers(configured.on(topology.users().table()));
     publication.onTopology(topology);
     gossip.accept(gossiper.onTopology(topology, SystemClock.now()));

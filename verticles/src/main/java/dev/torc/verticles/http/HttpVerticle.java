@@ -13,6 +13,7 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /** {@code /metrics} for Prometheus, {@code /health} for load balancers, and a status page. */
 public final class HttpVerticle extends VerticleBase {
@@ -21,6 +22,7 @@ public final class HttpVerticle extends VerticleBase {
 
   private final NodeState node;
   private final Callable<String> metrics;
+  private final Supplier<Future<Optional<String>>> reads;
   private final HttpAccess access;
   /** The oldest first. */
   private final SequencedSet<HttpConnection> connections = new LinkedHashSet<>();
@@ -28,6 +30,12 @@ public final class HttpVerticle extends VerticleBase {
 
   /** @param metrics returns the present figures; may block */
   public HttpVerticle(NodeState node, Callable<String> metrics) {
+    this(node, () -> Future.succeededFuture(Optional.empty()), metrics);
+  }
+
+  /** @param reads returns why reads fail; empty if they work */
+  public HttpVerticle(NodeState node, Supplier<Future<Optional<String>>> reads, Callable<String> metrics) {
+    this.reads = reads;
     this.node = node;
     this.metrics = metrics;
     this.access = new HttpAccess(node);
@@ -85,9 +93,20 @@ public final class HttpVerticle extends VerticleBase {
     }
   }
 
-  /** Ready when the ring has formed, the disk accepts writes, and the clock is close to those of the peers. */
+  /**
+   * Ready when the ring has formed, the disk accepts writes, the clock is close to those of the peers, and reads work.
+   */
   private void health(HttpServerRequest request) {
     var trouble = trouble();
+    if (trouble.isPresent()) {
+      health(request, trouble);
+    } else {
+      reads.get().onSuccess(
+          failure -> context.runOnContext(nothing -> health(request, failure.map(why -> "reads fail: " + why))));
+    }
+  }
+
+  private static void health(HttpServerRequest request, Optional<String> trouble) {
     answer(request, trouble.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", trouble.orElse("ready") + "\n");
   }
 

@@ -45,6 +45,32 @@ class HttpVerticleTest {
   }
 
   @Test
+  void aNodeWhoseReadsAreRefusedIsNotReady() throws Exception {
+    var first = OneNode.config(directory.resolve("n1"),
+        Map.of("name", "n1", "cluster.expect", "2", "cluster.replicas", "2",
+            "gossip.interval", "50 ms"));
+    var second = Map.of("name", "n2", "cluster.expect", "2", "cluster.replicas", "2", "gossip.interval", "50 ms",
+        "client.stop-delay", "0", "cluster.seeds", "127.0.0.1:" + first.client().port() + "@" + first.peer().port());
+    try (var node = OneNode.start(first)) {
+      try (var other = OneNode.start(directory.resolve("n2"), second)) {
+        awaitHealth(other, "ready");
+        awaitHealth(node, "ready");
+      }
+      assertThat(awaitHealth(node, "reads fail: read level sloppy needs 2").statusCode()).isEqualTo(503);
+    }
+  }
+
+  private HttpResponse<String> awaitHealth(OneNode node, String start) throws Exception {
+    long endNanos = System.nanoTime() + 60_000_000_000L;
+    var health = ask(node, "GET", "/health");
+    while (!health.body().startsWith(start)) {
+      assertThat(System.nanoTime() - endNanos).as(health.body()).isNegative();
+      health = ask(node, "GET", "/health");
+    }
+    return health;
+  }
+
+  @Test
   void theMetricsTellCommandsClientsEventsAndTheEngine() throws Exception {
     try (var node = OneNode.start(directory); var client = node.connect()) {
       client.askAll("SET a 1", "GET a", "GET b", "NOSUCH", "INCR a");

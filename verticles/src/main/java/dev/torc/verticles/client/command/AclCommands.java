@@ -99,8 +99,8 @@ final class AclCommands {
         CommandScope.nextStep(result -> reply.accept(switch (result) {
           case TopologyRequest.Result.Made made -> success;
           case TopologyRequest.Result.Refused refused -> ErrorCode.ERR.error(refused.why());
-          case TopologyRequest.Result.Unanswered none -> ErrorCode.UNCERTAIN
-              .error("too few members can be reached to decide on the change of the users; it may still be made");
+          case TopologyRequest.Result.Unanswered none ->
+            ErrorCode.UNCERTAIN.error(shared.whyUnanswered("the change of the users"));
           case TopologyRequest.Result.Recovered other -> throw new IllegalStateException("not asked for: " + other);
         })));
   }

@@ -246,6 +246,9 @@ final class InfoReport {
     for (var warning : Warnings.of(config, view.users(), node.clients().isProtected())) {
       line(text, "warning" + warned++, warning);
     }
+    for (var trouble : node.shared().councilTrouble().stream().toList()) {
+      line(text, "warning" + warned++, trouble);
+    }
     line(text, "replicas", view.isFormed() ? view.ring().replicas() : config.cluster().replicas());
     line(text, "read_level", config.cluster().readLevel());
     line(text, "write_level", config.cluster().writeLevel());

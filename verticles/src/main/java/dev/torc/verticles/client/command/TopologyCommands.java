@@ -33,7 +33,7 @@ final class TopologyCommands {
 
   void run(KvCommand.Topology command, Consumer<RespValue> reply) {
     if (command.verb() == KvCommand.TopologyVerb.SHOW) {
-      reply.accept(new RespValue.Verbatim(TopologyText.of(shared.current(), bytesPerSecond)));
+      reply.accept(new RespValue.Verbatim(TopologyText.of(shared.current(), shared.councilTrouble(), bytesPerSecond)));
       return;
     }
     var topology = shared.current().ring().topology();
@@ -61,7 +61,7 @@ final class TopologyCommands {
   }
 
   /** @param remedy follows the reason of a refusal */
-  private static RespValue reply(TopologyRequest.Result result, String remedy) {
+  private RespValue reply(TopologyRequest.Result result, String remedy) {
     return switch (result) {
       case TopologyRequest.Result.Made made -> RespValue.OK;
       case TopologyRequest.Result.Recovered recovered ->
@@ -69,7 +69,7 @@ final class TopologyCommands {
       case TopologyRequest.Result.Refused refused ->
         ErrorCode.ERR.error(refused.why() + remedy);
       case TopologyRequest.Result.Unanswered none ->
-        ErrorCode.UNCERTAIN.error("too few members can be reached to decide on the change; it may still be made");
+        ErrorCode.UNCERTAIN.error(shared.whyUnanswered("the change"));
     };
   }
 

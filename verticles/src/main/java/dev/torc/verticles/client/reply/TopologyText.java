@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.topology.Balance;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** The topology as text: one line with the epoch, and one for each change in progress. */
@@ -15,6 +16,11 @@ public final class TopologyText {
 
   /** @param bytesPerSecond how much a node copies at most, unless the topology says otherwise */
   public static String of(ClusterView view, long bytesPerSecond) {
+    return of(view, Optional.empty(), bytesPerSecond);
+  }
+
+  /** @param council why the council cannot vote; empty if it can */
+  public static String of(ClusterView view, Optional<String> council, long bytesPerSecond) {
     if (view.ring().topology().isEmpty()) {
       return view.isFormed() ? "epoch 1, " + view.ring().members().size() + " members\n" : "the cluster is forming\n";
     }
@@ -29,6 +35,10 @@ public final class TopologyText {
         text.append(view.name(part.member().id())).append(' ').append(progress(part)).append('\n');
       }
     }
+    topology.members().stream()
+        .filter(member -> view.balance().slotsLeft() > 0 && !member.isDead() && !view.isAlive(member.id()))
+        .forEach(member -> text.append(down(view.name(member.id()), member)).append('\n'));
+    council.ifPresent(trouble -> text.append("advice: ").append(trouble).append('\n'));
     view.advice().forEach(advice -> text.append("advice: ").append(advice.text()).append('\n'));
     int left = view.balance().slotsLeft();
     return text
@@ -54,6 +64,15 @@ public final class TopologyText {
             most / bytesPerSecond / 60 + 1);
   }
 
+  private static String down(String name, TopologyMember member) {
+    return name + " is down, so its slots do not move. Start it, or run: "
+        + (isNew(member) && member.isIn() ? "torc topology cancel " : "torc remove ") + name;
+  }
+
+  private static boolean isNew(TopologyMember member) {
+    return member.before().filter(before -> before.standing() == TopologyMember.Standing.OUT).isPresent();
+  }
+
   private static String progress(Balance.Part part) {
     int all = part.held() + part.coming();
     return switch (part.member().standing()) {
@@ -64,8 +83,7 @@ public final class TopologyText {
   }
 
   private static String change(TopologyMember member) {
-    boolean isNew = member.before().filter(before -> before.standing() == TopologyMember.Standing.OUT).isPresent();
-    return member.isReturning() ? "returns to its earlier share" : isNew ? "joins" : "changes its share";
+    return member.isReturning() ? "returns to its earlier share" : isNew(member) ? "joins" : "changes its share";
   }
 
   private static String count(int number) {

@@ -37,13 +37,20 @@ class TopologyTextTest {
 
   /** @param diskBytes of each node */
   private static String text(Ring ring, long diskBytes) {
+    return text(ring, diskBytes, 4);
+  }
+
+  /** @param up so many of the nodes, from the first one on */
+  private static String text(Ring ring, long diskBytes, int up) {
     var members = IntStream.rangeClosed(1, 4).mapToObj(
         i -> Member.founding(new NodeId(i), "n" + i, 1, "host", 7_000 + i, 17_000 + i, "", "", 1)
             .withStanding(MemberState.NORMAL, 1, i - 1).withLoad(new NodeLoad(0, diskBytes, 0)))
         .toList();
     var balance = ring.topology().map(it -> Balance.of(it, new Target())).orElse(Balance.NONE);
-    return TopologyText.of(new ClusterView(members.getFirst(), members, ring, List.of(new NodeId(1)), true,
-        PolicyTable.EMPTY, new HealthReport(List.of(), List.of()), () -> balance, UserTable.OPEN), 10_000_000);
+    return TopologyText.of(
+        new ClusterView(members.getFirst(), members, ring, members.stream().limit(up).map(Member::id).toList(), true,
+            PolicyTable.EMPTY, new HealthReport(List.of(), List.of()), () -> balance, UserTable.OPEN),
+        10_000_000);
   }
 
   private static List<String> lines(OperatorChange... changes) {
@@ -85,6 +92,13 @@ class TopologyTextTest {
     var topology = new OperatorChange.Join(place(4), Optional.empty()).on(FIRST).orElseThrow();
     assertThat(text(Ring.of(topology, FOUNDERS), 30_000_000_000L).lines().toList().getLast())
         .matches("[0-9,]+ of 16,384 slots are still to move: [0-9.]+ GB, about [0-9]+ min at full pace");
+  }
+
+  @Test
+  void aJoiningNodeThatIsDownIsNamed() {
+    var topology = new OperatorChange.Join(place(4), Optional.empty()).on(FIRST).orElseThrow();
+    assertThat(text(Ring.of(topology, FOUNDERS), 0, 3).lines())
+        .contains("n4 is down, so its slots do not move. Start it, or run: torc topology cancel n4");
   }
 
   @Test

@@ -1,0 +1,96 @@
+package dev.torc.verticles.http;
+
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.Slot;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Level;
+import dev.torc.verticles.loop.Requests;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Finds out whether reads work, by reading some keys all over the ring. No node knows it otherwise: a replica that is
+ * up may be catching up, and then does not count.
+ *
+ * <p>
+ * Only a refusal counts, and not an answer that is late. Otherwise load would take all nodes out of a load balancer.
+ * For the same reason, a few refusals do not make a ready node unready. A node becomes ready only without any.
+ */
+public final class ReadProbe {
+  private static final int KEYS = 32;
+  private static final int TOLERATED = KEYS / 8;
+  /** A replica catches up in the order of the slots. So the last key is in one of the last slots. */
+  private static final int LAST_SLOTS = 8;
+  /** The time for the reads, and for which their result stands. */
+  private static final long MILLIS = 250;
+
+  private final Context loop;
+  private final Requests requests;
+  private final Level level;
+  private List<Request.Read> reads;
+  /** Null if there is no recent result. */
+  private Promise<Optional<String>> latest;
+  private boolean isReady;
+
+  /** @param loop the event loop of the requests */
+  public ReadProbe(Context loop, Requests requests, Level level) {
+    this.loop = loop;
+    this.requests = requests;
+    this.level = level instanceof Level.Strong ? Level.QUORUM : level;
+  }
+
+  /** Why reads fail; empty if they work. From any thread. */
+  public Future<Optional<String>> trouble() {
+    var trouble = Promise.<Optional<String>>promise();
+    loop.runOnContext(nothing -> (latest == null ? probe() : latest).future().onSuccess(trouble::complete));
+    return trouble.future();
+  }
+
+  private Promise<Optional<String>> probe() {
+    reads = reads == null ? reads() : reads;
+    var result = Promise.<Optional<String>>promise();
+    var outcomes = new ArrayList<Outcome>();
+    latest = result;
+    loop.owner().setTimer(MILLIS, timer -> {
+      judge(outcomes, result);
+      latest = null;
+    });
+    requests.requestAll(reads, (outcome, place) -> {
+      outcomes.add(outcome);
+      if (outcomes.size() == KEYS) {
+        judge(outcomes, result);
+      }
+    });
+    return result;
+  }
+
+  private void judge(List<Outcome> outcomes, Promise<Optional<String>> result) {
+    if (result.future().isComplete()) {
+      return;
+    }
+    var refusals = outcomes.stream().filter(Outcome.Refused.class::isInstance).map(Outcome.Refused.class::cast)
+        .filter(failed -> failed.reason() == Outcome.Reason.READ_LEVEL).toList();
+    isReady = refusals.size() <= (isReady ? TOLERATED : 0);
+    result.complete(isReady ? Optional.empty() : Optional.of(refusals.getFirst().detail()));
+  }
+
+  private List<Request.Read> reads() {
+    int stretch = Slot.COUNT / KEYS;
+    var found = new TreeMap<Integer, Request.Read>();
+    for (int number = 0; found.size() < KEYS; number++) {
+      var name = Bytes.of("torc:health:" + number);
+      int slot = Slot.of(name);
+      if (slot % stretch >= stretch - LAST_SLOTS) {
+        found.putIfAbsent(slot / stretch, new Request.Read(Key.of(name), level));
+      }
+    }
+    return List.copyOf(found.values());
+  }
+}
