@@ -7,8 +7,8 @@ import java.util.Optional;
 /**
  * The memory of a node.
  *
- * @param isSet whether the configuration names the figure; otherwise it is that of the machine or container
- * @param heap follows the heap that this process has, because an option -Xmx takes precedence over the figure
+ * @param isSet whether the configuration names the figure. Otherwise it is that of the machine or container.
+ * @param heap follows the heap of this process, because -Xmx takes precedence
  */
 public record MemorySettings(MemoryPlan plan, boolean isSet, HeapPlan heap) {
 
