@@ -113,6 +113,24 @@ groups:
 
   - name: torc-users
     rules:
+      - alert: TorcCertificateEnds
+        expr: torc_certificate_expiry_seconds > 0 and torc_certificate_expiry_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "the certificate of {{ $labels.instance }} ends within 14 days, or has ended: replace its files"
+      - alert: TorcPeersUnconnected
+        expr: torc_peers_unconnected > 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} hears nodes whose connections fail: see torc status and the logs"
+      - alert: TorcPeersUnguarded
+        expr: torc_cluster_key_awaited == 1
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} has a password, but admits any node: see torc status"
       - alert: TorcWrongPasswords
         expr: rate(torc_clients_denied_total{reason="auth"}[5m]) > 1
         for: 5m

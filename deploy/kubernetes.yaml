@@ -1,4 +1,8 @@
 # Three nodes in Kubernetes, each with a volume of its own. docs/install.md explains how to use this file.
+# The pods start when the Secret torc exists. It is not part of this file, so that no two clusters share its values.
+#   kubectl create secret generic torc \
+#     --from-literal=TORC_REQUIREPASS="$(openssl rand -hex 24)" \
+#     --from-literal=TORC_CLUSTER_SECRET="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.yaml
 apiVersion: v1
 kind: Service
@@ -28,6 +32,29 @@ spec:
   selector: {app: torc}
   ports:
   - {name: clients, port: 7001}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: torc
+  labels: {app: torc}
+spec:
+  podSelector:
+    matchLabels: {app: torc}
+  policyTypes: [Ingress]
+  ingress:
+  # Only the nodes reach the port for peers.
+  - from:
+    - podSelector:
+        matchLabels: {app: torc}
+    ports:
+    - {port: 17001}
+    - {port: 17001, protocol: UDP}
+  # Clients and Prometheus need the password. To admit only some pods, add "from" here.
+  - ports:
+    - {port: 7001}
+    - {port: 8001}
+    - {port: 9001}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
@@ -81,7 +108,13 @@ spec:
         - bash
         - -c
         - '[ "${TORC_NAME##*-}" -lt 3 ] || export TORC_TOPOLOGY_JOIN=yes; exec torc server'
+        # The password of clients, and the key by which the nodes recognise each other.
+        envFrom:
+        - secretRef: {name: torc}
         env:
+        # For torc status and the other commands within a pod. No pod starts with a Secret that lacks the password.
+        - name: REDISCLI_AUTH
+          valueFrom: {secretKeyRef: {name: torc, key: TORC_REQUIREPASS}}
         - name: TORC_NAME
           valueFrom: {fieldRef: {fieldPath: metadata.name}}
         - name: NAMESPACE

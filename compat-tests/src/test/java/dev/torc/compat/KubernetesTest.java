@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
@@ -31,6 +32,7 @@ import org.yaml.snakeyaml.Yaml;
 class KubernetesTest {
   private static Map<?, ?> statefulSet;
   private static List<Map<?, ?>> services;
+  private static Map<?, ?> policy;
   private static Map<?, ?> pod;
   private static Map<?, ?> container;
   /** The settings of the container in packages/pom.xml. */
@@ -44,6 +46,7 @@ class KubernetesTest {
     }
     services = parts.stream().filter(part -> part.get("kind").equals("Service")).toList();
     statefulSet = parts.stream().filter(part -> part.get("kind").equals("StatefulSet")).findFirst().orElseThrow();
+    policy = parts.stream().filter(part -> part.get("kind").equals("NetworkPolicy")).findFirst().orElseThrow();
     pod = at(statefulSet, "spec", "template", "spec");
     container = (Map<?, ?>) list(pod, "containers").getFirst();
     var pom = DocumentBuilderFactory.newInstance().newDocumentBuilder()
@@ -126,6 +129,31 @@ class KubernetesTest {
     assertThat(environment().get("TORC_CLUSTER_SEEDS").split(",")).containsExactlyElementsOf(
         IntStream.range(0, node.cluster().expect())
             .mapToObj(pod -> set + pod + "." + spec.get("serviceName") + ":" + node.client().port()).toList());
+  }
+
+  @Test
+  void onlyTheNodesReachThePortForPeersAndAllOtherPortsAreOpen() {
+    var labels = at(statefulSet, "spec", "template", "metadata", "labels");
+    var rules = list(at(policy, "spec"), "ingress").stream().<Map<?, ?>>map(rule -> (Map<?, ?>) rule).toList();
+    var node = node(new ArrayList<>());
+    assertThat(at(policy, "spec", "podSelector", "matchLabels")).isEqualTo(labels);
+    assertThat(rules.getFirst().get("from")).isEqualTo(List.of(Map.of("podSelector", Map.of("matchLabels", labels))));
+    assertThat(rules.stream().map(rule -> ports(list(rule, "ports"), "port"))).containsExactly(
+        List.of("" + node.peer().port(), node.peer().port() + "/udp"),
+        List.of("" + node.client().port(), "" + node.httpPort(), "" + node.clusterPort().number()));
+  }
+
+  @Test
+  void theSecretThatTheFileAsksForGivesAPasswordAndAClusterKey() throws Exception {
+    var text = Files.readString(Packages.CHECKOUT.resolve("deploy/kubernetes.yaml"));
+    var name = at((Map<?, ?>) list(container, "envFrom").getFirst(), "secretRef").get("name");
+    assertThat(text).contains("kubectl create secret generic " + name + " ");
+    var variables = environment();
+    Pattern.compile("--from-literal=(\\w+)=").matcher(text).results()
+        .forEach(key -> variables.put(key.group(1), "a-value-of-the-secret"));
+    var node = NodeConfig.from(new ConfigSources(Map.of(), variables, Optional.empty()));
+    assertThat(node.tls().secrets()).isPresent();
+    assertThat(node.access().table().isOpen()).isFalse();
   }
 
   /** A probe sends no password. */

@@ -3,9 +3,11 @@ package dev.torc.verticles;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.engine.RocksEngine;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserChange;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The users that the configuration of a node names. As with {@link ConfiguredPlace}, a node keeps them at each start,
@@ -36,7 +38,18 @@ record ConfiguredUsers(List<UserChange.Set> users) {
   List<OperatorChange> since(Optional<List<String>> last) {
     return users.stream().filter(user -> last.isEmpty() || !last.get().contains(line(user)))
         .<OperatorChange>map(user -> new OperatorChange.ChangeUsers(
-            new UserChange.Set(user.name(), user.rules(), last.isEmpty())))
+            new UserChange.Set(user.name(), rules(user), last.isEmpty())))
         .toList();
+  }
+
+  /**
+   * A new {@code requirepass} also switches the default user on, so that it helps when all passwords are lost. A line
+   * for this user begins with {@code reset}, and so decides itself. The rule is not kept with the others: a node that
+   * is upgraded would see a difference, and set an outdated password.
+   */
+  private static List<Bytes> rules(UserChange.Set user) {
+    return user.name().equals(User.DEFAULT)
+        ? Stream.concat(Stream.of(Bytes.of("on")), user.rules().stream()).toList()
+        : user.rules();
   }
 }

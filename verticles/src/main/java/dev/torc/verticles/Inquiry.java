@@ -11,7 +11,11 @@ import dev.torc.cluster.wire.GossipCodec;
 import dev.torc.cluster.wire.JoinRequest;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.cluster.wire.StateRequest;
+import dev.torc.verticles.admission.AtOnce;
+import dev.torc.verticles.admission.PeerCall;
+import dev.torc.verticles.admission.PeerCall.NoProofException;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.security.ClusterKey;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -39,19 +43,18 @@ import org.slf4j.LoggerFactory;
 final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
   private static final int TIMEOUT_MILLIS = 1_000;
-  private static final int LONGEST = 16 << 20;
-  private static final int PIECE = 64 << 10;
-
   private static final int JOIN_MILLIS = 15_000;
 
   private final NodeConfig config;
+  private final PeerCall call;
   private volatile Optional<Topology> latest = Optional.empty();
 
   /** @param entries all members that the answering node knows, itself included */
   record Answer(Address from, List<Member> entries) {}
 
-  Inquiry(NodeConfig config) {
+  Inquiry(NodeConfig config, ClusterKey key) {
     this.config = config;
+    this.call = new PeerCall(config.peer(), key);
   }
 
   /** The address at which the other nodes reach this node. */
@@ -72,22 +75,7 @@ final class Inquiry {
    */
   List<Answer> ask(Collection<Address> nodes) {
     var questions = nodes.stream().distinct().<Callable<Optional<Answer>>>map(node -> () -> ask(node)).toList();
-    // Not closed, because close would wait for threads that still look up a host name.
-    var threads = Executors.newVirtualThreadPerTaskExecutor();
-    try {
-      var answers = new ArrayList<Answer>();
-      for (var asked : threads.invokeAll(questions, 2L * TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
-        if (asked.state() == Future.State.SUCCESS) {
-          asked.resultNow().ifPresent(answers::add);
-        }
-      }
-      return answers;
-    } catch (InterruptedException hurried) {
-      Thread.currentThread().interrupt();
-      return List.of();
-    } finally {
-      threads.shutdownNow();
-    }
+    return AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList();
   }
 
   /** The latest topology of all answers so far. */
@@ -108,7 +96,7 @@ final class Inquiry {
 
   /** Empty if the node closed the connection. */
   private Optional<Answer> state(Address node, int format) throws IOException {
-    var answer = exchange(node, new StateRequest(config.cluster().name(), format).encode(), TIMEOUT_MILLIS);
+    var answer = call.ask(node, new StateRequest(config.cluster().name(), format).encode(), TIMEOUT_MILLIS);
     if (answer.isEmpty() || !(GossipCodec.decode(answer.get()) instanceof GossipMessage.State state)) {
       return Optional.empty();
     }
@@ -120,14 +108,34 @@ final class Inquiry {
     latest = latest.filter(known -> known.epoch() >= topology.epoch()).or(() -> Optional.of(topology));
   }
 
-  /** Empty if the node does not answer. A node that ends the connection instead refuses the request. */
-  Optional<JoinRequest.Answer> join(Address node, JoinRequest request) {
+  /**
+   * Empty if the node does not answer. A node that ends the connection instead refuses the request.
+   *
+   * @param findKey runs if the two nodes have no key in common, before a second attempt. The node may have been down
+   *   when this one looked for the key
+   */
+  Optional<JoinRequest.Answer> join(Address node, JoinRequest request, Runnable findKey) {
     try {
-      return Optional.of(exchange(node, request.encode(), JOIN_MILLIS).map(JoinRequest.Answer::decode)
+      return join(node, request);
+    } catch (NoProofException first) {
+      findKey.run();
+    }
+    try {
+      return join(node, request);
+    } catch (NoProofException second) {
+      return Optional.of(JoinRequest.Answer.refused(second.getMessage()));
+    }
+  }
+
+  private Optional<JoinRequest.Answer> join(Address node, JoinRequest request) throws NoProofException {
+    try {
+      return Optional.of(call.ask(node, request.encode(), JOIN_MILLIS).map(JoinRequest.Answer::decode)
           .orElseGet(() -> ended(node)));
     } catch (ConnectException | SocketTimeoutException | MalformedException unreached) {
       LOG.debug("{} did not answer whether this node may join: {}", node, unreached.toString());
       return Optional.empty();
+    } catch (NoProofException other) {
+      throw other;
     } catch (SocketException | SSLException refused) {
       LOG.debug("{} ended the connection", node, refused);
       return Optional.of(ended(node));
@@ -140,50 +148,5 @@ final class Inquiry {
   private static JoinRequest.Answer ended(Address node) {
     return JoinRequest.Answer.refused(node + " ended the connection. Either it has an older release, or the settings"
         + " torc.tls.peers and the certificates of both nodes do not fit");
-  }
-
-  /** Sends one frame and reads one. Empty if the node closes the connection instead. */
-  private Optional<byte[]> exchange(Address node, byte[] question, int timeoutMillis) throws IOException {
-    var tls = config.peer().tls();
-    boolean isSecure = tls.isFirstSecure();
-    try {
-      var answer = exchange(node, question, timeoutMillis, isSecure);
-      if (answer.isPresent() || tls.isNextSecure(isSecure) == isSecure) {
-        return answer;
-      }
-    } catch (SSLException | EOFException | SocketException refused) {
-      if (tls.isNextSecure(isSecure) == isSecure) {
-        throw refused;
-      }
-    }
-    return exchange(node, question, timeoutMillis, !isSecure);
-  }
-
-  private Optional<byte[]> exchange(Address node, byte[] question, int timeoutMillis, boolean isSecure)
-      throws IOException {
-    try (var plain = new Socket()) {
-      if (config.peer().source().isPresent()) {
-        plain.bind(new InetSocketAddress(config.peer().source().get(), 0));
-      }
-      plain.connect(new InetSocketAddress(node.host(), node.port()), TIMEOUT_MILLIS);
-      plain.setSoTimeout(timeoutMillis);
-      var socket = config.peer().tls().connect(plain, isSecure);
-      var request = new FrameQueue(LONGEST, LONGEST);
-      request.offer(question);
-      socket.getOutputStream().write(request.next());
-      return answer(socket);
-    }
-  }
-
-  private static Optional<byte[]> answer(Socket socket) throws IOException {
-    var frames = new FrameAssembler(LONGEST, LONGEST);
-    var piece = new byte[PIECE];
-    for (int read = socket.getInputStream().read(piece); read > 0; read = socket.getInputStream().read(piece)) {
-      var whole = frames.feed(Arrays.copyOf(piece, read));
-      if (!whole.isEmpty()) {
-        return Optional.of(whole.getFirst());
-      }
-    }
-    return Optional.empty();
   }
 }

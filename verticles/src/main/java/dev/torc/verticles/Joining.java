@@ -24,8 +24,10 @@ final class Joining {
 
   private final NodeConfig config;
   private final Inquiry inquiry;
+  private final KeyStart keys;
 
-  Joining(NodeConfig config, Inquiry inquiry) {
+  Joining(NodeConfig config, Inquiry inquiry, KeyStart keys) {
+    this.keys = keys;
     this.config = config;
     this.inquiry = inquiry;
   }
@@ -49,7 +51,7 @@ final class Joining {
     var request = new JoinRequest(config.cluster().name(), self, config.topology().replaces(), false);
     for (int tried = 0; tried < TRIES; tried++) {
       for (Address seed : seeds) {
-        Optional<JoinRequest.Answer> answer = inquiry.join(seed, request);
+        Optional<JoinRequest.Answer> answer = inquiry.join(seed, request, keys::askSeeds);
         if (answer.isPresent()) {
           return joined(answer.get(), seed);
         }

@@ -23,6 +23,7 @@ import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.verticles.client.command.CommandRunner;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
+import dev.torc.verticles.client.connection.Loopback;
 import dev.torc.verticles.client.script.ProgramThreads;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.script.Scripts;
@@ -96,10 +97,11 @@ final class LoopVerticle extends VerticleBase {
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
         node.shared()::onMessage, this::onNotice);
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
-    links = new PeerLinks(vertx, hello, config.peer(), node.memory(), machines, turn);
+    links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
     var pulse = Pulse.of(vertx, machines::onTick, machines::isBusy);
     machines.connect(links, pulse);
-    peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin);
+    peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
+        address -> node.clients().isProtected() && !Loopback.has(address));
     commands = new ScriptCommands(CommandRunner.of(vertx, node, shell), node, scripts, programs, shell, context);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
@@ -165,7 +167,9 @@ final class LoopVerticle extends VerticleBase {
   private void onJoin(JoinRequest request, BooleanSupplier isWaiting, Consumer<JoinRequest.Answer> answer) {
     var newcomer = request.newcomer();
     var names = NewcomerName.of(request, node.view().ringMembers());
-    var refusal = names.refusal();
+    var refusal = newcomer.format() < node.view().format()
+        ? Optional.of("the cluster has format " + node.view().format() + ", and this node has an older release")
+        : names.refusal();
     if (refusal.isPresent()) {
       answer.accept(JoinRequest.Answer.refused(refusal.get()));
       return;
@@ -228,6 +232,9 @@ final class LoopVerticle extends VerticleBase {
     }
     clients.onTick();
     links.hangUp();
+    if (!tasks.isEmpty()) {
+      node.shared().onUnconnected(links.unconnected());
+    }
     if (!ring.isEmpty() && 2 * links.live() >= ring.members().size() - 1) {
       node.engine().onContact();
     }

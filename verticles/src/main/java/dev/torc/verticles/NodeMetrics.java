@@ -102,6 +102,7 @@ final class NodeMetrics {
     gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted", node,
         state -> state.engine().liveKeys().orElse(-1));
     watchRecovery(node);
+    watchAccess(node);
     gauge("torc.disk.writable", "1 while the disk accepts writes", node,
         state -> state.engine().refusal().isEmpty() ? 1 : 0);
     figure("torc.disk.used.bytes", "files of the database", node, EngineFigures::diskBytes);
@@ -122,6 +123,15 @@ final class NodeMetrics {
     engineCounter("torc.storage.hot.misses", "records that were looked up in RocksDB", node, EngineFigures::hotMisses);
     engineCounter("torc.storage.expired", "values reclaimed after they expired", node, EngineFigures::expiredValues);
     engineCounter("torc.storage.failed.reads", "records that could not be read", node, EngineFigures::failedReads);
+  }
+
+  private void watchAccess(NodeState node) {
+    gauge("torc.certificate.expiry.seconds", "end of this node's certificate, in seconds since 1970; 0 without one",
+        node, state -> state.config().tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L));
+    gauge("torc.peers.unconnected", "members that gossip hears, but whose connections fail; this node may be one", node,
+        state -> state.view().health().unconnected().size());
+    gauge("torc.cluster.key.awaited", "1 while the cluster has a password, and this node admits nodes without the key",
+        node, state -> state.shared().key().isWanted() && !state.shared().key().isDemanded() ? 1 : 0);
   }
 
   private void watchRecovery(NodeState node) {

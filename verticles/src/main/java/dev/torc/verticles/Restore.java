@@ -25,6 +25,9 @@ import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.Seed;
+import dev.torc.verticles.security.ClusterKey;
+import dev.torc.verticles.security.ClusterKey.Stage;
+import dev.torc.verticles.security.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,8 +126,11 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
           made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size()));
         }
         fill(reader, former, plan, made);
+        var key = ClusterKey.none(Optional.empty());
+        key.take(ClusterKey.drawn(), Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
           save(node, plan);
+          key.keepIn(unfinished.resolve(node.member().name()));
         }
       } finally {
         made.forEach(NewNode::close);

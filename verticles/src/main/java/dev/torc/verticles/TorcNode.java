@@ -17,6 +17,8 @@ import dev.torc.engine.StorageShard;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.OpenFiles;
 import dev.torc.engine.files.NodeIdentity;
+import dev.torc.verticles.admission.KeyKeeping;
+import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.client.command.Arrivals;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
@@ -152,13 +154,15 @@ public final class TorcNode {
 
   /** @param isMember whether the node belongs to a cluster already, whose other members serve clients */
   private record Opened(NodeState state, Gossiper gossiper, ClusterFiles files, Topologies.Saved saved,
-      boolean isMember) {}
+      boolean isMember, boolean isFounding, KeyStart keys, KeyKeeping keeping) {}
 
   private static Callable<Opened> opening(NodeConfig config, PrometheusMeterRegistry registry,
       RestartCause cause) {
     return () -> {
       var random = new SecureRandom();
-      var inquiry = new Inquiry(config);
+      var keys = new KeyStart(config);
+      keys.begin();
+      var inquiry = keys.inquiry();
       var former = new FormerIdentity(config, inquiry);
       cause.refusal().ifPresentOrElse(former::comeBackRefused, former::comeBack);
       boolean isCertain = new OlderCopy(config, inquiry).setAside(cause.laterLife());
@@ -168,12 +172,13 @@ public final class TorcNode {
           host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
       engine.doubt(!isCertain);
       try {
+        keys.key().keepIn(config.data());
         var identity = NodeIdentity.ofDirectory(config.data(), random).raise(config.data());
         var self = NodeSettings.self(config, identity, random.nextLong());
         var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
             new ConfiguredUsers(config.access().users()));
         var persisted = engine.load(MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
-        var joining = new Joining(config, inquiry);
+        var joining = new Joining(config, inquiry, keys);
         if (joining.isDue(self, persisted)) {
           var state = joining.join(self);
           state.topology().ifPresent(files::topology);
@@ -188,7 +193,7 @@ public final class TorcNode {
             HealthReport.NONE, () -> Balance.NONE, saved.users());
         var clients = new ClientRegistry(config.client().maxClients(),
             ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
-        var shared = new SharedView(view);
+        var shared = new SharedView(view, keys.key());
         var state = new NodeState(config, shared, engine,
             NodeSettings.memory(config, engine.figures().estimatedRecords() > 0),
             clients, new RuntimeSettings(config, clients, shared::current),
@@ -198,7 +203,11 @@ public final class TorcNode {
             runId(random), SystemClock.wallMillis());
         LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
             config.data().toAbsolutePath());
-        return new Opened(state, gossiper, files, saved, !persisted.isEmpty());
+        var keeping = new KeyKeeping(keys.key(), new PeerCall(config.peer(), keys.key()), config.cluster().name(),
+            clients::isProtected);
+        keeping.review(gossiper.self(), gossiper.members(), saved.users(), member -> false);
+        return new Opened(state, gossiper, files, saved, !persisted.isEmpty(), !gossiper.formed(), keys,
+            keeping);
       } catch (RuntimeException failed) {
         engine.close();
         throw failed;
@@ -219,7 +228,7 @@ public final class TorcNode {
     metrics.watch(loopFigures);
     var current = Promise.<Void>promise();
     var gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
-        new StateFetch(vertx, config.cluster().name(), config.peer()),
+        new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
             config.cluster().replicas(), this::load, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
@@ -233,6 +242,8 @@ public final class TorcNode {
     }, instances)
         .compose(
             deployed -> vertx.deployVerticle(gossip, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)))
+        .onSuccess(deployed -> opened.keys.keepAsking(
+            () -> !isStopping && opened.isFounding && !state.view().isFormed(), listener::onRefused))
         .compose(deployed -> current.future())
         .compose(known -> Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList()))
         .onSuccess(open -> gossip.announce(Member.Service.SERVING))
@@ -243,8 +254,7 @@ public final class TorcNode {
         .onSuccess(deployed -> orderlyStop = new OrderlyStop(vertx, state, gossip, loops))
         .onSuccess(deployed -> settleDoubt())
         .onSuccess(deployed -> vertx.setPeriodic(NEW_FILES_MILLIS, timer -> refreshCertificates()))
-        .onSuccess(deployed -> Warnings.of(config, state.view().users(), state.clients().isProtected())
-            .forEach(LOG::warn))
+        .onSuccess(deployed -> Warnings.of(state).forEach(LOG::warn))
         .onSuccess(deployed -> config.tls().certificates().flatMap(it -> it.engine().slowness())
             .ifPresent(why -> LOG.info("TLS costs more CPU time here, because {}", why)))
         .onSuccess(deployed -> LOG.info("clients on {}:{}{}, peers on {}, http on {}", config.bind(),
@@ -268,7 +278,7 @@ public final class TorcNode {
     if (!state.engine().isInDoubt()) {
       return;
     }
-    var copy = new OlderCopy(state.config(), new Inquiry(state.config()));
+    var copy = new OlderCopy(state.config(), new Inquiry(state.config(), state.shared().key()));
     vertx.executeBlocking(() -> copy.isConfirmed(state.view().self())).onComplete(asked -> {
       if (asked.succeeded() && asked.result()) {
         state.engine().doubt(false);

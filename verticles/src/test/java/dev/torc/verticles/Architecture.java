@@ -55,7 +55,7 @@ record Architecture(String root) {
           List.of("")),
       "verticles",
       List.of(List.of("time"), List.of("config.file"), List.of("config.memory"), List.of("security"), List.of("config"),
-          List.of("gossip"),
+          List.of("admission"), List.of("gossip"),
           List.of("loop"),
           List.of("peer"),
           List.of("client.reply"), List.of("client.memory"), List.of("client.connection"), List.of("client.request"),

@@ -9,11 +9,13 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.security.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -128,7 +130,7 @@ class FormerIdentityTest {
   }
 
   private FormerIdentity former() {
-    return new FormerIdentity(config, new Inquiry(config));
+    return new FormerIdentity(config, new Inquiry(config, ClusterKey.none(Optional.empty())));
   }
 
   private static Member somebody() {

@@ -7,10 +7,12 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.engine.files.NodeIdentity;
+import dev.torc.verticles.security.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -130,7 +132,7 @@ class OlderCopyTest {
   private OlderCopy copy(TellingPeer peer) {
     var config = OneNode.config(directory, Map.of("peer.port",
         Integer.toString(ownPort(peer)), "cluster.seeds", "127.0.0.1:" + peer.port() + "@" + peer.port()));
-    return new OlderCopy(config, new Inquiry(config));
+    return new OlderCopy(config, new Inquiry(config, ClusterKey.none(Optional.empty())));
   }
 
   private static int ownPort(TellingPeer peer) {

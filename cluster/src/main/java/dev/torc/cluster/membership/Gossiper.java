@@ -26,6 +26,7 @@ import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.GossipMessage.Syn;
 import dev.torc.cluster.message.GossipMessage.Want;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
@@ -517,8 +518,17 @@ public final class Gossiper {
    * This node begins or ends to serve clients. The other members hear of it at once, and send new requests elsewhere.
    */
   public List<GossipEffect> onService(Member.Service service, Moment now) {
+    return announce(table.self().withService(service), now);
+  }
+
+  /** This node has another key or certificate, or its connections have changed. The others hear of it at once. */
+  public List<GossipEffect> onAccess(MemberAccess access, Moment now) {
+    return refused || access.equals(table.self().access()) ? List.of() : announce(table.self().withAccess(access), now);
+  }
+
+  private List<GossipEffect> announce(Member self, Moment now) {
     var event = event(now);
-    publish(table.self().withService(service));
+    publish(self);
     changed = true;
     settle(event);
     if (formed() && !refused) {

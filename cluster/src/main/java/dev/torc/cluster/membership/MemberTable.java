@@ -60,7 +60,7 @@ final class MemberTable {
         : new Member(self.id(), self.name(), Math.max(self.generation(), last.generation() + 1), self.version(),
             self.heartbeat(), self.host(), self.clientPort(), self.peerPort(), self.zone(), self.dataCenter(),
             last.hasPosition() ? last.weight() : self.weight(), last.state(), last.founders(), last.position(),
-            self.load(), self.form(), self.ports(), self.service());
+            self.load(), self.form(), self.ports(), self.service(), self.access());
   }
 
   Member self() {

@@ -27,11 +27,12 @@ import java.util.Objects;
  * @param form the {@link Format} in which this copy of the entry came; it lacks the fields of later formats
  * @param ports further ports for clients. From format 2 on
  * @param service whether the member serves clients. From format 2 on
+ * @param access how the member and its peers admit each other. From format 3 on
  */
 public record Member(NodeId id, String name, long generation, long version, long heartbeat, String host, int clientPort,
     int peerPort, String zone,
     String dataCenter, int weight, MemberState state, long founders, int position, NodeLoad load, int form,
-    ClientPorts ports, Service service) {
+    ClientPorts ports, Service service, MemberAccess access) {
   public static final int NO_POSITION = -1;
   /** Few bits, because each digest contains them. Two lives of a node have the same bits once in 16,384 cases. */
   private static final int LIFE_BITS = 14;
@@ -77,6 +78,14 @@ public record Member(NodeId id, String name, long generation, long version, long
     require(form >= Format.FIRST, "form", form);
     require(ports.cluster == 0 || isPort(ports.cluster), "port for cluster clients", ports.cluster);
     require(ports.tls == 0 || isPort(ports.tls), "port for TLS", ports.tls);
+  }
+
+  /** An entry with the fields of format 2. */
+  public Member(NodeId id, String name, long generation, long version, long heartbeat, String host, int clientPort,
+      int peerPort, String zone, String dataCenter, int weight, MemberState state, long founders, int position,
+      NodeLoad load, int form, ClientPorts ports, Service service) {
+    this(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight, state,
+        founders, position, load, form, ports, service, MemberAccess.NONE);
   }
 
   /** A node that has never been a member, before its first heartbeat. */
@@ -189,32 +198,37 @@ public record Member(NodeId id, String name, long generation, long version, long
 
   public Member withLoad(NodeLoad newLoad) {
     return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
-        state, founders, position, newLoad, form, ports, service);
+        state, founders, position, newLoad, form, ports, service, access);
   }
 
   public Member withGeneration(long newGeneration) {
     return new Member(id, name, newGeneration, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
-        state, founders, position, load, form, ports, service);
+        state, founders, position, load, form, ports, service, access);
   }
 
   public Member withWeight(int newWeight) {
     return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, newWeight,
-        state, founders, position, load, form, ports, service);
+        state, founders, position, load, form, ports, service, access);
   }
 
   public Member withStanding(MemberState newState, long newFounders, int newPosition) {
     return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
-        newState, newFounders, newPosition, load, form, ports, service);
+        newState, newFounders, newPosition, load, form, ports, service, access);
   }
 
   public Member withPorts(ClientPorts newPorts) {
     return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
-        state, founders, position, load, form, newPorts, service);
+        state, founders, position, load, form, newPorts, service, access);
   }
 
   public Member withService(Service newService) {
     return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
-        state, founders, position, load, form, ports, newService);
+        state, founders, position, load, form, ports, newService, access);
+  }
+
+  public Member withAccess(MemberAccess newAccess) {
+    return new Member(id, name, generation, version, heartbeat, host, clientPort, peerPort, zone, dataCenter, weight,
+        state, founders, position, load, form, ports, service, newAccess);
   }
 
   /** The same entry as a later version. */
@@ -224,7 +238,7 @@ public record Member(NodeId id, String name, long generation, long version, long
 
   private Member withPulse(long newVersion, long newHeartbeat) {
     return new Member(id, name, generation, newVersion, newHeartbeat, host, clientPort, peerPort, zone, dataCenter,
-        weight, state, founders, position, load, form, ports, service);
+        weight, state, founders, position, load, form, ports, service, access);
   }
 
   private static boolean isPort(int port) {

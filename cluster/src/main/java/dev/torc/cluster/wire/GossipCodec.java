@@ -12,6 +12,7 @@ import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.GossipMessage.Syn;
 import dev.torc.cluster.message.GossipMessage.Want;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
@@ -283,6 +284,17 @@ public final class GossipCodec {
           .varint(room.daysLeft())
           .varint(room.busyPercent()).u8(member.service().ordinal());
     }
+    if (out.format() >= 3) {
+      var access = member.access();
+      out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())
+          .varint(access.certificateEndSeconds()).bool(access.isCutOff());
+    }
+  }
+
+  private static MemberAccess access(ByteReader in) {
+    return in.format() >= 3
+        ? new MemberAccess(new MemberAccess.KeyState(in.i64(), in.bool(), in.bool()), in.varint(), in.bool())
+        : MemberAccess.NONE;
   }
 
   private static Member member(ByteReader in) {
@@ -307,7 +319,7 @@ public final class GossipCodec {
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,
         peerPort, zone, dataCenter, weight,
-        state, founders, position, load, form, ports, service);
+        state, founders, position, load, form, ports, service, access(in));
   }
 
   private static MemberState state(int ordinal) {

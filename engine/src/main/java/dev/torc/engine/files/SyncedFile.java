@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /**
  * A small file that is replaced as a whole. After a crash it holds either its old content or its new one. When {@code
@@ -39,9 +42,24 @@ public final class SyncedFile {
   }
 
   public static void write(Path file, byte[] content) throws IOException {
-    var draft = file.resolveSibling(file.getFileName() + ".tmp");
-    try (var channel = FileChannel.open(draft, StandardOpenOption.CREATE, StandardOpenOption.WRITE,
-        StandardOpenOption.TRUNCATE_EXISTING)) {
+    replace(file, content);
+  }
+
+  /** Only the owner can read the file, at any moment. */
+  public static void writePrivate(Path file, byte[] content) throws IOException {
+    Files.deleteIfExists(draft(file));
+    replace(file, content, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+  }
+
+  private static Path draft(Path file) {
+    return file.resolveSibling(file.getFileName() + ".tmp");
+  }
+
+  private static void replace(Path file, byte[] content, FileAttribute<?>... attributes) throws IOException {
+    var draft = draft(file);
+    try (var channel = FileChannel.open(draft,
+        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING),
+        attributes)) {
       var bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         channel.write(bytes);

@@ -9,6 +9,7 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.config.memory.MemorySettings;
+import dev.torc.verticles.security.Credential;
 import dev.torc.verticles.time.FileTime;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -29,7 +30,9 @@ import picocli.CommandLine.Option;
     description = "Runs one node in the foreground, until SIGTERM or Ctrl-C.", footer = {
         "",
         "Every key of torc.conf is also an environment variable (torc.client.port is TORC_CLIENT_PORT)",
-        "and a flag (--set client.port=7001). Flags win over the environment, and the environment over the file."})
+        "and a flag (--set client.port=7001). Flags win over the environment, and the environment over the file.",
+        "",
+        "A new node of a cluster with a password logs in: with REDISCLI_AUTH, or with its torc.requirepass."})
 class NodeCommand implements Callable<Integer> {
 
   /** Beyond client.stop-delay. */
@@ -46,6 +49,10 @@ class NodeCommand implements Callable<Integer> {
 
   @Option(names = "--recover", description = "Renames the database, and fetches its records from the other replicas.")
   private boolean recover;
+
+  @Option(names = "--user", paramLabel = "NAME", defaultValue = "",
+      description = "The administrator as which a new node asks for the cluster key, if it is not default.")
+  private String user;
 
   NodeCommand(NodeStarter starter, Map<String, String> environment) {
     this.starter = starter;
@@ -112,7 +119,7 @@ class NodeCommand implements Callable<Integer> {
         .from(new ConfigSources(SetFlags.of(settings, warnings::add), environment, Optional.ofNullable(file),
             warnings::add));
     written.memory().checkLaunch(MemorySettings.launchedBytes());
-    NodeConfig config = written.with(PortCheck.freeClusterPort(written, warnings::add));
+    NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add)));
     System.setProperty("torc.log.level", config.log().level().name());
     System.setProperty("torc.log.format", config.log().format().name().toLowerCase(Locale.ROOT));
     // The logger reads its level when it is created.
@@ -134,6 +141,12 @@ class NodeCommand implements Callable<Integer> {
         new Thread(() -> stop(node, config.client().stopDelayMillis() + STOP_MILLIS, stopped), "torc-stop"));
     stopped.await();
     return 0;
+  }
+
+  /** No flag takes the password, because other users of the machine can read the command line while the node runs. */
+  private NodeConfig withLogin(NodeConfig config) {
+    var password = environment.getOrDefault(LoginOptions.VARIABLE, "");
+    return user.isEmpty() && password.isEmpty() ? config : config.with(Credential.of(user, password));
   }
 
   private static void setAside(NodeConfig config) {

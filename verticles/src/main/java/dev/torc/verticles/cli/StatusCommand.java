@@ -31,7 +31,7 @@ final class StatusCommand implements Callable<Integer> {
     if (!view.ready()) {
       out.println("This node is not ready: it has not met the other nodes that form the cluster.");
     }
-    out.print(RingTable.render(view));
+    out.print(RingTable.render(view, node.login().tls().isPresent()));
     Repairs.ask(view, node.login()).lines().forEach(out::println);
     if (view.slotsLeft() > 0) {
       out.println(view.slotsLeft() + " of 16384 slots are moving to other nodes: " + ProgramName.with("topology"));

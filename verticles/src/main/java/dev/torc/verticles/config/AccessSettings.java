@@ -5,9 +5,11 @@ import dev.torc.protocol.acl.Passwords;
 import dev.torc.protocol.acl.RuleException;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserChange;
+import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.SavedText;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.security.Credential;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
@@ -25,14 +27,37 @@ import java.util.stream.Stream;
  *
  * @param users the rules of each configured user, with hashes in place of passwords
  * @param isProtected whether clients of other machines are refused while the default user needs no password
+ * @param logins with which the node asks for the cluster key, in the order in which it tries them
  */
-public record AccessSettings(List<UserChange.Set> users, boolean isProtected) {
+public record AccessSettings(List<UserChange.Set> users, boolean isProtected, List<Credential> logins) {
   private static final String PASSWORD = "torc.requirepass";
   private static final String USERS = "torc.users";
   private static final String FILE = "-file";
   private static final long LONGEST_FILE = 1 << 20;
   private static final Pattern AT_AN_END = Pattern.compile("^[\\s\\p{Z}]|[\\s\\p{Z}]$");
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\u200b\\u2060\\ufeff&&[^\t]]");
+
+  public AccessSettings(List<UserChange.Set> users, boolean isProtected) {
+    this(users, isProtected, Credential.configured(table(users), List.of()));
+  }
+
+  /** The same settings, with a login that is tried first. */
+  public AccessSettings with(Credential first) {
+    return new AccessSettings(users, isProtected, Stream.concat(Stream.of(first), logins.stream()).distinct().toList());
+  }
+
+  /** The users of a cluster that this node founds. */
+  public UserTable table() {
+    return table(users);
+  }
+
+  private static UserTable table(List<UserChange.Set> users) {
+    var table = UserTable.OPEN;
+    for (var user : users) {
+      table = user.on(table);
+    }
+    return table;
+  }
 
   static AccessSettings from(Settings settings) {
     var users = new ArrayList<UserChange.Set>();
@@ -44,7 +69,11 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected) {
     });
     password(settings).map(password -> UserChange.Set.of(User.DEFAULT,
         Passwords.only(Bytes.of(password)), false)).ifPresent(secret -> addPassword(secret, users));
-    return new AccessSettings(List.copyOf(users), settings.flag("torc.protected-mode"));
+    var clear = Stream.concat(password(settings).stream(), lines(settings).stream()
+        .flatMap(line -> Stream.of(line.split("\\s+"))).filter(rule -> rule.startsWith(">"))
+        .map(rule -> rule.substring(1)));
+    return new AccessSettings(List.copyOf(users), settings.flag("torc.protected-mode"),
+        Credential.configured(table(users), clear.toList()));
   }
 
   /** The list of users may have other rules for the default user. */

@@ -5,6 +5,7 @@ import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.file.Settings;
 import dev.torc.verticles.config.memory.MemorySettings;
 import dev.torc.verticles.config.memory.MemorySum;
+import dev.torc.verticles.security.Credential;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,6 +98,13 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, port, maxClockSkewMillis,
         client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops,
         log, access, tls, memory);
+  }
+
+  /** The same node with a login that it tries first when it asks for the cluster key. */
+  public NodeConfig with(Credential login) {
+    return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, clusterPort,
+        maxClockSkewMillis, client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy,
+        reaping, engine, loops, log, access.with(login), tls, memory);
   }
 
   /** The configuration that results from the sources. */

@@ -2,6 +2,7 @@ package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.security.CertificateUse;
 import dev.torc.verticles.security.Certificates;
 import dev.torc.verticles.security.PeerTls;
 import dev.torc.verticles.security.Secrets;
@@ -24,7 +25,7 @@ import java.util.regex.PatternSyntaxException;
  * @param user the part of a certificate's common name that names its user; empty if certificates name none
  * @param hasHttps whether the port for HTTP uses TLS
  * @param peers for the connections between nodes
- * @param secrets for gossip; empty if it is not encrypted
+ * @param secrets the cluster key; empty if the cluster makes its own
  */
 public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificates> certificates,
     Demand clientCertificates, Optional<Pattern> user, boolean hasHttps, PeerTls peers,
@@ -66,12 +67,14 @@ public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificat
     var clients = demand(settings);
     var peers = settings.choice(PEERS, PeerTls.Mode.class);
     boolean hasHttps = settings.flag("torc.tls.http");
+    var secrets = secrets(settings, peers);
     var certificates = certificates(settings,
         port != 0 || hasHttps || peers != PeerTls.Mode.NO,
-        port != 0 && clients != Demand.NO || peers != PeerTls.Mode.NO);
+        port != 0 && clients != Demand.NO || peers != PeerTls.Mode.NO,
+        peers == PeerTls.Mode.NO ? CertificateUse.SERVER : CertificateUse.PEER);
     return new TlsSettings(port, clusterPort(settings, port, ports, plainClusterPort), certificates, clients,
         user(settings, clients), hasHttps, certificates.map(it -> PeerTls.of(peers, it)).orElse(PeerTls.NONE),
-        secrets(settings, peers));
+        secrets);
   }
 
   private static ClusterPort clusterPort(Settings settings, int port, List<Integer> ports, ClusterPort plain) {
@@ -113,7 +116,8 @@ public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificat
     };
   }
 
-  private static Optional<Certificates> certificates(Settings settings, boolean isUsed, boolean needsAuthorities) {
+  private static Optional<Certificates> certificates(Settings settings, boolean isUsed, boolean needsAuthorities,
+      CertificateUse use) {
     var certificate = file(settings, CERTIFICATE);
     var key = file(settings, KEY).or(() -> certificate);
     var authorities = file(settings, AUTHORITIES);
@@ -129,7 +133,7 @@ public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificat
           + " certificates of nodes and clients, in PEM");
     }
     try {
-      return Optional.of(new Certificates(certificate.get(), key.get(), authorities));
+      return Optional.of(new Certificates(certificate.get(), key.get(), authorities, use));
     } catch (IllegalArgumentException invalid) {
       throw ConfigException.line("torc.tls: " + invalid.getMessage());
     }
@@ -159,10 +163,8 @@ public record TlsSettings(int port, ClusterPort clusterPort, Optional<Certificat
       throw ConfigException.line(SECRET + ": it is set, and so is " + SECRET_FILE + "; allowed: one of them");
     }
     boolean hasSecret = !written.isEmpty() || file.isPresent();
-    if (hasSecret == (peers == PeerTls.Mode.NO)) {
-      throw ConfigException.line(hasSecret
-          ? SECRET + ": it is set, but " + PEERS + " is no; allowed: both or none"
-          : PEERS + ": it needs a secret for gossip, too; set " + SECRET + " or " + SECRET_FILE);
+    if (!hasSecret && peers != PeerTls.Mode.NO) {
+      throw ConfigException.line(PEERS + ": it needs a secret for gossip, too; set " + SECRET + " or " + SECRET_FILE);
     }
     try {
       return hasSecret ? Optional.of(new Secrets(written, file)) : Optional.empty();

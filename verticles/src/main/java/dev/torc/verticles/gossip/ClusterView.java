@@ -52,7 +52,7 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
   /** The state of a member, as this node sees it. */
   public enum Standing {
     UP,
-    /** Some node suspects it, perhaps this one. */
+    /** Some node suspects it, perhaps this one. Or gossip hears it, but its connections fail. */
     SUSPECT,
     DOWN
   }
@@ -116,7 +116,8 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
       return Standing.DOWN;
     }
     boolean isAlive = Collections.binarySearch(alive, node) >= 0;
-    return isAlive && !of.map(PeerHealth::isSuspected).orElse(false) ? Standing.UP : Standing.SUSPECT;
+    boolean isSuspected = of.map(PeerHealth::isSuspected).orElse(false) || health.unconnected().contains(node);
+    return isAlive && !isSuspected ? Standing.UP : Standing.SUSPECT;
   }
 
   private static List<NodeId> standing(Standing wanted, List<Member> members, List<NodeId> alive,

@@ -3,7 +3,9 @@ package dev.torc.verticles.gossip;
 import dev.torc.cluster.membership.Contact;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.verticles.config.TlsSettings;
+import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.PeerTls;
+import dev.torc.verticles.security.RefusalLog;
 import dev.torc.verticles.security.SealedDatagrams;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
@@ -16,29 +18,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The datagrams of gossip, which are sealed if the cluster has a secret. While security is switched on node by node,
- * each datagram is sent in both forms, because the sender does not know which one its receiver can read.
+ * The datagrams of gossip, which are sealed with the cluster key once the cluster is guarded. Until this node demands
+ * the key, it sends each datagram in both forms, because it does not know which one the receiver accepts.
  */
 final class Datagrams {
   private static final Logger LOG = LoggerFactory.getLogger(Datagrams.class);
-  private static final long QUIET_MILLIS = 60_000;
 
+  private final RefusalLog refusals = new RefusalLog(LOG);
   private final DatagramSocket socket;
-  private final PeerTls.Mode mode;
-  private final Optional<SealedDatagrams> seal;
-  private long quietUntilMillis = SystemClock.now().steadyMillis();
+  private final boolean needsTls;
+  private final ClusterKey key;
+  /** Made at the first use, so that a cluster without a password loads no cipher. */
+  private SealedDatagrams seal;
 
-  Datagrams(DatagramSocket socket, TlsSettings settings) {
+  Datagrams(DatagramSocket socket, TlsSettings settings, ClusterKey key) {
     this.socket = socket;
-    this.mode = settings.peers().mode();
-    this.seal = settings.secrets().map(secrets -> new SealedDatagrams(secrets, new SecureRandom()));
+    this.needsTls = settings.peers().mode() == PeerTls.Mode.REQUIRED;
+    this.key = key;
   }
 
   void send(Vertx vertx, byte[] gossip, Contact to) {
-    seal.ifPresent(it -> post(vertx, it.seal(gossip, SystemClock.wallMillis()), to));
-    if (mode != PeerTls.Mode.REQUIRED) {
+    boolean isOnlySealed = isOnlySealed();
+    if (isOnlySealed || key.isWanted()) {
+      seal().sealed(gossip, SystemClock.wallMillis()).ifPresent(sealed -> post(vertx, sealed, to));
+    }
+    if (!isOnlySealed) {
       post(vertx, gossip, to);
     }
+  }
+
+  private boolean isOnlySealed() { return needsTls || key.isDemanded(); }
+
+  private SealedDatagrams seal() {
+    seal = seal == null ? new SealedDatagrams(key::accepted, new SecureRandom()) : seal;
+    return seal;
   }
 
   private void post(Vertx vertx, byte[] datagram, Contact to) {
@@ -48,19 +61,14 @@ final class Datagrams {
   /** @throws MalformedException if the datagram comes from a stranger */
   byte[] read(DatagramPacket packet) {
     var datagram = packet.data().getBytes();
-    if (seal.isEmpty() || mode == PeerTls.Mode.OPTIONAL && !SealedDatagrams.isSealed(datagram)) {
-      return datagram;
-    }
-    return seal.get().open(datagram, SystemClock.wallMillis());
+    return isOnlySealed() || SealedDatagrams.isSealed(datagram)
+        ? seal().open(datagram, SystemClock.wallMillis())
+        : datagram;
   }
 
-  /** A flood of such datagrams writes one line each minute. */
   void onIgnored(DatagramPacket packet, MalformedException why) {
-    long now = SystemClock.now().steadyMillis();
-    if (seal.isPresent() && now >= quietUntilMillis) {
-      quietUntilMillis = now + QUIET_MILLIS;
-      LOG.warn("ignored a datagram from {}: {}. For a minute, further ones are not logged", packet.sender(),
-          why.getMessage());
+    if ((isOnlySealed() || key.hasSecret()) && !key.isChanging()) {
+      refusals.warn("datagrams", "ignored a datagram from " + packet.sender() + ": " + why.getMessage());
     } else {
       LOG.debug("ignored a datagram from {}: {}", packet.sender(), why.getMessage());
     }

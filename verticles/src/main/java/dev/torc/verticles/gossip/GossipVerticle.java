@@ -3,10 +3,12 @@ package dev.torc.verticles.gossip;
 import dev.torc.cluster.membership.Contact;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.wire.GossipCodec;
 import dev.torc.cluster.wire.MalformedException;
+import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
@@ -45,17 +47,23 @@ public final class GossipVerticle extends VerticleBase {
   private long nextLoadMillis;
 
   /**
-   * @param socket belongs to an event loop, like the connections of {@code states}; the end of a worker's socket would
-   *   be reported after the worker has ended
+   * @param socket belongs to an event loop; the end of a worker's socket would be reported after the worker has ended
    */
   public GossipVerticle(Gossiper gossiper, SharedView shared, DatagramSocket socket, StateFetch states,
+      Surroundings around) {
+    this(gossiper, shared, socket, states, new KeyKeeping(shared.key(), states.call(), states.cluster(), () -> false),
+        around);
+  }
+
+  /** @param keys for the key of {@code shared} */
+  public GossipVerticle(Gossiper gossiper, SharedView shared, DatagramSocket socket, StateFetch states, KeyKeeping keys,
       Surroundings around) {
     this.gossiper = gossiper;
     this.shared = shared;
     this.socket = socket;
-    this.datagrams = new Datagrams(socket, around.tls());
+    this.datagrams = new Datagrams(socket, around.tls(), shared.key());
     this.around = around;
-    this.publication = new Publication(gossiper, shared, around.replicas(), around.keeping(),
+    this.publication = new Publication(gossiper, shared, around.replicas(), around.keeping(), keys,
         around.saved().topology().isPresent());
     this.doing = new EffectsInOrder(gossiper, publication, datagrams, states, around);
     this.topologies = new Topologies(gossiper, publication, around.keeping(), around.saved(), doing::perform,
@@ -91,8 +99,15 @@ public final class GossipVerticle extends VerticleBase {
       gossiper.onLoad(around.load().get());
     }
     doing.perform(gossiper.onTick(now));
+    publication.reviewKey();
+    doing.perform(gossiper.onAccess(access(), now));
     topologies.onTick(now);
     publication.onTick(now);
+  }
+
+  private MemberAccess access() {
+    return new MemberAccess(shared.key().state(),
+        around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L), publication.isCutOff());
   }
 
   private void onPacket(DatagramPacket packet) {

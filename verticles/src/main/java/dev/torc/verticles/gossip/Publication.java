@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.policy.PolicyLayers;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
@@ -14,6 +15,7 @@ import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Target;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
+import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.function.Supplier;
@@ -29,6 +31,7 @@ final class Publication {
   private final SharedView shared;
   private final int replicas;
   private final Keeping keeping;
+  private final KeyKeeping keys;
   private final Target target = new Target();
   private boolean hasTopology;
   private Ring ring = Ring.empty();
@@ -44,7 +47,9 @@ final class Publication {
   private long lastMillis;
 
   /** @param hasTopology whether a topology is known from an earlier run. Then no ring is published without it */
-  Publication(Gossiper gossiper, SharedView shared, int replicas, Keeping keeping, boolean hasTopology) {
+  Publication(Gossiper gossiper, SharedView shared, int replicas, Keeping keeping, KeyKeeping keys,
+      boolean hasTopology) {
+    this.keys = keys;
     this.hasTopology = hasTopology;
     this.keeping = keeping;
     this.gossiper = gossiper;
@@ -133,9 +138,27 @@ final class Publication {
       members = gossiper.members();
     }
     logFormat();
+    reviewKey();
     var alive = members.stream().map(Member::id).filter(gossiper::alive).toList();
     shared.publish(new ClusterView(self, members, gossiper.formed() ? ring : Ring.empty(), alive,
-        trustsClock, policies, gossiper.health(now), balances, users));
+        trustsClock, policies, gossiper.health(now).withUnconnected(unconnected()), balances, users));
+  }
+
+  void reviewKey() {
+    keys.review(self, members, users, gossiper::alive);
+  }
+
+  /** Whether this node cannot connect to most of the peers that it hears. */
+  boolean isCutOff() {
+    var unconnected = shared.unconnected();
+    return !unconnected.isEmpty() && 2 * unconnected.stream().filter(gossiper::alive).count() > members.stream()
+        .filter(it -> !it.id().equals(self.id()) && gossiper.alive(it.id())).count();
+  }
+
+  private List<NodeId> unconnected() {
+    var own = shared.unconnected();
+    return members.stream().filter(it -> gossiper.alive(it.id()) && (it.access().isCutOff() || own.contains(it.id())))
+        .map(Member::id).toList();
   }
 
   /** Logs the end of a rolling upgrade. After it, no node can return to the older release. */

@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.engine.config.EngineException;
+import dev.torc.verticles.security.ClusterKey;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,9 @@ public final class SharedView {
   private static final int NOTICES_FORMAT = 2;
 
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
+  private final ClusterKey key;
   private volatile ClusterView current;
+  private volatile List<NodeId> unconnected = List.of();
 
   private volatile CouncilState council = CouncilState.NONE;
   private volatile Receiver receiver;
@@ -38,8 +41,27 @@ public final class SharedView {
 
   private record Follower(Context context, Consumer<ClusterView> listener) {}
 
+  /** For a node without a cluster key. */
   public SharedView(ClusterView first) {
+    this(first, ClusterKey.none(Optional.empty()));
+  }
+
+  public SharedView(ClusterView first, ClusterKey key) {
     this.current = first;
+    this.key = key;
+  }
+
+  public ClusterKey key() {
+    return key;
+  }
+
+  /** Reports the peers that gossip hears, but to which this node cannot connect. */
+  public void onUnconnected(List<NodeId> peers) {
+    unconnected = peers;
+  }
+
+  List<NodeId> unconnected() {
+    return unconnected;
   }
 
   public ClusterView current() {

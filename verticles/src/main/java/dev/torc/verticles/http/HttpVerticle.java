@@ -1,6 +1,7 @@
 package dev.torc.verticles.http;
 
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.security.RefusalLog;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpConnection;
@@ -51,7 +52,8 @@ public final class HttpVerticle extends VerticleBase {
       options.setSsl(true).setKeyCertOptions(KeyCertOptions.wrap(certificates.key()));
       certificates.engine().applyTo(options);
     }
-    server = vertx.createHttpServer(options)
+    var handshakes = RefusalLog.of(vertx, HttpVerticle.class);
+    server = vertx.createHttpServer(options).exceptionHandler(failed -> handshakes.onFailure("an HTTP client", failed))
         .connectionHandler(this::onConnection).requestHandler(this::onRequest);
     return server.listen(node.config().httpPort(), node.config().bind());
   }
@@ -119,6 +121,9 @@ public final class HttpVerticle extends VerticleBase {
     }
     if (!node.view().isFormed()) {
       return Optional.of("the cluster has not formed yet");
+    }
+    if (node.view().self().access().isCutOff()) {
+      return Optional.of("this node cannot connect to most of the nodes that it hears; its log names the cause");
     }
     if (!node.view().trustsClock()) {
       return Optional.of("this node's clock is too far from its peers'");

@@ -9,7 +9,10 @@ import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.SocketWrites;
+import dev.torc.verticles.security.PeerTls;
+import dev.torc.verticles.security.RefusalLog;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
@@ -19,11 +22,11 @@ import org.slf4j.LoggerFactory;
 
 /** A connection between two nodes, in either direction. The messages of one turn of the loop are sent together. */
 final class FrameSocket {
-  private static final Logger LOG = LoggerFactory.getLogger(FrameSocket.class);
   private static final int FRAME_ROOM = 64;
   /** Small messages that may wait without counting in the memory for all peers. */
   private static final int UNCOUNTED_BYTES = 1 << 20;
 
+  private final Vertx vertx;
   private final NetSocket socket;
   private final LoopTurn turn;
   private final FrameQueue outgoing;
@@ -39,10 +42,13 @@ final class FrameSocket {
   private boolean holdsIn;
   private boolean leaving;
   private boolean moved;
+  private boolean isRefused;
+  private boolean takesLarge;
 
   /** @param onMessage receives each message; if it throws {@link MalformedException}, the connection is closed */
   FrameSocket(NetSocket socket, LoopTurn turn, PeerSettings settings, NodeMemory memory, Context context,
       Consumer<byte[]> onMessage) {
+    this.vertx = context.owner();
     this.socket = socket;
     this.turn = turn;
     this.onMessage = onMessage;
@@ -56,7 +62,7 @@ final class FrameSocket {
     socket.setWriteQueueMaxSize(4 * settings.chunkBytes());
     socket.handler(this::onData);
     socket.drainHandler(nothing -> write());
-    socket.exceptionHandler(broken -> LOG.debug("connection with {}: {}", socket.remoteAddress(), broken.toString()));
+    socket.exceptionHandler(broken -> RefusalLog.of(vertx, PeerTls.class).onFailure(host(), broken));
   }
 
   boolean send(byte[] message) {
@@ -71,6 +77,16 @@ final class FrameSocket {
       turn.atEnd(this::write);
     }
     return taken;
+  }
+
+  /** Until the other end is known to be a peer, it gets no memory for messages of several frames. */
+  void takeLargeMessages() {
+    takesLarge = true;
+  }
+
+  /** The address of the other end, without the port. */
+  String host() {
+    return socket.remoteAddress() == null ? "an unknown address" : socket.remoteAddress().host();
   }
 
   void onClose(Runnable callback) {
@@ -157,13 +173,21 @@ final class FrameSocket {
 
   private void onData(Buffer data) {
     moved = true;
+    if (isRefused) {
+      return;
+    }
     try {
       for (var message : incoming.feed(data.getBytes())) {
         onMessage.accept(message);
       }
+      if (!takesLarge && incoming.unfinishedBytes() > 0) {
+        throw new MalformedException("a large message before the hello");
+      }
       holdUnfinished();
     } catch (MalformedException garbage) {
-      LOG.warn("closing the connection with {}: {}", socket.remoteAddress(), garbage.getMessage());
+      isRefused = true;
+      RefusalLog.of(vertx, FrameSocket.class)
+          .warn("closing the connection with " + host() + ": " + garbage.getMessage());
       write();
       socket.close();
     }

@@ -1,19 +1,24 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
+import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.gossip.HostNames;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PeerEvents;
+import dev.torc.verticles.security.ClusterKey;
+import dev.torc.verticles.security.Handshake;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +30,7 @@ final class PeerLink {
   private final NetClient client;
   private final PeerHello hello;
   private final PeerSettings settings;
+  private final ClusterKey key;
   private final NodeMemory memory;
   private final PeerEvents machines;
   private final LoopTurn turn;
@@ -33,6 +39,9 @@ final class PeerLink {
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
+  /** The handshake for the cluster key on this connection; null before it begins. */
+  private Handshake.Caller proof;
+  private boolean isProved;
   /** The format that this node offers in its next hello, and then the one that both nodes have agreed on. */
   private int format;
   /** Whether the next attempt uses TLS. */
@@ -52,7 +61,7 @@ final class PeerLink {
    * @param written the encoded message, valid until the next call
    * @param onChange called when the link becomes usable or unusable
    */
-  PeerLink(Vertx vertx, NetClient client, PeerHello hello, PeerSettings settings, NodeMemory memory,
+  PeerLink(Vertx vertx, NetClient client, PeerHello hello, PeerSettings settings, ClusterKey key, NodeMemory memory,
       PeerEvents machines, LoopTurn turn, Written written, Member peer,
       Runnable onChange) {
     this.vertx = vertx;
@@ -60,6 +69,7 @@ final class PeerLink {
     this.hello = hello;
     this.format = hello.format();
     this.settings = settings;
+    this.key = key;
     this.memory = memory;
     this.machines = machines;
     this.turn = turn;
@@ -111,6 +121,15 @@ final class PeerLink {
     }
   }
 
+  /** This node demands the cluster key. A connection from before proves it while its requests go on. */
+  void onKeyDemanded() {
+    if (ready && format < KeySpread.FORMAT) {
+      socket.close();
+    } else if (ready) {
+      prove();
+    }
+  }
+
   boolean isReady() { return ready; }
 
   boolean send(PeerMessage message) {
@@ -145,9 +164,19 @@ final class PeerLink {
       return;
     }
     settings.tls().connect(connected, isSecure);
-    socket = new FrameSocket(connected, turn, settings, memory, vertx.getOrCreateContext(), this::onMessage);
+    socket = new FrameSocket(connected, turn, settings, memory, vertx.getOrCreateContext(), message -> {
+      if (itsAttempt == attempt && socket != null) {
+        onMessage(message);
+      }
+    });
     socket.onClose(this::onClosed);
-    socket.send(hello.atMost(format).encode());
+    proof = null;
+    isProved = false;
+    if (key.isDemanded()) {
+      prove();
+    } else {
+      socket.send(hello.atMost(format).encode());
+    }
     var greeted = socket;
     vertx.setTimer(PeerServer.HELLO_MILLIS, timer -> {
       if (!ready) {
@@ -156,7 +185,55 @@ final class PeerLink {
     });
   }
 
+  private void prove() {
+    if (proof != null) {
+      return;
+    }
+    var own = key.own();
+    if (own.isEmpty()) {
+      turnAway(peer.name() + " at " + address() + " demands the cluster key, which this node lacks. Start this node"
+          + " again, with the password of an administrator");
+      return;
+    }
+    proof = new Handshake.Caller(Handshake.Purpose.LINK, KeyDesk.subject(peer), own.get());
+    socket.send(proof.opening());
+    var proving = socket;
+    vertx.setTimer(PeerServer.HELLO_MILLIS, timer -> {
+      if (socket == proving && !isProved) {
+        proving.close();
+      }
+    });
+  }
+
+  /** Returns whether the message belongs to the proof of the cluster key. */
+  private boolean onProof(byte[] message) {
+    if (Handshake.Demand.in(message).isPresent()) {
+      prove();
+      return true;
+    }
+    if (proof == null || ready && !Handshake.begins(message)) {
+      return false;
+    }
+    var session = Handshake.begins(message) ? proof.onReply(message) : Optional.<Handshake.Session>empty();
+    if (session.isEmpty()) {
+      warned |= key.stage() == ClusterKey.Stage.PROVISIONAL;
+      turnAway("the node at " + address() + " does not prove the cluster key as " + peer.name()
+          + ": it is another node, or it has another torc.cluster.secret or an older release");
+      return true;
+    }
+    isProved = true;
+    socket.send(session.get().confirmation());
+    if (!ready) {
+      format = hello.format();
+      socket.send(hello.encode());
+    }
+    return true;
+  }
+
   private void onMessage(byte[] message) {
+    if (!isProved && onProof(message)) {
+      return;
+    }
     if (ready) {
       machines.onPeerMessage(0, PeerCodec.decode(message, format));
       return;
@@ -168,7 +245,10 @@ final class PeerLink {
     var greeting = PeerHello.decode(message);
     if (!greeting.node().equals(peer.id())) {
       turnAway("another node than " + peer.name() + " answers at " + address());
+    } else if (key.isDemanded() && !isProved) {
+      reconnect();
     } else {
+      socket.takeLargeMessages();
       format = Math.min(format, greeting.format());
       ready = true;
       warned = false;
@@ -179,7 +259,7 @@ final class PeerLink {
 
   /** A node of the first format refuses each hello of a later one. It then gets a hello in its own format at once. */
   private void onRefusal() {
-    if (format == Format.FIRST) {
+    if (format == Format.FIRST || isProved) {
       turnAway(peer.name() + " at " + address()
           + " refuses this node: it has another cluster or version, or this node has left");
     } else {

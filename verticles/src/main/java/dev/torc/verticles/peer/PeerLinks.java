@@ -10,16 +10,19 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
+import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PeerEvents;
 import dev.torc.verticles.loop.Peers;
+import dev.torc.verticles.security.ClusterKey;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -36,6 +39,8 @@ public final class PeerLinks implements Peers {
   private final NetClient client;
   private final PeerHello hello;
   private final PeerSettings settings;
+  private final ClusterKey key;
+  private final FailingLinks failing = new FailingLinks();
   private final NodeMemory memory;
   private final PeerEvents machines;
   private final LoopTurn turn;
@@ -49,11 +54,22 @@ public final class PeerLinks implements Peers {
   private ClusterView view;
   private long nextOrigin;
 
-  /** The node at the other end of an incoming connection, and the format that it uses. */
-  private record Origin(NodeId node, int format, FrameSocket socket) {}
+  /**
+   * The node at the other end of an incoming connection, and the format that it uses.
+   *
+   * @param demandKey has the connection prove the cluster key, unless it has done so
+   */
+  private record Origin(NodeId node, int format, FrameSocket socket, Runnable demandKey) {}
 
+  /** For a node without a cluster key. */
   public PeerLinks(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
       LoopTurn turn) {
+    this(vertx, hello, settings, ClusterKey.none(Optional.empty()), memory, machines, turn);
+  }
+
+  public PeerLinks(Vertx vertx, PeerHello hello, PeerSettings settings, ClusterKey key, NodeMemory memory,
+      PeerEvents machines, LoopTurn turn) {
+    this.key = key;
     this.vertx = vertx;
     var options = new NetClientOptions().setTcpNoDelay(true).setConnectTimeout(2000);
     settings.source().ifPresent(options::setLocalAddress);
@@ -83,11 +99,33 @@ public final class PeerLinks implements Peers {
         link.onMember(member, before != null && !before.isAlive(member.id()) && view.isAlive(member.id()));
       } else if (wanted) {
         links.put(member.id(),
-            new PeerLink(vertx, client, hello, settings, memory, machines, turn, this::written, member,
+            new PeerLink(vertx, client, hello, settings, key, memory, machines, turn, this::written, member,
                 () -> review(member.id())));
       }
       review(member.id());
     }
+    if (key.isDemanded()) {
+      List.copyOf(links.values()).forEach(PeerLink::onKeyDemanded);
+      List.copyOf(origins.values()).forEach(origin -> origin.demandKey.run());
+    }
+  }
+
+  /** The peers that gossip hears, but whose links have failed for some seconds. Must be called every second. */
+  public List<NodeId> unconnected() {
+    return failing.look(view == null
+        ? List.of()
+        : view.members().stream().filter(it -> view.isAlive(it.id()) && links.containsKey(it.id())
+            && !links.get(it.id()).isReady()).map(Member::digest).toList());
+  }
+
+  ClusterKey key() {
+    return key;
+  }
+
+  /** Empty before the first view. */
+  Optional<KeyDesk> desk(boolean needsPassword) {
+    return Optional.ofNullable(view)
+        .map(it -> new KeyDesk(key, hello.cluster(), it.self(), it.members(), it.users(), needsPassword));
   }
 
   /** Whether the node is no member, or no longer. Its messages are refused, because it may still hold old records. */
@@ -193,8 +231,8 @@ public final class PeerLinks implements Peers {
     client.close();
   }
 
-  long opened(NodeId node, int format, FrameSocket socket) {
-    origins.put(++nextOrigin, new Origin(node, format, socket));
+  long opened(NodeId node, int format, FrameSocket socket, Runnable demandKey) {
+    origins.put(++nextOrigin, new Origin(node, format, socket, demandKey));
     return nextOrigin;
   }
 

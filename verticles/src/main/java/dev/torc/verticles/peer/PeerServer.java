@@ -1,5 +1,6 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.wire.GossipCodec;
 import dev.torc.cluster.wire.JoinRequest;
 import dev.torc.cluster.wire.MalformedException;
@@ -10,17 +11,24 @@ import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PeerEvents;
+import dev.torc.verticles.security.Handshake;
+import dev.torc.verticles.security.Handshake.Purpose;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts the connections of other nodes for one event loop, and passes their requests to its coordinator. */
+/**
+ * Accepts the connections of other nodes for one event loop, and passes their requests to its coordinator. If this node
+ * demands the cluster key, it reads nothing from a connection but the proof, and answers nothing but that demand.
+ */
 public final class PeerServer {
   private static final Logger LOG = LoggerFactory.getLogger(PeerServer.class);
   /** A connection without a hello by then is closed. */
@@ -38,6 +46,7 @@ public final class PeerServer {
   private final LoopTurn turn;
   private final PeerLinks links;
   private final Joins joins;
+  private final Predicate<SocketAddress> needsPassword;
 
   /** Takes new nodes into the cluster. */
   public interface Joins {
@@ -48,6 +57,13 @@ public final class PeerServer {
   public PeerServer(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
       LoopTurn turn,
       PeerLinks links, Joins joins) {
+    this(vertx, hello, settings, memory, machines, turn, links, joins, address -> false);
+  }
+
+  /** @param needsPassword whether the protected mode refuses a login without a password from an address */
+  public PeerServer(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
+      LoopTurn turn, PeerLinks links, Joins joins, Predicate<SocketAddress> needsPassword) {
+    this.needsPassword = needsPassword;
     this.joins = joins;
     this.server = vertx.createNetServer(new NetServerOptions().setTcpNoDelay(true).setTcpKeepAlive(true))
         .connectHandler(this::onConnection);
@@ -75,12 +91,20 @@ public final class PeerServer {
 
   private final class Incoming {
     private final FrameSocket frames;
+    private final IncomingProof proof;
     private long origin;
     private int format;
+    private boolean hasAsked;
+    private boolean isOnNotice;
 
     private Incoming(NetSocket socket) {
       frames = new FrameSocket(socket, turn, settings, memory, vertx.getOrCreateContext(), this::onMessage);
-      frames.onClose(() -> links.closed(origin));
+      proof = new IncomingProof(vertx, frames, links.key(),
+          () -> links.desk(needsPassword.test(socket.remoteAddress())));
+      frames.onClose(() -> {
+        links.closed(origin);
+        proof.onClosed();
+      });
       vertx.setTimer(HELLO_MILLIS, timer -> {
         if (origin == 0) {
           frames.close();
@@ -89,21 +113,64 @@ public final class PeerServer {
     }
 
     private void onMessage(byte[] message) {
-      if (origin == NO_PEER) {
-        throw new MalformedException("a message behind the request of a new node");
+      if (hasAsked) {
+        throw new MalformedException("a message behind the one question of a connection");
+      } else if (!proof.isDone() && Handshake.begins(message)) {
+        proof.onFrame(message);
       } else if (origin != 0) {
         machines.onPeerMessage(origin, PeerCodec.decode(message, format));
-      } else if (StateRequest.begins(message)) {
-        tellState(StateRequest.decode(message));
-      } else if (JoinRequest.begins(message)) {
-        takeIn(JoinRequest.decode(message));
+      } else if (proof.isFor(Purpose.LINK)) {
+        greet(message);
+      } else if (proof.isFor(Purpose.CALL)) {
+        onQuestion(proof.question(message));
+      } else if (proof.isDone()) {
+        hasAsked = true;
+        proof.onKeyRequest(proof.question(message));
+      } else if (links.key().isDemanded()) {
+        if (!proof.demand()) {
+          throw new MalformedException("it does not prove the cluster key");
+        }
+      } else if (StateRequest.begins(message) || JoinRequest.begins(message)) {
+        onQuestion(message);
       } else {
-        var greeting = welcome(message);
-        var answer = hello.atMost(greeting.format());
-        format = answer.format();
-        origin = links.opened(greeting.node(), format, frames);
-        frames.send(answer.encode());
+        greet(message);
       }
+    }
+
+    private void onQuestion(byte[] question) {
+      hasAsked = true;
+      if (StateRequest.begins(question)) {
+        tellState(StateRequest.decode(question));
+      } else {
+        takeIn(JoinRequest.decode(question));
+      }
+    }
+
+    private void greet(byte[] message) {
+      var greeting = welcome(message);
+      var answer = hello.atMost(greeting.format());
+      format = answer.format();
+      origin = links.opened(greeting.node(), format, frames, this::demandKey);
+      frames.takeLargeMessages();
+      frames.send(answer.encode());
+    }
+
+    /** A link from before this node closed proves the key while its requests go on, so that none of them fails. */
+    private void demandKey() {
+      if (isOnNotice || proof.isFor(Purpose.LINK)) {
+        return;
+      }
+      isOnNotice = true;
+      if (format < KeySpread.FORMAT) {
+        frames.close();
+        return;
+      }
+      proof.demand();
+      vertx.setTimer(HELLO_MILLIS, timer -> {
+        if (!proof.isFor(Purpose.LINK)) {
+          frames.close();
+        }
+      });
     }
 
     /** The asking node closes the connection. If it does not, the time limit for the hello ends it. */
@@ -111,18 +178,18 @@ public final class PeerServer {
       if (!request.cluster().equals(hello.cluster())) {
         throw new MalformedException("a node of another cluster");
       }
-      frames.send(GossipCodec.encode(links.state(), Math.min(request.format(), hello.format())));
+      proof.answer(GossipCodec.encode(links.state(), Math.min(request.format(), hello.format())));
     }
 
     /** The council may need longer than a connection has for its hello. */
     private void takeIn(JoinRequest request) {
       origin = NO_PEER;
       if (!request.cluster().equals(hello.cluster())) {
-        frames.send(JoinRequest.Answer.refused("this is the cluster " + hello.cluster() + ", not " + request.cluster()
+        proof.answer(JoinRequest.Answer.refused("this is the cluster " + hello.cluster() + ", not " + request.cluster()
             + " (torc.cluster.name)").encode());
         return;
       }
-      joins.ask(request, frames::isOpen, answer -> frames.send(answer.encode(request.newcomer().format())));
+      joins.ask(request, frames::isOpen, answer -> proof.answer(answer.encode(request.newcomer().format())));
     }
 
     /** Reads the hello of a peer, and checks it. */

@@ -45,7 +45,9 @@ public final class Authority {
   public enum Use {
     /** A node is a server for clients, and both server and client for its peers. */
     NODE,
-    CLIENT
+    CLIENT,
+    /** For a node whose peers use no TLS. */
+    SERVER
   }
 
   /** A certificate with its private key, both in PEM. */
@@ -83,7 +85,11 @@ public final class Authority {
   public Issued issue(String name, Collection<String> hosts, Use use, Duration validity)
       throws GeneralSecurityException {
     var keys = keys(random);
-    var uses = use == Use.NODE ? Der.sequence(Der.oid(SERVER), Der.oid(CLIENT)) : Der.sequence(Der.oid(CLIENT));
+    var uses = switch (use) {
+      case NODE -> Der.sequence(Der.oid(SERVER), Der.oid(CLIENT));
+      case CLIENT -> Der.sequence(Der.oid(CLIENT));
+      case SERVER -> Der.sequence(Der.oid(SERVER));
+    };
     var extensions = new ArrayList<>(List.of(
         extension("2.5.29.15", true, Der.bits(7, new byte[] {(byte) 0x80})),
         extension("2.5.29.37", false, uses),

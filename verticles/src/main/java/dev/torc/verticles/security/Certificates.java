@@ -1,5 +1,6 @@
 package dev.torc.verticles.security;
 
+import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -31,6 +32,7 @@ public final class Certificates {
   private final Path certificateFile;
   private final Path keyFile;
   private final Optional<Path> authoritiesFile;
+  private final CertificateUse use;
   private final TlsEngine engine;
   private volatile Loaded current;
   private volatile String rejected = "";
@@ -40,6 +42,12 @@ public final class Certificates {
 
   /** @throws IllegalArgumentException with a reason that names the file */
   public Certificates(Path certificateFile, Path keyFile, Optional<Path> authoritiesFile) {
+    this(certificateFile, keyFile, authoritiesFile, CertificateUse.UNCHECKED);
+  }
+
+  /** @throws IllegalArgumentException also if the certificate is not fit for its use */
+  public Certificates(Path certificateFile, Path keyFile, Optional<Path> authoritiesFile, CertificateUse use) {
+    this.use = use;
     this.certificateFile = certificateFile;
     this.keyFile = keyFile;
     this.authoritiesFile = authoritiesFile;
@@ -49,13 +57,13 @@ public final class Certificates {
 
   /**
    * Reads the files again. If they are no longer valid, the last certificate stays in use, and the log says so once for
-   * each change.
+   * each change. They are checked again each time, because a certificate may become valid later.
    */
   public void refresh() {
     var files = "";
     try {
       files = files();
-      if (!files.equals(current.files) && !files.equals(rejected)) {
+      if (!files.equals(current.files)) {
         var loaded = load();
         if (!engine.supports(loaded.key)) {
           throw new IllegalArgumentException("a node that started with a key of the kind " + current.key.getAlgorithm()
@@ -77,8 +85,12 @@ public final class Certificates {
     return engine;
   }
 
+  /** The end of the certificate. An intermediate certificate in its file may end before it, and then counts. */
   public Instant expiry() {
-    return current.chain[0].getNotAfter().toInstant();
+    var chain = current.chain;
+    return Stream.concat(Stream.of(chain[0]),
+        Arrays.stream(chain).filter(it -> !it.getIssuerX500Principal().equals(it.getSubjectX500Principal())))
+        .map(it -> it.getNotAfter().toInstant()).min(Instant::compareTo).orElseThrow();
   }
 
   public X509ExtendedKeyManager key() {
@@ -113,7 +125,9 @@ public final class Certificates {
       throw new IllegalArgumentException("the key in " + keyFile + " does not belong to the first certificate in "
           + certificateFile);
     }
-    return new Loaded(files(), chain, key, authoritiesFile.map(file -> trust(Pem.certificates(file))));
+    var loaded = new Loaded(files(), chain, key, authoritiesFile.map(file -> trust(Pem.certificates(file))));
+    use.check(loaded, certificateFile, authoritiesFile, Instant.ofEpochMilli(SystemClock.wallMillis()));
+    return loaded;
   }
 
   private String files() {

@@ -5,7 +5,9 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -56,17 +58,23 @@ final class Pem {
         return new String(SavedText.withoutMark(Files.readAllBytes(file)), StandardCharsets.ISO_8859_1);
       }
       throw new IllegalArgumentException(file + " is larger than 1 MiB");
+    } catch (NoSuchFileException missing) {
+      throw new IllegalArgumentException(file + " cannot be read: it does not exist", missing);
+    } catch (AccessDeniedException denied) {
+      throw new IllegalArgumentException(file + " cannot be read: the user " + System.getProperty("user.name")
+          + " has no permission for it. Give the file to the user that runs the node", denied);
     } catch (IOException unreadable) {
-      throw new IllegalArgumentException(file + " cannot be read: " + unreadable, unreadable);
+      throw new IllegalArgumentException(file + " cannot be read: " + unreadable.getMessage(), unreadable);
     }
   }
 
   /** All certificates of the file, in its order. */
   static List<X509Certificate> certificates(Path file) {
+    var blocks = blocks(file);
     try {
       var factory = CertificateFactory.getInstance("X.509");
       var found = new ArrayList<X509Certificate>();
-      for (var block : blocks(file)) {
+      for (var block : blocks) {
         if (block.kind.endsWith(CERTIFICATE)) {
           found.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(block.content())));
         }

@@ -10,6 +10,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.SecretKey;
@@ -17,7 +19,7 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Encrypts and authenticates datagrams with the secret of the cluster. A sealed datagram is:
+ * Encrypts and authenticates datagrams with the {@link ClusterKey}. A sealed datagram is:
  *
  * <pre>
  * 0 (1 byte) sender (16) number (8) AES-256-GCM of: wall time in ms (8), the datagram; tag (16)
@@ -42,7 +44,7 @@ public final class SealedDatagrams {
   private static final int NONCE_BYTES = 12;
   private static final byte[] PURPOSE = "torc gossip".getBytes(StandardCharsets.US_ASCII);
 
-  private final Secrets secrets;
+  private final Supplier<List<String>> secrets;
   private final SecureRandom random;
   private final Cipher cipher;
   /** By the time of their last datagram, the oldest first. */
@@ -65,6 +67,11 @@ public final class SealedDatagrams {
   }
 
   public SealedDatagrams(Secrets secrets, SecureRandom random) {
+    this(secrets::current, random);
+  }
+
+  /** @param secrets the first one seals, and all are accepted. With none, nothing can be sealed or opened */
+  public SealedDatagrams(Supplier<List<String>> secrets, SecureRandom random) {
     this.secrets = secrets;
     this.random = random;
     try {
@@ -80,13 +87,21 @@ public final class SealedDatagrams {
   }
 
   public byte[] seal(byte[] datagram, long wallMillis) {
+    return sealed(datagram, wallMillis).orElseThrow();
+  }
+
+  /** Empty while there is no secret. */
+  public Optional<byte[]> sealed(byte[] datagram, long wallMillis) {
     renew();
+    if (known.isEmpty()) {
+      return Optional.empty();
+    }
     var plain = ByteBuffer.allocate(Long.BYTES + datagram.length).putLong(wallMillis).put(datagram);
     var out = ByteBuffer.allocate(datagram.length + EXTRA_BYTES).put((byte) MARK).put(self).putLong(number);
     try {
       cipher.init(Cipher.ENCRYPT_MODE, key, nonce(number++));
       cipher.updateAAD(out.array(), 0, HEAD_BYTES);
-      return out.put(cipher.doFinal(plain.array())).array();
+      return Optional.of(out.put(cipher.doFinal(plain.array())).array());
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException(impossible);
     }
@@ -96,7 +111,7 @@ public final class SealedDatagrams {
   public byte[] open(byte[] sealed, long wallMillis) {
     renew();
     if (!isSealed(sealed) || sealed.length < EXTRA_BYTES) {
-      throw new MalformedException("it is not sealed, as torc.tls.peers demands");
+      throw new MalformedException("it is not sealed with the cluster key");
     }
     long itsNumber = ByteBuffer.wrap(sealed, 1 + SENDER_BYTES, Long.BYTES).getLong();
     var name = ByteBuffer.wrap(Arrays.copyOfRange(sealed, 1, 1 + SENDER_BYTES));
@@ -112,7 +127,7 @@ public final class SealedDatagrams {
       }
     }
     if (plain == null) {
-      throw new MalformedException("its sender has another torc.cluster.secret");
+      throw new MalformedException("its sender has another torc.cluster.secret, or the key of another cluster");
     }
     long sentMillis = plain.getLong();
     if (Math.abs(wallMillis - sentMillis) > OLDEST_MILLIS) {
@@ -151,14 +166,15 @@ public final class SealedDatagrams {
 
   /** After a change of the secrets, this node sends under a new name. */
   private void renew() {
-    if (secrets.current().equals(known)) {
+    var latest = secrets.get();
+    if (latest.equals(known)) {
       return;
     }
-    known = secrets.current();
+    known = latest;
     senders.values().removeIf(sender -> !known.contains(sender.secret));
     self = new byte[SENDER_BYTES];
     random.nextBytes(self);
-    key = key(known.getFirst(), self);
+    key = known.isEmpty() ? null : key(known.getFirst(), self);
     number = 0;
   }
 

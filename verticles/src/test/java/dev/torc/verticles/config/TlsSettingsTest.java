@@ -51,13 +51,15 @@ class TlsSettingsTest {
       "tls.port=17001 | allowed: off, auto (torc.client.port + 4000)",
       "tls.port=x | torc.tls.port = x",
       "tls.port=auto,tls.cert-file= | torc.tls.cert-file: it is empty",
-      "tls.port=auto,tls.cert-file=nowhere.pem | nowhere.pem cannot be read",
+      "tls.port=auto,tls.cert-file=nowhere.pem | torc.tls: nowhere.pem cannot be read: it does not exist",
       "tls.port=auto,tls.key-file=src/test/resources/pem/rsa.pem | does not belong to the first certificate",
       "tls.port=auto,tls.auth-clients=required | torc.tls.ca-cert-file: it is empty",
       "tls.port=auto,tls.auth-clients=maybe | no, optional or required",
       "tls.port=auto,tls.auth-clients-user=cn | with torc.tls.auth-clients only",
       "tls.peers=required,tls.ca-cert-file=src/test/resources/pem/ec-certificate.pem | needs a secret for gossip",
-      "cluster.secret-file=x | allowed: both or none",
+      "cluster.secret-file=x | x cannot be read: it does not exist",
+      "tls.peers=required,cluster.secret=sixteen-characters,tls.ca-cert-file=src/test/resources/pem/rsa-certificate.pem"
+          + " | would be refused by other nodes",
       "tls.peers=yes | allowed: no, optional, required"})
   void whatCannotWorkIsRefusedWithTheReason(String settings, String reason) {
     var keysAndValues = settings.split("[,=]", -1);

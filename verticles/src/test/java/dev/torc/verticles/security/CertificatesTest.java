@@ -63,6 +63,49 @@ class CertificatesTest {
     assertThatThrownBy(() -> check(old, true, old)).isInstanceOf(CertificateException.class);
   }
 
+  private Certificates checked(String authority, String name, Path authorities, CertificateUse use) {
+    var files = directory.resolve(authority);
+    return new Certificates(files.resolve(name + ".pem"), files.resolve(name + "-key.pem"), Optional.of(authorities),
+        use);
+  }
+
+  @Test
+  void aNodeRefusesAnOwnCertificateThatOthersWouldRefuse() throws Exception {
+    var ours = new TestAuthority(directory.resolve("ours"), NOW);
+    ours.replace("client", Use.CLIENT);
+    ours.replace("server", Use.SERVER);
+    new TestAuthority(directory.resolve("theirs"), NOW).replace("n1", Use.NODE);
+    new TestAuthority(directory.resolve("old"), NOW.minus(Duration.ofDays(3))).replace("n1", Use.NODE);
+    new TestAuthority(directory.resolve("early"), NOW.plus(Duration.ofDays(3))).replace("n1", Use.NODE);
+
+    assertThatThrownBy(() -> checked("ours", "server", ours.file(), CertificateUse.PEER))
+        .hasMessageContaining("server.pem is for servers only");
+    assertThatThrownBy(() -> checked("theirs", "n1", ours.file(), CertificateUse.PEER))
+        .hasMessageContaining("no known authority has signed").hasMessageContaining(ours.file().toString());
+    assertThatThrownBy(() -> checked("ours", "client", ours.file(), CertificateUse.SERVER))
+        .hasMessageContaining("is not for servers");
+    assertThatThrownBy(() -> checked("old", "n1", ours.file(), CertificateUse.SERVER))
+        .hasMessageContaining("has expired");
+    assertThatThrownBy(() -> checked("early", "n1", ours.file(), CertificateUse.SERVER))
+        .hasMessageContaining("is not valid before");
+    assertThatCode(() -> checked("ours", "server", ours.file(), CertificateUse.SERVER)).doesNotThrowAnyException();
+    assertThatCode(() -> checked("theirs", "n1", ours.file(), CertificateUse.SERVER)).doesNotThrowAnyException();
+  }
+
+  @Test
+  void aNewCertificateThatPeersWouldRefuseDoesNotReplaceTheLastOne() throws Exception {
+    var ours = new TestAuthority(directory.resolve("ours"), NOW);
+    ours.replace("n1", Use.NODE);
+    var node = checked("ours", "n1", ours.file(), CertificateUse.PEER);
+    var first = chain(node)[0];
+    ours.replace("n1", Use.SERVER);
+    node.refresh();
+    assertThat(chain(node)[0]).isEqualTo(first);
+    ours.replace("n1", Use.NODE);
+    node.refresh();
+    assertThat(chain(node)[0]).isNotEqualTo(first);
+  }
+
   @Test
   void aNewCertificateTakesEffectOnceItsFilesAreWhole() throws Exception {
     var authority = new TestAuthority(directory, NOW);

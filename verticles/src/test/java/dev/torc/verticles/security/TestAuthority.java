@@ -12,19 +12,19 @@ import java.util.List;
 import java.util.Optional;
 
 /** An authority with its files in a directory. */
-final class TestAuthority {
+public final class TestAuthority {
   private static final Duration DAY = Duration.ofDays(1);
 
   private final Path directory;
   private final Authority authority;
 
-  TestAuthority(Path directory, Instant now) throws GeneralSecurityException, IOException {
+  public TestAuthority(Path directory, Instant now) throws GeneralSecurityException, IOException {
     this.directory = Files.createDirectories(directory);
     this.authority = Authority.create("tests", DAY, now, new SecureRandom());
     Files.writeString(directory.resolve("ca.pem"), authority.self().certificate());
   }
 
-  Path file() {
+  public Path file() {
     return directory.resolve("ca.pem");
   }
 
@@ -35,7 +35,7 @@ final class TestAuthority {
         Optional.of(file()));
   }
 
-  void replace(String name, Use use) throws GeneralSecurityException, IOException {
+  public void replace(String name, Use use) throws GeneralSecurityException, IOException {
     var issued = authority.issue(name, List.of("localhost", "127.0.0.1", "::1"), use, DAY);
     Files.writeString(directory.resolve(name + ".pem"), issued.certificate());
     Files.writeString(directory.resolve(name + "-key.pem"), issued.key());

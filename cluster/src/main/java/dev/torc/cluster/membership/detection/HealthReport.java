@@ -11,14 +11,21 @@ import java.util.Optional;
  * @param peers ordered by id
  * @param suspicions the votes that stand
  * @param wrongClocks the peers that refuse requests because of their clocks
+ * @param unconnected the members that gossip hears, but whose connections fail; this node may be among them
  */
-public record HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, List<NodeId> wrongClocks) {
+public record HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, List<NodeId> wrongClocks,
+    List<NodeId> unconnected) {
   public static final HealthReport NONE = new HealthReport(List.of(), List.of());
 
   public HealthReport {
     peers = List.copyOf(peers);
     suspicions = List.copyOf(suspicions);
     wrongClocks = List.copyOf(wrongClocks);
+    unconnected = List.copyOf(unconnected);
+  }
+
+  public HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, List<NodeId> wrongClocks) {
+    this(peers, suspicions, wrongClocks, List.of());
   }
 
   public HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions) {
@@ -26,7 +33,11 @@ public record HealthReport(List<PeerHealth> peers, List<Suspicion> suspicions, L
   }
 
   public HealthReport withWrongClocks(List<NodeId> nodes) {
-    return new HealthReport(peers, suspicions, nodes);
+    return new HealthReport(peers, suspicions, nodes, unconnected);
+  }
+
+  public HealthReport withUnconnected(List<NodeId> nodes) {
+    return new HealthReport(peers, suspicions, wrongClocks, nodes);
   }
 
   /** Empty for this node itself and for an unknown one. */

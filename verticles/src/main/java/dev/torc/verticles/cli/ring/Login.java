@@ -1,11 +1,13 @@
 package dev.torc.verticles.cli.ring;
 
+import dev.torc.verticles.security.TlsFailure;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -28,11 +30,22 @@ public record Login(String user, String password, Optional<SSLSocketFactory> tls
     try {
       plain.connect(node, timeoutMillis);
       plain.setSoTimeout(timeoutMillis);
-      return tls.isEmpty() ? plain : tls.get().createSocket(plain, node.getHostString(), node.getPort(), true);
+      if (tls.isEmpty()) {
+        return plain;
+      }
+      var secure = (SSLSocket) tls.get().createSocket(plain, node.getHostString(), node.getPort(), true);
+      secure.startHandshake();
+      return secure;
     } catch (IOException failed) {
       plain.close();
-      throw failed;
+      throw TlsFailure.reason(failed).map(why -> new IOException(advised(why), failed)).orElse(failed);
     }
+  }
+
+  private static String advised(String why) {
+    return "TLS has failed: " + why + (why.equals(TlsFailure.UNKNOWN_AUTHORITY)
+        ? ". Name the file of the node's authority with --cacert, such as ca.pem of torc certificates"
+        : "");
   }
 
   /** The command that logs in; empty if the program has no password. */

@@ -1,5 +1,8 @@
 package dev.torc.verticles.cli.ring;
 
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -7,7 +10,7 @@ import java.util.stream.Collectors;
 
 /**
  * Prints a view of the ring as a table, with one line for each node. Figures are aligned on the right, and a dash
- * stands for an unknown value. Below the table are the ports for cluster clients.
+ * stands for an unknown value. Below the table are the ports for cluster clients, and the ends of certificates.
  */
 public final class RingTable {
 
@@ -18,7 +21,13 @@ public final class RingTable {
 
   private RingTable() {}
 
+  /** For a client without TLS. */
   public static String render(RingView view) {
+    return render(view, false);
+  }
+
+  /** @param isSecure whether the client has TLS. The slot map sends it to other ports */
+  public static String render(RingView view, boolean isSecure) {
     var rows = new ArrayList<List<String>>();
     rows.add(HEAD);
     view.nodes().forEach(node -> rows.add(cells(node)));
@@ -30,11 +39,18 @@ public final class RingTable {
     }
     var table = new StringBuilder();
     rows.forEach(row -> append(table, row, widths));
-    var ports = view.nodes().stream().map(RingView.Member::clusterPort).filter(port -> port > 0).map(String::valueOf)
-        .collect(Collectors.joining(", "));
+    var ports = view.nodes().stream().map(node -> isSecure ? node.tlsPort() : node.clusterPort())
+        .filter(port -> port > 0).map(String::valueOf).collect(Collectors.joining(", "));
     if (!ports.isEmpty()) {
-      table.append("Cluster clients are sent to port ").append(ports)
+      table.append(isSecure ? "Cluster clients with TLS" : "Cluster clients").append(" are sent to port ").append(ports)
           .append("; there KEYS, SCAN, DBSIZE and RANDOMKEY answer for one node's slots.\n");
+    }
+    var ends = view.nodes().stream().filter(node -> node.certificateEndSeconds() > 0)
+        .map(node -> node.name() + " "
+            + LocalDate.ofInstant(Instant.ofEpochSecond(node.certificateEndSeconds()), ZoneOffset.UTC))
+        .collect(Collectors.joining(", "));
+    if (!ends.isEmpty()) {
+      table.append("Certificates are valid until: ").append(ends).append(".\n");
     }
     return table.toString();
   }

@@ -36,13 +36,14 @@ public record RingView(boolean ready, String digest, String name, String catchin
    * @param isApart whether the two nodes have no slot in common, and so never compare
    * @param phi the suspicion level of the node, as the answer has it; a dash for the answering node
    * @param suspectedBy names with commas between; a dash for none
+   * @param certificateEndSeconds since 1970; 0 if the node has no certificate
    */
   record Member(String name, String id, String address, int clusterPort, int tlsPort, String state, String zone,
       double sharePercent,
       long keys,
       long hints, long comparedSeconds, long divergentKeys, boolean isApart, long diskBytes, long uptimeSeconds,
       String phi,
-      String suspectedBy) {
+      String suspectedBy, long certificateEndSeconds) {
 
     boolean isUp() { return state.equals("up"); }
 
@@ -68,7 +69,8 @@ public record RingView(boolean ready, String digest, String name, String catchin
           Double.parseDouble(fields.getOrDefault("share", "0")), number(fields, "keys", -1), number(fields, "hints", 0),
           number(fields, "compared_s", -1), number(fields, "divergent", 0), fields.containsKey("apart"),
           number(fields, "disk_bytes", -1),
-          number(fields, "uptime_s", -1), text(fields, "phi"), text(fields, "suspected_by").replace("|", ", "));
+          number(fields, "uptime_s", -1), text(fields, "phi"), text(fields, "suspected_by").replace("|", ", "),
+          number(fields, "certificate_end", 0));
     }
 
     private static String text(Map<String, String> fields, String name) {

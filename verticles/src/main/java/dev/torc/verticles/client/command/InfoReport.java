@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
@@ -243,12 +244,13 @@ final class InfoReport {
       line(text, "advice" + advised++, advice.text());
     }
     int warned = 0;
-    for (var warning : Warnings.of(config, view.users(), node.clients().isProtected())) {
+    for (var warning : Warnings.of(node)) {
       line(text, "warning" + warned++, warning);
     }
     for (var trouble : node.shared().councilTrouble().stream().toList()) {
       line(text, "warning" + warned++, trouble);
     }
+    line(text, "cluster_key", keyState(view));
     line(text, "replicas", view.isFormed() ? view.ring().replicas() : config.cluster().replicas());
     line(text, "read_level", config.cluster().readLevel());
     line(text, "write_level", config.cluster().writeLevel());
@@ -265,6 +267,15 @@ final class InfoReport {
     for (var member : view.ringMembers()) {
       line(text, "node" + number++, describe(member, partners, view));
     }
+  }
+
+  /** Ready: all members have the key, so a password closes the cluster at once. */
+  private String keyState(ClusterView view) {
+    var key = node.shared().key();
+    if (key.isDemanded()) {
+      return "demanded";
+    }
+    return key.made().isPresent() && KeySpread.of(view.self(), view.members()).lacking().isEmpty() ? "ready" : "none";
   }
 
   private String catchingUp() {
@@ -300,7 +311,10 @@ final class InfoReport {
         + keys
         + ",hints=" + node.hints().of(member.id()) + compared(member.id(), partners) + ",disk_bytes=" + disk
         + ",uptime_s="
-        + (alive ? Math.max(0, uptime) : 0) + health(member, view);
+        + (alive ? Math.max(0, uptime) : 0) + health(member, view)
+        + (member.access().certificateEndSeconds() == 0
+            ? ""
+            : ",certificate_end=" + member.access().certificateEndSeconds());
   }
 
   /**

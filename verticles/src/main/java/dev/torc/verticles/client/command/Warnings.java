@@ -1,5 +1,7 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.membership.KeySpread;
+import dev.torc.cluster.message.Member;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.security.Certificates;
@@ -15,6 +17,37 @@ public final class Warnings {
   private static final Duration LAST_DAYS = Duration.ofDays(30);
 
   private Warnings() {}
+
+  /** About this node, and about what it knows of the other members. */
+  public static List<String> of(NodeState node) {
+    var view = node.view();
+    var warnings = new ArrayList<>(of(node.config(), view.users(), node.clients().isProtected()));
+    var key = node.shared().key();
+    if (key.isWanted() && !key.isDemanded()) {
+      warnings.add("any node can join and read everything, because the cluster does not demand its key yet"
+          + awaited(KeySpread.of(view.self(), view.members()).lacking()));
+    }
+    view.health().unconnected().forEach(member -> warnings.add(view.name(member) + " gossips, but its connections with"
+        + " other nodes fail; the logs name the cause, such as a certificate. Otherwise check the firewall for TCP"));
+    for (var member : view.ringMembers()) {
+      var end = Instant.ofEpochSecond(member.access().certificateEndSeconds());
+      if (!member.id().equals(view.self().id()) && !end.equals(Instant.EPOCH) && isSoon(end)) {
+        warnings.add("the certificate of " + member.name() + " is valid until " + end);
+      }
+    }
+    return warnings;
+  }
+
+  private static String awaited(List<Member> members) {
+    var names = String.join(", ", members.stream().map(Member::name).sorted().toList());
+    return members.isEmpty()
+        ? ""
+        : members.getFirst().format() < KeySpread.FORMAT ? "; upgrade " + names : "; it waits for " + names;
+  }
+
+  private static boolean isSoon(Instant end) {
+    return end.isBefore(Instant.ofEpochMilli(SystemClock.wallMillis()).plus(LAST_DAYS));
+  }
 
   public static List<String> of(NodeConfig config, UserTable users, boolean isProtected) {
     var warnings = new ArrayList<String>();
@@ -32,8 +65,7 @@ public final class Warnings {
     if (isReached && config.peer().tls().mode() != PeerTls.Mode.REQUIRED) {
       warnings.add("other nodes need no certificate, and what nodes send is not encrypted; set torc.tls.peers");
     }
-    var soon = Instant.ofEpochMilli(SystemClock.wallMillis()).plus(LAST_DAYS);
-    config.tls().certificates().map(Certificates::expiry).filter(end -> end.isBefore(soon))
+    config.tls().certificates().map(Certificates::expiry).filter(Warnings::isSoon)
         .ifPresent(end -> warnings.add("the certificate in torc.tls.cert-file is valid until " + end));
     return warnings;
   }

@@ -10,6 +10,7 @@ import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.security.RefusalLog;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -23,6 +24,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.slf4j.LoggerFactory;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {
@@ -78,7 +80,8 @@ public final class ClientLoop {
   }
 
   private Future<NetServer> listen(ClientDoor door) {
-    var server = context.owner().createNetServer(door.options()).connectHandler(socket -> onConnection(socket, door));
+    var server = context.owner().createNetServer(door.options()).connectHandler(socket -> onConnection(socket, door))
+        .exceptionHandler(failed -> RefusalLog.of(context.owner(), ClientLoop.class).onFailure("a client", failed));
     servers.add(server);
     return server.listen(door.port(), host);
   }

@@ -23,12 +23,12 @@ class RingViewTest {
         List.of(
             new RingView.Member("n1", "00000000000000aa", "127.0.0.1:7001", 0, 0, "up", "default", 50.25, 12, 0, -1, 0,
                 false, 12_345, 33,
-                "0.3", "-"),
+                "0.3", "-", 0),
             new RingView.Member("node-two", "00000000000000bb", "[::1]:7002", 9002, 7102, "down", "r2", 49.75, -1, 7, 4,
                 2,
                 false,
                 -1, -1,
-                "12.5", "n1, n3"))));
+                "12.5", "n1, n3", 0))));
     assertThat(RingView.parse(INFO).isUp(7001)).isTrue();
     assertThat(RingView.parse(INFO).isUp(7002)).isFalse();
   }
@@ -58,5 +58,18 @@ class RingViewTest {
   @CsvSource({"-1,-", "59,59 s", "61,1 min 1 s", "3661,1 h 1 min", "90000,1 d 1 h"})
   void anAgeIsForReading(long seconds, String expected) {
     assertThat(RingTable.age(seconds)).isEqualTo(expected);
+  }
+
+  @Test
+  void theTableNamesThePortsForItsOwnKindOfClientAndTheEndOfEachCertificate() {
+    var view = RingView.parse("""
+        ring_digest:1
+        node0:name=n1,address=a:7001,cluster_port=9001,tls_port=8380,state=up,certificate_end=2000000000
+        node1:name=n2,address=b:7001,cluster_port=9001,tls_port=8381,state=down,certificate_end=1900000000
+        """);
+
+    assertThat(RingTable.render(view, true)).contains("with TLS are sent to port 8380, 8381;").doesNotContain("9001")
+        .contains("Certificates are valid until: n1 2033-05-18, n2 2030-03-17.");
+    assertThat(RingTable.render(view)).contains("Cluster clients are sent to port 9001, 9001;");
   }
 }

@@ -1,0 +1,26 @@
+package dev.torc.cluster.message;
+
+/**
+ * The part of a member's entry that says how the member and its peers admit each other. From format 3 on.
+ *
+ * @param certificateEndSeconds the end of its certificate, in seconds since 1970; 0 if it has none
+ * @param isCutOff whether it cannot connect to most of the members that it hears by gossip
+ */
+public record MemberAccess(KeyState key, long certificateEndSeconds, boolean isCutOff) {
+  public static final MemberAccess NONE = new MemberAccess(KeyState.NONE, 0, false);
+
+  public MemberAccess with(KeyState newKey) {
+    return new MemberAccess(newKey, certificateEndSeconds, isCutOff);
+  }
+
+  /**
+   * What a member has of the cluster key.
+   *
+   * @param digest names the key that the cluster has made, and does not reveal it; 0 if the member has no such key
+   * @param hasSecret whether its configuration has a secret
+   * @param isClosed whether it refuses all nodes that do not prove the key
+   */
+  public record KeyState(long digest, boolean hasSecret, boolean isClosed) {
+    public static final KeyState NONE = new KeyState(0, false, false);
+  }
+}
