@@ -118,7 +118,7 @@ class EncryptionTest {
     for (var flags : List.of(List.<String>of(), List.of("--set=tls.peers=required", secret,
         "--set=tls.cert-file=" + others.resolve("localhost.pem"),
         "--set=tls.key-file=" + others.resolve("localhost-key.pem"),
-        "--set=tls.ca-cert-file=" + authority()))) {
+        "--set=tls.ca-cert-file=" + others.resolve("ca.pem")))) {
       var line = new ArrayList<>(List.of("join", "127.0.0.1:" + cluster.port(0), "--name", "stranger",
           "--data", Cluster.fresh("stranger").toString(), "--set", "client.port=" + Ports.base(1)));
       line.addAll(flags);

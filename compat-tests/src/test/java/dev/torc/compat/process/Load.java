@@ -30,9 +30,12 @@ public final class Load implements AutoCloseable {
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
   private final List<CompletableFuture<Void>> writers = new ArrayList<>();
   private final Duration pause;
+  /** Null for none. */
+  private final String password;
   private volatile boolean stopped;
 
-  private Load(Duration pause) {
+  private Load(Duration pause, String password) {
+    this.password = password;
     this.pause = pause;
   }
 
@@ -56,7 +59,7 @@ public final class Load implements AutoCloseable {
   }
 
   private static Load at(String prefix, List<String> nodes, Duration pause) {
-    var load = new Load(pause);
+    var load = new Load(pause, null);
     for (var node : nodes) {
       for (int i = 0; i < WRITERS_PER_NODE; i++) {
         load.start(prefix + ":" + node + ":" + i + ":", List.of(node));
@@ -72,7 +75,12 @@ public final class Load implements AutoCloseable {
    * @param ports of nodes that run now or later
    */
   public static Load lightlyThrough(String prefix, List<Integer> ports) {
-    var load = new Load(PAUSE.multipliedBy(10));
+    return lightlyThrough(prefix, ports, null);
+  }
+
+  /** @param password of the default user; null for none */
+  public static Load lightlyThrough(String prefix, List<Integer> ports, String password) {
+    var load = new Load(PAUSE.multipliedBy(10), password);
     for (int i = 0; i < WRITERS_PER_NODE; i++) {
       load.start(prefix + ":" + i + ":", addresses(ports));
     }
@@ -86,7 +94,7 @@ public final class Load implements AutoCloseable {
   }
 
   private void write(String name, List<String> nodes, CompletableFuture<Void> ended) {
-    try (var client = new Connections(nodes)) {
+    try (var client = new Connections(nodes, password)) {
       for (long i = 0; !stopped; i++) {
         String key = name + i % KEYS_PER_WRITER;
         String value = Long.toString(i);
@@ -144,10 +152,10 @@ public final class Load implements AutoCloseable {
     private final Map<String, Jedis> open = new HashMap<>();
     private int next;
 
-    private Connections(List<String> nodes) {
+    private Connections(List<String> nodes, String password) {
       this.nodes = nodes;
       this.config = DefaultJedisClientConfig.builder().protocol(RedisProtocol.RESP3).timeoutMillis(TIMEOUT_MILLIS)
-          .build();
+          .password(password).build();
     }
 
     private String call(Function<Jedis, String> request) {

@@ -26,6 +26,7 @@ public final class SingleNodes implements AutoCloseable {
   private final int basePort;
   private final int most;
   private final Map<String, Process> processes = new HashMap<>();
+  private String password = "";
 
   /** Runs a line. Its output goes to a file. */
   public interface Launcher {
@@ -90,9 +91,17 @@ public final class SingleNodes implements AutoCloseable {
     }
   }
 
+  /** From now on, each question logs in first. */
+  public void logInWith(String newPassword) {
+    password = newPassword;
+  }
+
   /** The reply as a text. */
   public String ask(int node, String... words) {
     try (var socket = RespSocket.connect(port(node))) {
+      if (!password.isEmpty()) {
+        socket.call("AUTH", password);
+      }
       return String.valueOf(socket.call(words));
     }
   }
