@@ -43,7 +43,8 @@ final class TopologyLog {
   List<String> lines(Topology next) {
     var lines = new ArrayList<String>();
     for (var member : next.members()) {
-      change(last.member(member.id()), member).ifPresent(what -> lines.add("node " + name(member.id()) + " " + what));
+      var label = label(member.id());
+      change(last.member(member.id()), member).ifPresent(what -> lines.add("node " + label + " " + what));
     }
     last.members().stream().map(TopologyMember::id).filter(id -> !next.hasMember(id))
         .forEach(id -> lines.add("node " + name(id) + " is no member any more, and other nodes hold its slots"));
@@ -51,6 +52,12 @@ final class TopologyLog {
     users(last.users().table(), next.users().table(), lines);
     last = next;
     return lines;
+  }
+
+  /** Gossip brings the name of a new node later. */
+  private String label(NodeId node) {
+    var known = name(node);
+    return known.equals(node.toString()) ? "with the id " + known : known;
   }
 
   private String name(NodeId node) {
