@@ -8,6 +8,14 @@ package dev.torc.cluster.message;
  */
 public record MemberAccess(KeyState key, long certificateEndSeconds, boolean isCutOff) {
   public static final MemberAccess NONE = new MemberAccess(KeyState.NONE, 0, false);
+  /** The end of the year 9999, the latest time that a certificate can name. */
+  private static final long LATEST_SECONDS = 253_402_300_799L;
+
+  public MemberAccess {
+    if (certificateEndSeconds < 0 || certificateEndSeconds > LATEST_SECONDS) {
+      throw new IllegalArgumentException("the end of a certificate: " + certificateEndSeconds);
+    }
+  }
 
   public MemberAccess with(KeyState newKey) {
     return new MemberAccess(newKey, certificateEndSeconds, isCutOff);

@@ -43,7 +43,7 @@ final class IncomingProof {
     return session != null && callee.purpose() == purpose;
   }
 
-  /** Tells the other end to prove the key. False if it was told before, or has begun. */
+  /** Sends the demand for the key. False if it was sent before, or if the handshake has begun. */
   boolean demand() {
     if (hasDemanded || callee != null) {
       return false;
