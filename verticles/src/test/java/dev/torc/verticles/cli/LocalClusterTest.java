@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LocalClusterTest {
 
   private static final NodeLauncher LAUNCHER = new NodeLauncher(
-      List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xshare:auto", "-Xmx32m"),
+      List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString(), "-Xshare:auto", "-Xms8m", "-Xmn4m",
+          "-Xmx32m"),
       List.of("-cp", System.getProperty("java.class.path"), FakeNode.class.getName()), List.of());
 
   @TempDir

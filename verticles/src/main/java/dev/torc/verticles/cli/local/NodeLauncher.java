@@ -55,7 +55,8 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
   /** The options of the plan come first, so that those of jvm.options and TORC_JAVA_OPTS take precedence. */
   public NodeLauncher with(MemoryPlan plan) {
     var sized = new ArrayList<>(java);
-    sized.addAll(1, plan.javaOptions());
+    sized.addAll((int) java.stream().takeWhile(word -> !word.startsWith("-") && !word.startsWith("@")).count(),
+        plan.javaOptions());
     return new NodeLauncher(sized, program, extra).and("--set").and(MemorySettings.KEY + "=" + plan.bytes());
   }
 
