@@ -14,6 +14,8 @@ import java.util.TreeSet;
 public final class RecentElements {
   private static final int KEPT = 4_096;
   private static final long KEPT_MILLIS = 2_000;
+  /** The name of an element may have 64 KB, so fewer long ones are kept. */
+  private static final long KEPT_BYTES = 4 << 20;
   /** The greatest number in the first answer. Few writes are on their way at a time. */
   private static final int TOLD_FIRST = 16;
   /** The greatest number in an answer to a coordinator that has compared some already. */
@@ -23,9 +25,18 @@ public final class RecentElements {
   private final Key[] keys = new Key[KEPT];
   private final long[] changedMillis = new long[KEPT];
   private int next;
+  private int size;
+  private long bytes;
 
   /** @param steadyMillis the time of the change */
   public void onChanged(Key element, long steadyMillis) {
+    while (size == KEPT || size > 0 && bytes + element.bytes().size() > KEPT_BYTES) {
+      int oldest = (next - size-- + KEPT) % KEPT;
+      bytes -= keys[oldest].bytes().size();
+      keys[oldest] = null;
+    }
+    size++;
+    bytes += element.bytes().size();
     keys[next] = element;
     changedMillis[next] = steadyMillis;
     next = (next + 1) % KEPT;
@@ -33,6 +44,8 @@ public final class RecentElements {
 
   public void clear() {
     Arrays.fill(keys, null);
+    size = 0;
+    bytes = 0;
   }
 
   /** The ids of the elements of a collection that have changed last, ascending. */

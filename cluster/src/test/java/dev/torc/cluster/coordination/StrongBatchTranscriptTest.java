@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.change.ChangeResult;
+import dev.torc.cluster.change.OperationId;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.message.Outcome;
@@ -93,6 +94,17 @@ class StrongBatchTranscriptTest extends StrongTranscript {
     var accepted = acceptedOf(coordinator.onRun(run.operation(), run.attempt(), done, now));
     assertThat(accepted.value().latest().orElseThrow().content().value()).isEqualTo(Bytes.of("program"));
     assertThat(accepted.results().find(id(3))).isEmpty();
+  }
+
+  @Test
+  void theShellLearnsWhichProgramsAnotherReplicaHasGotBefore() {
+    var second = Bytes.of("second");
+    forwarded(1, new Request.Propose(MINE, new Change.Run(second), new OperationId(PEERS_PROCESS, 1), 1, true,
+        new Terms(Level.STRONG, 0, PROPOSAL_TIMEOUT)));
+    ask(strong(PROGRAM));
+    var run = (Effect.Run) stores(13, held(before)).getLast();
+    assertThat(run.changes().changes()).hasSize(2);
+    assertThat(run.repeated()).containsExactly(second);
   }
 
   @Test

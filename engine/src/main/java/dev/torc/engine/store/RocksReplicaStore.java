@@ -58,6 +58,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final UnsettledKeys unsettled;
   private final OwedSync sync = new OwedSync();
   private final StepRun run;
+  private final AnswerBytes answered;
   private final ExpiryIndex expiry;
   private final SlotRebuild slots;
   private final ShardCommit commit;
@@ -86,6 +87,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections), shard,
         config.shards());
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, unsettled, collections);
+    this.answered = run.answered();
     this.slotRun = new SlotRun(database, sync, actors, hot, unsettled);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
     this.listings = new Listings(database, hot, meters);
@@ -107,6 +109,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
    */
   public List<StoreAnswer> performUntilStalled(List<StoreStep> steps, Moment at) {
     now = at;
+    answered.clear();
     meters.batches.increment();
     meters.steps.add(steps.size());
     var answers = new ArrayList<StoreAnswer>(steps.size());
@@ -307,9 +310,10 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case ReapStep first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case HintStep.OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case StoreStep.FetchPage page -> answers.add(
-            StoreAnswer.HeldUnsettled.of(listings.elements(page, tables, this), unsettled.find(page.key())));
+            StoreAnswer.HeldUnsettled.of(answered.admit(listings.elements(page, tables, this)),
+                unsettled.find(page.key())));
         case StoreStep.FetchRange range -> answers.add(StoreAnswer.HeldUnsettled
-            .of(listings.range(range, collections, tables, this), unsettled.find(range.key())));
+            .of(answered.admit(listings.range(range, collections, tables, this)), unsettled.find(range.key())));
         case HintStep list -> answers.add(listings.hints(list, tables));
         case Scan scan -> answers.add(listings.keys(scan, now, tables));
         case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));

@@ -51,6 +51,7 @@ public final class StepRun {
   private final UnsettledKeys unsettled;
   private final CollectionCounts collections;
   private final WorkingSets values;
+  private final AnswerBytes answered;
   /** The record of each step of the run; null for a step on hints. */
   private final List<Entry<Key, StoredRecord>> recordOf = new ArrayList<>();
   /** The elements of each step, in the order of their ids. */
@@ -74,6 +75,12 @@ public final class StepRun {
     this.slots = slots;
     this.commit = commit;
     this.values = new WorkingSets(hot, meters, database.damage());
+    this.answered = new AnswerBytes(database.config().maxQueuedBytes());
+  }
+
+  /** What the reads of the present batch have returned. */
+  AnswerBytes answered() {
+    return answered;
   }
 
   /** The index behind the run that begins at {@code from}. */
@@ -121,13 +128,19 @@ public final class StepRun {
   public void perform(List<StoreStep> steps, int from, int last, Tables tables, List<StoreAnswer> answers,
       Cause refused) {
     gather(steps, from, last);
-    values.read(tables, steps.get(from));
+    boolean isFetch = steps.get(from) instanceof StoreStep.Fetch;
+    values.read(tables, steps.get(from), isFetch ? answered.limitBytes() : Long.MAX_VALUE);
+    if (isFetch && !isRead(steps.get(from), recordOf.getFirst(), elementsOf.getFirst())) {
+      answers.add(answered.tooLarge());
+      return;
+    }
     refusal = database.refusal();
     refusalOfAll = database.refusalOfAll();
     int end = from;
     while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
-      answers.add(apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused));
+      var answer = apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused);
+      answers.add(steps.get(end) instanceof StoreStep.Fetch ? answered.admit(answer) : answer);
       end++;
     }
     if (isDurable(tables)) {

@@ -202,7 +202,12 @@ final class WorkingSet<I, V> {
    * @param least number of values that are read whatever their size, so that the first step can be performed
    */
   void read(Tables tables, int least) {
-    for (int i = 0; i < missing.size() && (i < least || bytesRead < ENOUGH_BYTES); i++) {
+    read(tables, least, Long.MAX_VALUE);
+  }
+
+  /** @param mostBytes ends the reading also before the least number */
+  void read(Tables tables, int least, long mostBytes) {
+    for (int i = 0; i < missing.size() && (i < least && bytesRead <= mostBytes || bytesRead < ENOUGH_BYTES); i++) {
       read(tables, missing.get(i));
     }
   }

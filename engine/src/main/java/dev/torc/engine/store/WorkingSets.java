@@ -46,17 +46,20 @@ final class WorkingSets {
   }
 
   void read(Tables tables) {
-    read(tables, 1, 1);
+    read(tables, 1, 1, Long.MAX_VALUE);
   }
 
-  /** @param first step of the run, which must be readable whatever the size of its values */
-  void read(Tables tables, StoreStep first) {
+  /**
+   * @param first step of the run, whose values are all read
+   * @param mostBytes of records; beyond it, not even those of the first step are read
+   */
+  void read(Tables tables, StoreStep first, long mostBytes) {
     int least = first instanceof HintStep.OnKey step ? step.owners().size() * (1 + step.elements().size()) : 1;
-    read(tables, first instanceof StoreStep.OnKey step ? 1 + step.elements().size() : 1, least);
+    read(tables, first instanceof StoreStep.OnKey step ? 1 + step.elements().size() : 1, least, mostBytes);
   }
 
-  private void read(Tables tables, int leastRecords, int leastHints) {
-    records.read(tables, leastRecords);
+  private void read(Tables tables, int leastRecords, int leastHints, long mostBytes) {
+    records.read(tables, leastRecords, mostBytes);
     acceptors.read(tables, 1);
     hints.read(tables, leastHints);
   }

@@ -42,6 +42,10 @@ public final class PopCoordination extends Coordination {
   private static final int ADD = -2;
   private static final int TAKE_BACK = -3;
   private static final int LOOK = -4;
+  /** A pop ends with fewer elements than its count once they have this size. Its reply could not be refused. */
+  private static final long ENOUGH_BYTES = 16 << 20;
+  /** What an element takes in memory, apart from its name and its value. */
+  private static final long ELEMENT_BYTES = 150;
   private static final Change REMOVE = new Change.Remove(Condition.ALWAYS, false);
 
   private final Request.Pop asked;
@@ -50,6 +54,7 @@ public final class PopCoordination extends Coordination {
   private List<ElementWrite> offered = List.of();
   private Outcome[] outcomes;
   private int open;
+  private long removedBytes;
   /** What deletions of the whole key have removed. */
   private VersionVector deleted = VersionVector.EMPTY;
   /** The item in the other list; null if there is none. */
@@ -138,6 +143,7 @@ public final class PopCoordination extends Coordination {
         failure = failure instanceof Outcome.Uncertain ? failure : outcomes[i];
       } else if (changed.result() instanceof ChangeResult.Done done && done.isDone()) {
         removed.add(offered.get(i));
+        removedBytes += offered.get(i).id().size() + offered.get(i).content().value().size() + ELEMENT_BYTES;
       }
     }
     if (added != null && removed.isEmpty() && !(failure instanceof Outcome.Uncertain)) {
@@ -159,7 +165,7 @@ public final class PopCoordination extends Coordination {
 
   /** @param mayFind whether another offer may have elements */
   private void again(boolean mayFind, EventContext context) {
-    boolean wantsMore = mayFind && removed.size() < asked.count();
+    boolean wantsMore = mayFind && removed.size() < asked.count() && removedBytes < ENOUGH_BYTES;
     if (wantsMore && leftMillis(context) > 1) {
       start(context);
     } else if (wantsMore && removed.isEmpty()) {

@@ -87,6 +87,8 @@ public final class ReadCoordination extends Coordination {
   /** The sources that hold the merged record; null until that record is final. */
   private Quorum upToDate;
   private boolean replied;
+  /** The limit that a replica has named in its refusal; null if there was none. */
+  private String limit;
   /** The deletion of the whole key that was known before this read began; null if none was. */
   private VersionVector knownDeletion;
   /** Whether all elements have been read and repaired before. */
@@ -273,6 +275,10 @@ public final class ReadCoordination extends Coordination {
     } else if (answer instanceof StoreAnswer.Merged && upToDate != null) {
       onRepaired(place, context);
     } else {
+      if (answer instanceof StoreAnswer.Failed failed
+          && (failed.cause() == StoreAnswer.Cause.BUSY || failed.cause() == StoreAnswer.Cause.SIBLINGS)) {
+        limit = failed.reason();
+      }
       onFailure(node, Failure.LOST, context);
     }
   }
@@ -692,7 +698,8 @@ public final class ReadCoordination extends Coordination {
   private Outcome tooFewAnswers(String within) {
     int count = Long.bitCount(sources.where(source -> source.isCatchingUp));
     var catchingUp = count == 0 ? "" : ", " + count + (count == 1 ? " is catching up" : " are catching up");
-    return Refusals.readAnswers(read.level(), answers.required(), answers.successes(), catchingUp + within);
+    return Refusals.readAnswers(read.level(), answers.required(), answers.successes(),
+        catchingUp + within + (limit == null ? "" : "; " + limit));
   }
 
   private void finish(Outcome outcome, EventContext context) {

@@ -166,7 +166,7 @@ public final class Proposer {
   /** Removes and returns the key's cached ballot, because a ballot is for one operation only; null if there is none. */
   Cached take(Key key) {
     var taken = cached.remove(key);
-    cachedBytes -= taken == null ? 0 : taken.bytes();
+    cachedBytes -= taken == null ? 0 : bytesOf(key, taken);
     return taken;
   }
 
@@ -177,10 +177,16 @@ public final class Proposer {
       return;
     }
     cached.put(key, known);
-    cachedBytes += known.bytes();
+    cachedBytes += bytesOf(key, known);
     while (cachedBytes > MAX_CACHED_BYTES) {
-      cachedBytes -= cached.pollFirstEntry().getValue().bytes();
+      var oldest = cached.pollFirstEntry();
+      cachedBytes -= bytesOf(oldest.getKey(), oldest.getValue());
     }
+  }
+
+  /** The key of an element contains its name, which may be far longer than its value. */
+  private static long bytesOf(Key key, Cached known) {
+    return key.bytes().size() + known.bytes();
   }
 
   /** False if a rejoin of the key is open already. */
