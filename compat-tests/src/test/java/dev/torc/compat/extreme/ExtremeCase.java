@@ -26,7 +26,7 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
   private static final int MOST_SCRIPT_ARGUMENTS = 7_000;
   /** A long pipeline of costly commands may take minutes. Its client leaves before. */
   private static final int PIPELINE_MILLIS = 700;
-  private static final int ANSWER_MILLIS = 120_000;
+  private static final int ANSWER_MILLIS = 60_000;
 
   enum Form {
     ALONE,

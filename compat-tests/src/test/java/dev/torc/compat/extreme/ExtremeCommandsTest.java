@@ -6,6 +6,7 @@ import dev.torc.compat.process.Budgets;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Torc;
 import dev.torc.protocol.command.table.CommandTable;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * <p>
  * The build runs a share of the commands. {@code -Dextreme.seeds=5} runs all commands five times on larger keys, from
  * {@code extreme.first}. {@code extreme.only} is a regular expression for the commands, {@code extreme.nodes} the size
- * of the cluster.
+ * of the cluster, and {@code extreme.megabytes} that of the large keys.
  */
 @Tag("system")
 @Tag("alone")
@@ -37,14 +38,16 @@ class ExtremeCommandsTest {
   private static final int SHARE = 6;
   private static final long MOST_WAIT_MILLIS = 1_000;
 
-  private final Stock stock = SEEDS == 0 ? new Stock(20, 10_000) : new Stock(250, 100_000);
+  private final Stock stock = SEEDS == 0
+      ? new Stock(20, 10_000)
+      : new Stock(Integer.getInteger("extreme.megabytes", 200), 100_000);
   private final List<String> findings = new ArrayList<>();
   private final int[] logged = new int[NODES];
 
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noCommandEndsANodeOrHoldsUpAnotherClient() throws InterruptedException {
-    try (var cluster = Cluster.start("extreme", NODES, "memory=512MiB", "request.timeout=10s")) {
+    try (var cluster = Cluster.start("extreme", NODES, "memory=512MiB", "request.timeout=5s")) {
       var commands = commands(cluster);
       for (int seed = FIRST; seed < FIRST + Math.max(1, SEEDS); seed++) {
         for (var command : commands) {
@@ -66,13 +69,16 @@ class ExtremeCommandsTest {
   }
 
   private void run(Cluster cluster, String seed, ExtremeCase extreme) throws InterruptedException {
+    var faults = new ArrayList<String>();
     try (var node = cluster.connect(0, 120_000)) {
       stock.fill(node, extreme.words());
+    } catch (UncheckedIOException lost) {
+      faults.add("while the keys were written: " + lost);
+      faults.addAll(faultsOfNodes(cluster));
     }
-    var faults = new ArrayList<String>();
     var answer = "";
     long startNanos = System.nanoTime();
-    var bystander = new Bystander(cluster.port(0));
+    var bystander = new Bystander(cluster.port(0), cluster.pid(0));
     try (bystander) {
       answer = extreme.send(cluster.port(0));
       Budgets.assertZero(cluster.ports());
@@ -82,7 +88,8 @@ class ExtremeCommandsTest {
     boolean mayClose = extreme.words().subList(0, Math.min(2, extreme.words().size()))
         .equals(List.of("client", "kill"));
     if (bystander.longestMillis() > MOST_WAIT_MILLIS || !bystander.failure().isEmpty() && !mayClose) {
-      faults.add("the other client waited " + bystander.longestMillis() + " ms " + bystander.failure());
+      faults.add("the other client waited " + bystander.longestMillis() + " ms, in which the node used "
+          + bystander.busyMillis() + " ms of CPU " + bystander.failure());
     }
     faults.addAll(faultsOfNodes(cluster));
     System.out.println(seed + extreme + " -> " + answer + " | " + (System.nanoTime() - startNanos) / 1_000_000

@@ -1,6 +1,12 @@
 package dev.torc.compat.extreme;
 
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.value.DumpPayload;
+import dev.torc.protocol.value.DumpedElement;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.IntConsumer;
 import java.util.random.RandomGenerator;
@@ -75,11 +81,18 @@ final class ExtremeWords {
       case "integer" -> List.of("numkeys", "numfields").contains(argument.name()) ? place -> {
         counter = words.size();
         add("0");
-      } : always(oneOf(NUMBERS).toString());
-      case "double", "unix-time" -> always(oneOf(NUMBERS).toString());
+      } : number(argument.name());
+      case "double", "unix-time" -> number(argument.name());
       case "pattern" -> random.nextInt(4) == 0 ? text() : always(oneOf(PATTERNS));
       default -> named(argument.name());
     };
+  }
+
+  /** Most commands refuse a negative time or offset at once. */
+  private IntConsumer number(String name) {
+    long number = oneOf(NUMBERS);
+    boolean mayBeNegative = List.of("count", "start", "end", "stop", "index", "rank").contains(name);
+    return always("" + (number < 0 && !mayBeNegative && random.nextInt(4) > 0 ? -1 - number : number));
   }
 
   /** Some texts have a syntax of their own. */
@@ -88,11 +101,25 @@ final class ExtremeWords {
       case "script" -> always(oneOf(SCRIPTS));
       case "function-code" -> always("#!lua name=l\nredis.register_function('0', function(KEYS, ARGV) "
           + oneOf(SCRIPTS) + " end)");
+      case "command-name" -> always(oneOf(List.of("client", "set")));
+      case "section" -> always("everything");
+      case "rule" -> {
+        var sign = oneOf(List.of("~", ">", "&"));
+        yield place -> add(sign + place);
+      }
+      case "serialized-value" -> always(dump(oneOf(COUNTS)));
       case "min" -> always(oneOf(List.of("-inf", "-", "0")));
       case "max" -> always(oneOf(List.of("+inf", "+", "-1")));
       case "encoding", "type" -> always(oneOf(List.of("i64", "string")));
       default -> text();
     };
+  }
+
+  /** A list of empty items. */
+  private static String dump(int items) {
+    var list = new DumpPayload.Content.Elements(ValueType.LIST,
+        Collections.nCopies(items, new DumpedElement(Bytes.EMPTY, Bytes.EMPTY, Long.MAX_VALUE)));
+    return new String(DumpPayload.of(list).array(), StandardCharsets.ISO_8859_1);
   }
 
   /** The short ones are the names of elements in the stock. */

@@ -15,6 +15,7 @@ import java.util.random.RandomGenerator;
  */
 final class Stock {
   private static final int BATCH = 2_000;
+  private static final int MOST_ATTEMPTS = 100;
   private static final int LARGE_BYTES = 1_000_000;
   private static final int MEMBER_BYTES = 60_000;
   private static final Map<String, String> ADD = Map.of("hash", "HSET", "list", "RPUSH", "set", "SADD", "sorted-set",
@@ -92,11 +93,14 @@ final class Stock {
 
   /** A disk that is behind refuses writes for a moment. */
   private static void write(RespSocket node, List<String> words) {
-    Eventually.that("the stock is written", Duration.ofSeconds(120), () -> {
-      if (node.call(words.toArray(String[]::new)) instanceof RespSocket.ErrorReply error) {
-        throw new IllegalStateException(error.text());
+    var replies = new ArrayList<Object>();
+    for (int left = MOST_ATTEMPTS; left > 0; left--) {
+      replies.add(node.call(words.toArray(String[]::new)));
+      if (!(replies.getLast() instanceof RespSocket.ErrorReply)) {
+        return;
       }
-      return true;
-    });
+      Eventually.pass(Duration.ofMillis(500));
+    }
+    throw new AssertionError("the stock cannot be written: " + replies.getLast());
   }
 }

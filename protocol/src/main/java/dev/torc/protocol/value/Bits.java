@@ -1,6 +1,7 @@
 package dev.torc.protocol.value;
 
 import dev.torc.protocol.Bytes;
+import java.util.Arrays;
 import java.util.List;
 
 /** GETBIT, BITCOUNT, BITPOS and BITOP on values. Bit 0 is the most significant bit of the first byte. */
@@ -96,9 +97,13 @@ public final class Bits {
         result[i] = (byte) ~result[i];
       }
     }
+    if (operation == Operation.AND) {
+      // The zeros behind a short source matter only here. So the work follows the sources, not their number.
+      Arrays.fill(result, sources.stream().mapToInt(Bytes::size).min().orElse(0), result.length, (byte) 0);
+    }
     for (var source : sources.subList(1, sources.size())) {
-      for (int i = 0; i < result.length; i++) {
-        byte other = i < source.size() ? source.at(i) : 0;
+      for (int i = 0; i < source.size(); i++) {
+        byte other = source.at(i);
         result[i] = (byte) switch (operation) {
           case AND -> result[i] & other;
           case OR -> result[i] | other;

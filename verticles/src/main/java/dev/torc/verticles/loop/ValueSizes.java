@@ -14,24 +14,30 @@ import java.util.Arrays;
 public final class ValueSizes {
   private static final int PLACES = 1 << 16;
 
+  /** A size that is only assumed is negative. */
   private final int[] largeBytes = new int[PLACES];
   /** Most nodes never have a large value. Their reads need not wait for the table to come from memory. */
   private volatile boolean hadLarge;
 
   /** @param assumedBytes the size of every value until it is seen; 0 for a node without data */
   public ValueSizes(int assumedBytes) {
-    Arrays.fill(largeBytes, assumedBytes);
+    Arrays.fill(largeBytes, -assumedBytes);
     hadLarge = assumedBytes > 0;
   }
 
   /** 0 for a value that is not large. */
   public long expected(Bytes key) {
-    return hadLarge ? largeBytes[place(key)] : 0;
+    return hadLarge ? Math.abs(largeBytes[place(key)]) : 0;
+  }
+
+  /** The same, but 0 for a value that this node has not seen since its start. */
+  public long known(Bytes key) {
+    return hadLarge ? Math.max(0, largeBytes[place(key)]) : 0;
   }
 
   public void saw(Bytes key, long bytes) {
     int large = bytes > ByteBudget.LARGE_BYTES ? (int) Math.min(Integer.MAX_VALUE, bytes) : 0;
-    if (expected(key) != large) {
+    if ((hadLarge ? largeBytes[place(key)] : 0) != large) {
       largeBytes[place(key)] = large;
       hadLarge = true;
     }

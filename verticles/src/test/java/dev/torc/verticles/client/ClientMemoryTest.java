@@ -29,7 +29,7 @@ class ClientMemoryTest extends SharedNode {
   static void start() {
     node = OneNode.start(directory, Map.of("client.max-bulk", "1 MiB", "client.input-limit", "8 MiB",
         "client.reply-limit", "4 MiB", "client.output-limit", "8 MiB", "request.timeout", "1 minute",
-        "engine.memtable", "32 MiB"));
+        "engine.memtable", "64 MiB", "engine.queue-limit", "16 MiB"));
     try (var first = node.connect()) {
       IntStream.range(0, 10).forEach(i -> assertThat(first.ask("SET large" + i + " " + HALF)).isEqualTo("+OK"));
       assertThat(first.ask("RPUSH list" + words("", 1_000))).isEqualTo(":1000");
@@ -116,6 +116,34 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
+  void listsOfNamesWithCostlyEntriesAreShort() {
+    assertThat(client.ask("COMMAND DOCS" + " client".repeat(1_001))).endsWith("allowed: 1000");
+    assertThat(client.ask("COMMAND INFO" + " client".repeat(1_001))).endsWith("allowed: 1000");
+    assertThat(client.ask("ACL SETUSER u" + words("~", 5_001))).endsWith("allowed: 5000");
+  }
+
+  @Test
+  void fieldsThatDoNotFitIntoAReplyAreNotRemoved() {
+    IntStream.range(0, 10).forEach(i -> client.ask("HSET fat f" + i + " " + HALF));
+    assertThat(client.ask("HGETDEL fat FIELDS 10" + words("f", 10))).contains(NEEDS_MORE);
+    assertThat(client.ask("HLEN fat")).isEqualTo(":10");
+  }
+
+  @Test
+  void oneReadOfAStoreHasALimit() {
+    IntStream.range(0, 20).forEach(i -> client.ask("HSET wide f" + i + " " + MIB));
+    assertThat(client.ask("HTTL wide FIELDS 20" + words("f", 20))).startsWith("-").contains("engine.queue-limit");
+    assertThat(client.ask("HTTL wide FIELDS 2 f0 f1")).isEqualTo("[:-1, :-1]");
+  }
+
+  @Test
+  void aPopEndsBeforeItsElementsTakeTheHeap() {
+    IntStream.range(0, 24).forEach(i -> client.ask("RPUSH queue " + MIB));
+    client.send("CLIENT REPLY SKIP", "LPOP queue 24");
+    assertThat(Integer.parseInt(client.ask("LLEN queue").substring(1))).isBetween(1, 8);
+  }
+
+  @Test
   void theNamesOfAClientAreShort() {
     for (var command : List.of("CLIENT SETNAME ", "CLIENT SETINFO LIB-NAME ", "HELLO 2 SETNAME ")) {
       assertThat(client.ask(command + "n".repeat(1_025))).endsWith("may have 1024 bytes");
@@ -129,6 +157,12 @@ class ClientMemoryTest extends SharedNode {
       assertThat(client.ask(command)).contains(NEEDS_MORE, "client.reply-limit");
     }
     assertThat(client.ask("SRANDMEMBER set -1000")).contains("client.output-limit");
+  }
+
+  @Test
+  void aCommandOfATransactionThatFindsNoRoomHasItsOwnError() {
+    assertThat(client.askAll("MULTI", "MGET" + words("large", 10), "EXEC").getLast()).startsWith("[-ERR")
+        .contains(NEEDS_MORE);
   }
 
   @Test
@@ -147,6 +181,17 @@ class ClientMemoryTest extends SharedNode {
     assertThat(client.askAll(("MULTI,SET t 1" + ",GET large0".repeat(10) + ",EXEC").split(",")).getLast())
         .contains(NEEDS_MORE, "nothing was written");
     assertThat(client.ask("EXISTS t {a}1")).isEqualTo(":0");
+  }
+
+  @Test
+  void aProgramWhoseKeysDoNotFitIsRefusedBeforeItLocksThem() {
+    assertThat(client.ask("EVAL return(1) 10" + words("large", 10))).contains(NEEDS_MORE);
+    assertThat(client.ask("EVAL return(1) 100" + words("none", 100))).isEqualTo(":1");
+  }
+
+  @Test
+  void aScriptWithoutKeysMayListACollection() {
+    assertThat(client.ask("EVAL return#redis.call('smembers','set') 0")).isEqualTo(":1");
   }
 
   @Test

@@ -2,8 +2,12 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
+import dev.torc.verticles.client.connection.ClientSession;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +21,19 @@ class PlaceInPipelineTest extends SharedNode {
     try (var admin = node.connect()) {
       assertThat(admin.askAll("SET secret hidden", "ACL SETUSER shop on >word ~cart:* +@all")).containsOnly("+OK");
     }
+  }
+
+  /** Only commands that run at once, and EXEC, which the next command awaits, may see the present state. */
+  @Test
+  void noOtherCommandReadsTheTermsFromItsConnection() {
+    var readers = new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+        .importPackages("dev.torc.verticles.client.command", "dev.torc.verticles.client.script").stream()
+        .flatMap(type -> type.getMethodCallsFromSelf().stream())
+        .filter(call -> call.getTargetOwner().isEquivalentTo(ClientSession.class)
+            && List.of("identity", "version", "watched", "terms").contains(call.getName()))
+        .map(call -> call.getOriginOwner().getName().replaceAll(".*\\.|\\$.*", "") + "." + call.getName());
+    assertThat(readers).isNotEmpty()
+        .allMatch(reader -> reader.matches("(Connection|Session)Commands\\..*|Transactions\\.terms"));
   }
 
   @Test

@@ -13,6 +13,9 @@ public final class AclParsing {
   private static final long USUAL_BITS = 256;
   private static final long USUAL_ENTRIES = 10;
 
+  /** Each rule is compared with those before it. */
+  private static final long MOST_RULES = 5_000;
+
   private AclParsing() {}
 
   public static Command category(List<Bytes> words) {
@@ -36,7 +39,20 @@ public final class AclParsing {
     return new AclCommand.Log(Math.clamp(count, 0, Integer.MAX_VALUE));
   }
 
+  /** A selector holds several rules, with blanks between them. */
+  private static long rulesIn(Bytes word) {
+    long rules = 1;
+    for (int i = 0; i < word.size(); i++) {
+      rules += Words.isSpace(word.at(i)) ? 1 : 0;
+    }
+    return rules;
+  }
+
   public static Command setUser(List<Bytes> words) {
+    long rules = words.stream().skip(3).mapToLong(AclParsing::rulesIn).sum();
+    if (rules > MOST_RULES) {
+      throw new RefusedException("ERR " + rules + " rules in one ACL SETUSER; allowed: " + MOST_RULES);
+    }
     var name = words.get(2);
     for (int i = 0; i < name.size(); i++) {
       if (Words.isSpace(name.at(i)) || name.at(i) == 0) {

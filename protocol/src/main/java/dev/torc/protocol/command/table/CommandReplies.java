@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.TableCommand;
@@ -9,18 +10,24 @@ import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 
 /**
  * The replies of the <a href="https://redis.io/commands/command">COMMAND</a> family, built from the table. They have
  * the form of Redis 7.
  */
 public final class CommandReplies {
+  /** A name of a few bytes has a description of many KB. */
+  private static final int MOST_NAMES = 1_000;
+
   private CommandReplies() {}
 
   public static RespValue reply(TableCommand command) {
     return switch (command) {
       case TableCommand.All all -> infos(CommandTable.commands());
       case TableCommand.Count count -> RespValue.integer(CommandTable.commands().size());
+      case TableCommand.Info info when info.names().size() > MOST_NAMES -> tooMany(info.names());
+      case TableCommand.Docs docs when docs.names().size() > MOST_NAMES -> tooMany(docs.names());
       case TableCommand.Info info -> info.names().isEmpty() ? infos(CommandTable.commands()) : infosOf(info.names());
       case TableCommand.Docs docs -> docs(docs.names());
       case TableCommand.Names names -> names(names.filter());
@@ -28,13 +35,18 @@ public final class CommandReplies {
     };
   }
 
+  private static RespValue tooMany(List<Bytes> names) {
+    return ErrorCode.ERR.error(names.size() + " names of commands; allowed: " + MOST_NAMES);
+  }
+
   private static RespValue infos(List<CommandSpec> specs) {
     return RespValue.array(specs.stream().map(CommandReplies::info).toList());
   }
 
   private static RespValue infosOf(List<Bytes> names) {
+    var made = new TreeMap<String, RespValue>();
     return RespValue.array(names.stream().map(CommandTable::findFullName)
-        .map(spec -> spec == null ? RespValue.NIL : info(spec)).toList());
+        .map(spec -> spec == null ? RespValue.NIL : made.computeIfAbsent(spec.name(), first -> info(spec))).toList());
   }
 
   /** Ten entries: name, arity, flags, first key, last key, step, categories, tips, key specifications, subcommands. */
@@ -60,10 +72,15 @@ public final class CommandReplies {
     if (names.isEmpty()) {
       CommandTable.commands().forEach(spec -> addDoc(pairs, spec));
     }
+    var made = new TreeMap<String, List<RespValue>>();
     for (var name : names) {
       var spec = CommandTable.findFullName(name);
       if (spec != null) {
-        addDoc(pairs, spec);
+        pairs.addAll(made.computeIfAbsent(spec.name(), first -> {
+          var pair = new ArrayList<RespValue>();
+          addDoc(pair, spec);
+          return pair;
+        }));
       }
     }
     return new RespValue.MapReply(List.copyOf(pairs));

@@ -26,6 +26,7 @@ import java.util.function.Consumer;
 
 /** Commands on hashes. Each field is an element of its own, so clients that change different fields do not conflict. */
 final class HashCommands {
+  private static final int FEW_FIELDS = 2;
   private static final RespValue ONE_FIELD = ErrorCode.ERR
       .error("HSETEX with FNX, FXX or KEEPTTL is only possible for one field");
 
@@ -61,8 +62,12 @@ final class HashCommands {
       case HashCommand.IncrByFloat add ->
         elements.change(add.key(), add.field(), new Change.AddDecimal(add.by()), by, reply,
             result -> number(result, Errors.NOT_A_FLOAT, Errors.HASH_NOT_A_FLOAT));
-      case HashCommand.GetDel get -> elements.changeEach(get.key(), get.fields(),
-          new Change.Remove(Condition.ALWAYS, true), by, reply, results -> reply.accept(get.reply(values(results))));
+      case HashCommand.GetDel get when get.fields().size() <= FEW_FIELDS -> remove(get, by, reply);
+      case HashCommand.GetDel get -> elements.read(get.key(), get.fields(), by, reply, found -> {
+        // The reply to a write cannot be refused. So the values are counted before the first one is removed.
+        by.memory().charge(found.stream().flatMap(Optional::stream).mapToLong(it -> it.value().size()).sum());
+        remove(get, by, reply);
+      });
       case HashCommand.SetEx set -> set(set, by, reply);
       case HashCommand.Ttl ttl -> elements.read(ttl.key(), ttl.fields(), by, reply,
           found -> reply.accept(
@@ -74,6 +79,11 @@ final class HashCommands {
   }
 
   /** A condition on one field is atomic. Torc has none that is atomic for several fields. */
+  private void remove(HashCommand.GetDel get, ConnectionTerms by, Consumer<RespValue> reply) {
+    elements.changeEach(get.key(), get.fields(), new Change.Remove(Condition.ALWAYS, true), by, reply,
+        results -> reply.accept(get.reply(values(results))));
+  }
+
   private void set(HashCommand.SetEx set, ConnectionTerms by, Consumer<RespValue> reply) {
     boolean keeps = set.expiry() instanceof Expiry.KeepTtl;
     long expiry = ExpiryTime.at(set.expiry());

@@ -4,12 +4,15 @@ import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
@@ -24,6 +27,9 @@ import java.util.function.Consumer;
 
 /** The commands that name their keys, for clients and for scripts. */
 public final class KeyCommands {
+  /** The values of a program with more keys are measured, whatever this node knows of their sizes. */
+  private static final int MOST_UNMEASURED_KEYS = 32;
+
   private final KeyRequests requests;
   private final DataCommands data;
   private final StrongCommands strong;
@@ -94,9 +100,31 @@ public final class KeyCommands {
    */
   public void program(List<Key> keys, Bytes program, boolean usesElements, boolean onlyReads, ConnectionTerms by,
       Consumer<Outcome> outcome) {
-    requests.ask(keys.size() == 1 && !usesElements
+    Runnable send = () -> requests.ask(keys.size() == 1 && !usesElements
         ? requests.strong(keys.getFirst(), new Change.Run(program))
         : requests.strong(keys, new TransactionChange.Run(program, keys.size(), onlyReads && !usesElements)), by,
         outcome);
+    var sizes = requests.memory().sizes();
+    if (keys.size() <= MOST_UNMEASURED_KEYS
+        && !by.memory().exceeds(keys.stream().mapToLong(key -> sizes.known(key.bytes())).sum())) {
+      send.run();
+    } else {
+      measure(keys, by, send);
+    }
+  }
+
+  /**
+   * The node that runs a program holds the values of all its keys at once. So a read at one replica first finds out
+   * whether they fit. If that read fails, the program finds the same fault.
+   */
+  private void measure(List<Key> keys, ConnectionTerms by, Runnable then) {
+    long before = by.memory().bytes();
+    var reads = keys.stream()
+        .map(key -> new Request.Read(key, requests.levels().strong(key.bytes()).at(Level.ONE), ReadBound.NONE))
+        .toList();
+    requests.gather(reads, by.withSession(Optional.empty()), outcomes -> {
+      by.memory().resize(before);
+      then.run();
+    });
   }
 }

@@ -4,7 +4,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.table.CommandSpec;
 import dev.torc.protocol.resp.ProtocolException;
@@ -164,12 +163,12 @@ public final class ClientConnection {
       message.release();
       return;
     }
-    boolean isBehind = !outlet.isFree() && listener.bytes() + listener.sendingBytes() > ByteBudget.LARGE_BYTES;
+    long mostBytes = loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes();
+    boolean isBehind = output.isBehindWithMessages();
     listener.add(message, session.version());
-    if (isBehind && loop.clients().channels().waitingBytes() > loop.limits().outputLimitBytes()
-        + loop.limits().replyLimitBytes()) {
-      LOG.warn("closing {}: it reads its messages too slowly, and those of all listeners have more than {} bytes",
-          session.address, loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes());
+    if (isBehind && loop.clients().channels().waitingBytes() > mostBytes) {
+      LOG.warn("closing {}: it is behind with its messages, and those of all listeners have more than {} bytes",
+          session.address, mostBytes);
       drop();
     } else {
       checkUnread();
@@ -514,8 +513,7 @@ public final class ClientConnection {
   /** An exception outside of any command. The order of the replies may be broken. */
   void onFault(Throwable fault) {
     LOG.error("closing {}: fault of the node", session.address, fault);
-    closing.begin(false);
-    client.reset();
+    abort();
   }
 
   private void onGarbage(ProtocolException garbage) {
@@ -537,22 +535,22 @@ public final class ClientConnection {
     if (closed) {
       return reply;
     }
-    if (onlyReads && ReplyHold.bytesOf(reply) > outputLimitBytes()) {
-      return reply(ticket, ErrorCode.ERR.error("the reply has more than " + outputLimitBytes()
-          + " bytes (client.output-limit)"), false, Long.MAX_VALUE);
+    var refusal = output.add(ticket, reply, onlyReads, reservedBytes, outputLimitBytes());
+    if (refusal == OutcomeReplies.NO_ROOM) {
+      loop.clients().reclaim(ClientConnection::replyBytes, loop.limits().replyLimitBytes());
     }
-    if (output.add(ticket, reply, onlyReads, reservedBytes)) {
+    if (refusal == null || onlyReads) {
       checkUnread();
-      return reply;
-    }
-    loop.clients().reclaim(ClientConnection::replyBytes, loop.limits().replyLimitBytes());
-    if (onlyReads) {
-      return reply(ticket, OutcomeReplies.NO_ROOM, false, Long.MAX_VALUE);
+      return refusal == null ? reply : refusal;
     }
     LOG.warn("closing {}: unread replies of all clients are far over client.reply-limit", session.address);
+    abort();
+    return reply;
+  }
+
+  private void abort() {
     closing.begin(false);
     client.reset();
-    return reply;
   }
 
   /** The client has asked for no reply. */
@@ -585,12 +583,9 @@ public final class ClientConnection {
     if (closed) {
       return;
     }
-    var out = loop.buffer();
     try {
-      output.flush(out);
+      output.flush(loop.buffer());
     } catch (RuntimeException | StackOverflowError fault) {
-      out.takePieces();
-      out.clear();
       onFault(fault);
       return;
     }

@@ -1,9 +1,11 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.resp.ReplyPipeline;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.ByteBudget;
 
 /**
@@ -35,18 +37,24 @@ final class ClientOutput {
   }
 
   /**
-   * Takes the reply to a command, if the node has room for it.
+   * Takes the reply to a command. If there is no room for it, the error takes the place of the reply to a read.
    *
    * @param onlyReads whether the command has changed nothing
    * @param reservedBytes what the command has reserved for its reply
+   * @param limitBytes of the connection
+   * @return that error; null if the reply was taken
    */
-  boolean add(long ticket, RespValue reply, boolean onlyReads, long reservedBytes) {
+  RespValue add(long ticket, RespValue reply, boolean onlyReads, long reservedBytes, long limitBytes) {
     long bytes = ReplyHold.bytesOf(reply);
+    if (onlyReads && bytes > limitBytes) {
+      return refuse(ticket,
+          ErrorCode.ERR.error("the reply has more than " + limitBytes + " bytes (client.output-limit)"));
+    }
     long overhead = ReplyHold.overheadOf(reply);
     boolean isLarge = heldBytes + overheadBytes + bytes + overhead > ByteBudget.LARGE_BYTES;
     if (isLarge && bytes + overhead > Math.max(SMALL_BYTES, reservedBytes)
         && !replies.admits(onlyReads ? 1 : TIMES_FOR_WRITES, overheadBytes)) {
-      return false;
+      return onlyReads ? refuse(ticket, OutcomeReplies.NO_ROOM) : OutcomeReplies.NO_ROOM;
     }
     pipeline.complete(ticket, reply);
     heldBytes += bytes;
@@ -54,7 +62,17 @@ final class ClientOutput {
     if (isLarge) {
       count();
     }
-    return true;
+    return null;
+  }
+
+  private RespValue refuse(long ticket, RespValue error) {
+    pipeline.complete(ticket, error);
+    return error;
+  }
+
+  /** Whether the socket is full, and more than a few messages wait. */
+  boolean isBehindWithMessages() {
+    return !outlet.isFree() && listener.bytes() + listener.sendingBytes() > ByteBudget.LARGE_BYTES;
   }
 
   /** What the client has not read, as {@code client.output-limit} counts it. */
@@ -67,8 +85,10 @@ final class ClientOutput {
     return unsentBytes() + overheadBytes;
   }
 
-  /** @param out an empty buffer, which is empty again afterwards */
+  /** @param out a buffer of the event loop. After an exception, it may hold a part of a reply to another client */
   void flush(RespBuffer out) {
+    out.takePieces();
+    out.clear();
     while (outlet.isFree() && (listener.drainTo(out, WRITE_BYTES, pipeline) | pipeline.drainTo(out, WRITE_BYTES))) {
       long bytes = out.wholeSize();
       heldBytes = pipeline.isEmpty() ? 0 : Math.max(0, heldBytes - bytes);

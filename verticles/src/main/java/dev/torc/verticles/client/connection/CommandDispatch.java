@@ -16,12 +16,14 @@ import dev.torc.protocol.command.table.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.ReplyPipeline;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.memory.CommandQueue;
 import dev.torc.verticles.client.memory.InputHold;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.TimeShare;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class CommandDispatch {
   private static final Logger LOG = LoggerFactory.getLogger(CommandDispatch.class);
   private static final long LONGEST_TIMER_MILLIS = 60_000;
+  private static final RespValue CLIENT_HAS_LEFT = ErrorCode.ERR.error("the client has left");
   private static final List<String> WHILE_LISTENING = List.of("subscribe", "psubscribe", "ssubscribe", "unsubscribe",
       "punsubscribe", "sunsubscribe", "ping", "quit", "reset");
 
@@ -56,6 +59,8 @@ final class CommandDispatch {
   private List<Bytes> held;
   /** The command whose reply comes before the next command is read; null if there is none. */
   private Running awaited;
+  private boolean isClosed;
+  private long closedNanos;
 
   CommandDispatch(ClientConnection connection, ReplyPipeline pipeline, InputHold input, ReplyHold replies,
       Listener listener) {
@@ -72,6 +77,8 @@ final class CommandDispatch {
   }
 
   void onClosed() {
+    isClosed = true;
+    closedNanos = SystemClock.nanos();
     kept.close();
   }
 
@@ -227,7 +234,7 @@ final class CommandDispatch {
       if (CommandHandler.isAwaited(command)) {
         awaited = this;
       }
-      long read = command.access() == Access.WRITE ? 0 : replies.expected(command.keys());
+      long read = replies.expected(command);
       claim = order.claim(command, terms.session().isPresent(), () -> start(read));
       order.submit(claim);
     }
@@ -253,11 +260,21 @@ final class CommandDispatch {
 
     /** A command that may wait for days leaves the memory for which other commands wait. */
     private void run() {
+      if (isClosed && isPointless()) {
+        answer(CLIENT_HAS_LEFT);
+        return;
+      }
       if (awaited == this && isWaiting()) {
         kept.charge(InputHold.bytesOf(words));
         arguments.release();
       }
       loop.handler().run(words, command, connection, terms, this::answer);
+    }
+
+    /** A client may send writes and leave without their replies. They still begin for the time of one request. */
+    private boolean isPointless() {
+      return command.access() == Access.READ
+          || SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
     }
 
     @Override

@@ -36,6 +36,7 @@ public final class InputHold {
   private long aheadBytes;
   private boolean aheadWaits;
   private boolean waits;
+  private boolean closed;
 
   /**
    * @param onGranted called when there is room for the command that {@link #waits}
@@ -119,7 +120,7 @@ public final class InputHold {
    * @throws ProtocolException if the command is larger than the whole limit
    */
   public void onPartial(RespDecoder decoder) {
-    if (decoder.bufferedBytes() <= ByteBudget.LARGE_BYTES) {
+    if (decoder.bufferedBytes() <= ByteBudget.LARGE_BYTES || closed) {
       return;
     }
     if (2 * decoder.announcedBytes() > budget.limitBytes()) {
@@ -197,10 +198,13 @@ public final class InputHold {
     return bytes() - share.held();
   }
 
+  /** The connection has ended. Commands in progress keep their memory until they are released. */
   public void close() {
-    share.close();
+    closed = true;
+    comingBytes = 0;
+    share.raise(0, false);
+    share.become(Math.min(share.held(), underWayBytes));
     ahead.close();
-    small.close();
   }
 
   private long bytes() {

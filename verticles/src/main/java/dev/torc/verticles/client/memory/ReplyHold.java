@@ -1,6 +1,12 @@
 package dev.torc.verticles.client.memory;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Access;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.ValueSizes;
@@ -19,6 +25,8 @@ public final class ReplyHold {
 
   /** A value that is read may be here twice, because a peer sends it or gets it as a repair. */
   private static final long COPIES = 2;
+  /** A full pipeline of commands that make smaller values stays within a few MB. */
+  private static final long LEAST_MADE_BYTES = 4 << 10;
   /** An item of an array: its object, and the reference to it. */
   public static final long ITEM_BYTES = 24;
 
@@ -42,6 +50,31 @@ public final class ReplyHold {
     long bytes = 0;
     for (int i = 0; i < keys.size(); i++) {
       bytes += sizes.expected(keys.get(i));
+    }
+    return Math.min(COPIES * bytes, budget.limitBytes());
+  }
+
+  /**
+   * The approximate memory for the values that a command reads or makes; 0 if they are not large. A strong operation
+   * holds the old and the new value of its keys, however short its reply is. A plain write holds only its arguments.
+   */
+  public long expected(Command command) {
+    if (command.access() != Access.WRITE) {
+      return expected(command.keys());
+    }
+    if (!(command instanceof StrongCommand || command instanceof ScriptCommand || command instanceof FunctionCommand
+        || command instanceof DataCommand.BitOp)) {
+      return 0;
+    }
+    long made = switch (command) {
+      case StrongCommand.SetRange range -> range.offset();
+      case StrongCommand.SetBitFields bits ->
+        bits.steps().stream().mapToLong(step -> step.field().offset() >>> 3).max().orElse(0);
+      default -> 0;
+    };
+    long bytes = made < LEAST_MADE_BYTES ? 0 : Math.min(made, budget.limitBytes());
+    for (var key : command.keys()) {
+      bytes += sizes.known(key);
     }
     return Math.min(COPIES * bytes, budget.limitBytes());
   }
@@ -102,14 +135,16 @@ public final class ReplyHold {
   }
 
   /**
-   * Runs the read now, or when there is room for its values. If the client disconnects first, the read does not run.
+   * Runs the read now, or when there is room for its values. If the client disconnects first, the read is refused.
    */
   public void start(long bytes, Runnable start, Runnable refuse) {
     if (bytes == 0) {
       start.run();
       return;
     }
-    if (!closed) {
+    if (closed) {
+      refuse.run();
+    } else {
       waiting.add(new Waiting(bytes, SystemClock.nanos(), start, refuse));
       startWaiting();
     }
@@ -195,8 +230,8 @@ public final class ReplyHold {
 
   public void close() {
     closed = true;
-    waiting.clear();
     share.close();
+    refuseAfter(0);
   }
 
   private long heldBytes() {

@@ -26,6 +26,7 @@ import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;
 import dev.torc.verticles.time.SystemClock;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -216,15 +217,19 @@ public final class KeyRequests {
   }
 
   /**
-   * Reads keys for a command that needs only a fact about each. So their values are not kept.
+   * Reads keys for a command that needs only a fact about each. So their values are not kept. A key that is named
+   * several times is read once.
    *
    * @param reply gets the first error
    * @param then gets the facts, in the order of the keys
    */
   public <T> void readFacts(List<Bytes> keys, ConnectionTerms by, Function<Outcome.Found, T> fact,
       Consumer<RespValue> reply, Consumer<List<T>> then) {
-    var facts = new Facts<>(keys.size(), fact, reply, then);
-    sendEach(keys.stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, facts::onEnd);
+    var places = new LinkedHashMap<Bytes, Integer>();
+    keys.forEach(key -> places.putIfAbsent(key, places.size()));
+    var facts = new Facts<T>(places.size(), fact, reply,
+        distinct -> then.accept(keys.stream().map(key -> distinct.get(places.get(key))).toList()));
+    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, facts::onEnd);
   }
 
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,

@@ -331,6 +331,7 @@ final class PrivateKeys implements Requests, AutoCloseable {
   }
 
   private Outcome.Found part(Key key, Selected selected) {
+    record(key);
     var part = new ProgramInput.Part(key, selected);
     if (!parts.containsKey(part)) {
       lackedParts.add(part);

@@ -28,6 +28,7 @@ import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.request.ProgramReply;
+import dev.torc.verticles.loop.CommandScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -217,7 +218,7 @@ final class Transactions {
     private void runLater(List<RespValue> replies) {
       InTurn.run(later.size(), (number, next) -> {
         var it = later.get(number);
-        others.run(it.command, connection, by, answer -> {
+        runAlone(own -> others.run(it.command, connection, by, own), answer -> {
           if (!it.isOfScript) {
             replies.set(it.place, counted(answer, by));
           }
@@ -225,6 +226,36 @@ final class Transactions {
         });
       }, () -> reply.accept(RespValue.array(replies)));
     }
+  }
+
+  /** A command that finds no memory has that error as its reply. Those before it have run, so EXEC is not refused. */
+  private static void runAlone(Consumer<Consumer<RespValue>> command, Consumer<RespValue> reply) {
+    var exec = CommandScope.current();
+    var alone = new CommandScope() {
+      private boolean hasEnded;
+
+      @Override
+      public void resume(Runnable step) {
+        exec.resume(() -> runNow(step));
+      }
+
+      @Override
+      public void onFault(Throwable fault) {
+        if (fault instanceof NoRoomException full) {
+          answer(full.reply());
+        } else {
+          exec.onFault(fault);
+        }
+      }
+
+      void answer(RespValue answer) {
+        if (!hasEnded) {
+          hasEnded = true;
+          exec.resume(() -> reply.accept(answer));
+        }
+      }
+    };
+    alone.resume(() -> command.accept(alone::answer));
   }
 
   /** The reply of a command waits for those of the others. If there is no room for it, an error takes its place. */
@@ -242,8 +273,8 @@ final class Transactions {
       ConnectionTerms by, Consumer<RespValue> reply) {
     var terms = new ConnectionTerms[] {by};
     var replies = new ArrayList<RespValue>();
-    InTurn.run(commands.size(), (place, next) -> others.run(words.get(place),
-        BlockingCommand.inTransaction(commands.get(place)), connection, terms[0], answer -> {
+    InTurn.run(commands.size(), (place, next) -> runAlone(own -> others.run(words.get(place),
+        BlockingCommand.inTransaction(commands.get(place)), connection, terms[0], own), answer -> {
           replies.add(commands.size() == 1 ? answer : counted(answer, by));
           // The connection reads no command before the reply to EXEC. So only this transaction has changed its terms.
           terms[0] = connection.session().terms().withMemory(by.memory());

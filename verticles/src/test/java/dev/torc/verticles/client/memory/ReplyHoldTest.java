@@ -2,11 +2,14 @@ package dev.torc.verticles.client.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.ValueSizes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReplyHoldTest {
@@ -21,6 +24,15 @@ class ReplyHoldTest {
 
   private void read(String name) {
     hold.start(QUARTER, () -> events.add(name + " runs"), () -> events.add(name + " is refused"));
+  }
+
+  @Test
+  void aShortCommandReservesTheValueThatItMakes() {
+    var parser = new CommandParser();
+    var roomy = new ReplyHold(new ByteBudget(1 << 30), new ValueSizes(0), () -> {});
+    assertThat(Stream.of("SETRANGE k 1000000 x", "SETBIT k 8000000 1", "SETRANGE k 10 x", "SET k v")
+        .map(line -> roomy.expected(parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList()))))
+        .containsExactly(2_000_000L, 2_000_000L, 0L, 0L);
   }
 
   @Test

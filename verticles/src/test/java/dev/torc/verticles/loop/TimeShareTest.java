@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.connection;
+package dev.torc.verticles.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.connection;
+package dev.torc.verticles.loop;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * thousand steps ready at once. After {@value #SLICE_MILLIS} ms of them, the connection pauses, and the event loop
  * serves its other sockets. The steps keep their order.
  */
-final class TimeShare {
+public final class TimeShare {
   static final long SLICE_MILLIS = 20;
   private static final long SLICE_NANOS = SLICE_MILLIS * 1_000_000;
 
@@ -28,17 +28,17 @@ final class TimeShare {
    * @param afterOthers runs a task after the event loop has read its sockets
    * @param onResumed called when no step waits any more
    */
-  TimeShare(LongSupplier nanos, Consumer<Runnable> afterOthers, Runnable onResumed) {
+  public TimeShare(LongSupplier nanos, Consumer<Runnable> afterOthers, Runnable onResumed) {
     this.nanos = nanos;
     this.afterOthers = afterOthers;
     this.onResumed = onResumed;
   }
 
   /** Whether a new step must wait. */
-  boolean isUsedUp() { return isPaused || !waiting.isEmpty(); }
+  public boolean isUsedUp() { return isPaused || !waiting.isEmpty(); }
 
   /** Runs the step now, or in its turn. */
-  void submit(Runnable step) {
+  public void submit(Runnable step) {
     if (depth > 0) {
       count();
     }
@@ -50,7 +50,7 @@ final class TimeShare {
   }
 
   /** Runs the step now, and counts its time. */
-  void run(Runnable step) {
+  public void run(Runnable step) {
     if (depth++ == 0) {
       long now = nanos.getAsLong();
       usedNanos = now - lookedNanos > SLICE_NANOS ? 0 : usedNanos;

@@ -1,17 +1,15 @@
-package dev.torc.verticles.client.connection;
+package dev.torc.verticles.client.memory;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.memory.NoRoomException;
-import dev.torc.verticles.client.memory.Reservation;
 import java.util.ArrayList;
 import java.util.List;
 
 /** The commands of one connection between MULTI and EXEC. The replies are those of Redis. */
-final class CommandQueue {
+public final class CommandQueue {
   private static final int MOST_COMMANDS = 10_000;
   private static final long MOST_BYTES = 10 << 20;
   /** The objects of an argument while it is queued, and those that EXEC makes of it. */
@@ -34,11 +32,11 @@ final class CommandQueue {
   private boolean isAborted;
 
   /** @param memory takes the commands. After EXEC, its owner makes it empty */
-  CommandQueue(Reservation memory) {
+  public CommandQueue(Reservation memory) {
     this.memory = memory;
   }
 
-  boolean isOpen() { return commands != null; }
+  public boolean isOpen() { return commands != null; }
 
   /**
    * What runs now in place of the command.
@@ -46,7 +44,7 @@ final class CommandQueue {
    * @param isValid whether the client may send the command with so many words. If not, the transaction cannot run. Any
    *   other error is the reply of this command in that of EXEC
    */
-  Command next(List<Bytes> words, Command command, boolean isValid) {
+  public Command next(List<Bytes> words, Command command, boolean isValid) {
     return switch (command) {
       case TransactionCommand.Multi multi when commands != null -> NESTED;
       case TransactionCommand.Multi multi -> {
