@@ -183,7 +183,7 @@ public final class KeySearch {
       return Optional.empty();
     }
     var refusal = Optional.<String>empty();
-    var logins = logins(node);
+    var logins = logins(node, isMember);
     for (var login : logins) {
       var answer = logIn(node, login);
       if (answer.isPresent() && answer.get().refusal().isEmpty()) {
@@ -202,9 +202,13 @@ public final class KeySearch {
         failure + ". " + HOW_TO_LOG_IN + ". If the cluster has a torc.cluster.secret, give it that instead"));
   }
 
-  /** A login without a password does not prove who answers. So the protected mode tries it only on its own machine. */
-  private List<Credential> logins(Address node) throws IOException {
-    boolean needsPassword = config.access().isProtected() && !InetAddress.getByName(node.host()).isLoopbackAddress();
+  /**
+   * A login without a password does not prove which node answers. So a member, which has data to lose, does not try it.
+   * The protected mode tries it only on its own machine.
+   */
+  private List<Credential> logins(Address node, boolean isMember) throws IOException {
+    boolean needsPassword = isMember
+        || config.access().isProtected() && !InetAddress.getByName(node.host()).isLoopbackAddress();
     return config.access().logins().stream().filter(login -> !needsPassword || !login.hash().isEmpty()).toList();
   }
 

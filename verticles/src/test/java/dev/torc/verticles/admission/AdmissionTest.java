@@ -13,6 +13,7 @@ import dev.torc.cluster.wire.JoinRequest;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.StateRequest;
 import dev.torc.engine.files.DirectoryTree;
+import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.Credential;
 import dev.torc.verticles.security.Handshake.Demand;
@@ -81,6 +82,10 @@ class AdmissionTest {
     }
   }
 
+  private NodeId id(String node) {
+    return NodeIdentity.inDirectory(nodes.data(node)).id();
+  }
+
   private Optional<String> key(String node) {
     return ClusterKey.read(nodes.data(node), Optional.empty()).own();
   }
@@ -135,10 +140,12 @@ class AdmissionTest {
     nodes.await("all have the key", () -> List.of("a", "b").stream()
         .allMatch(node -> nodes.ask(node, "", "INFO torc").contains("cluster_key:ready")));
     nodes.stop("c");
-    try (var older = connect("a"); var udp = new DatagramSocket()) {
-      var hello = framed(new PeerHello("torc", STRANGER.id(), Format.SECOND).encode());
+    try (var older = connect("a"); var current = connect("a"); var udp = new DatagramSocket()) {
+      var hello = framed(new PeerHello("torc", id("b"), Format.SECOND).encode());
       older.getOutputStream().write(hello);
       assertThat(older.getInputStream().readNBytes(hello.length)).hasSameSizeAs(hello);
+      current.getOutputStream().write(framed(new PeerHello("torc", id("b"), Format.CURRENT).encode()));
+      assertThat(current.getInputStream().readNBytes(hello.length)).hasSameSizeAs(hello);
 
       assertThat(nodes.ask("a", "", "CONFIG SET requirepass " + PASSWORD)).isEqualTo("+OK");
       assertTellsNothing("a");
@@ -150,6 +157,7 @@ class AdmissionTest {
       nodes.start("c", settings);
       assertTellsNothing("c");
       nodes.awaitUp("c", PASSWORD, 3);
+      assertThat(current.getInputStream().readAllBytes()).isEqualTo(framed(Demand.OF_MEMBER.encode()));
       udp.setSoTimeout(1);
       assertThatThrownBy(() -> udp.receive(new DatagramPacket(new byte[2000], 2000))).hasMessageContaining("timed out");
     }
