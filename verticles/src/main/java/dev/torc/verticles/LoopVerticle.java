@@ -92,7 +92,7 @@ final class LoopVerticle extends VerticleBase {
     var sizes = node.memory().sizes();
     var stores = node.engine().shards();
     shell = new CoordinatorShell(coordinator(clock), stores, context, turn, sizes, announce);
-    shell.runWith(programs);
+    shell.runWith(programs, node.memory().elements());
     var upkeep = new Upkeep(node.view().self().id(), clock, new SecureRandom(), tasks);
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
         node.shared()::onMessage, this::onNotice);

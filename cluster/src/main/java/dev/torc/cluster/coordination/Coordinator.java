@@ -435,6 +435,11 @@ public final class Coordinator {
     return open.size() + reads.waiting() + writes.waiting();
   }
 
+  /** @param operation the number from {@link Effect.Run} or {@link Effect.RunOnKeys} */
+  public boolean isOpen(long operation) {
+    return open.find(operation) != null;
+  }
+
   /** How many answers are expected, for this node's operations and for peers. */
   public int openCalls() {
     return open.calls();

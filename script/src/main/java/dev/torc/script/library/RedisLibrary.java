@@ -76,6 +76,8 @@ final class RedisLibrary {
       result = noCommand(in);
     } else {
       var version = Session.of(in).replies;
+      // A command may take longer than any number of steps of Lua. So the time is checked before each one.
+      in.machine().spendOnBytes(Long.MAX_VALUE);
       var reply = in.machine().host().call(words, version);
       result = Replies.toLua(reply, version, in.memory());
       if (!(reply instanceof RespValue.Error)) {

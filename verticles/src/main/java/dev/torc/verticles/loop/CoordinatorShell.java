@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -17,6 +18,7 @@ import io.vertx.core.Context;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -33,8 +35,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final LoopTurn turn;
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
+  private final LongPredicate isOpen;
   private final Context context;
   private Programs programs;
+  private ProgramValues made = new ProgramValues(new ByteBudget(Long.MAX_VALUE));
   private Peers peers;
   private Pulse pulse;
   private final OpenRequests waiting = new OpenRequests();
@@ -46,6 +50,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   public CoordinatorShell(Coordinator coordinator, List<StorageShard> stores, Context context, LoopTurn turn,
       ValueSizes sizes, Consumer<Effect.Event> announce) {
     this.coordinator = coordinator;
+    this.isOpen = coordinator::isOpen;
     this.turn = turn;
     this.announce = announce;
     this.context = context;
@@ -60,6 +65,12 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   /** Must be called before the first operation with a program. */
   public void runWith(Programs threads) {
     programs = threads;
+  }
+
+  /** @param budget counts the values that programs have made, until their operations end */
+  public void runWith(Programs threads, ByteBudget budget) {
+    runWith(threads);
+    made = new ProgramValues(budget);
   }
 
   public LoopTurn turn() {
@@ -153,7 +164,9 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   private void perform(Supplier<List<Effect>> event) {
     try {
-      perform(event.get());
+      var effects = event.get();
+      made.keepOnly(isOpen);
+      perform(effects);
     } catch (RuntimeException | StackOverflowError fault) {
       onFault(fault);
     }
@@ -179,15 +192,20 @@ public final class CoordinatorShell implements PeerEvents, Requests {
         case Effect.Run run ->
           programs.run(run, applied -> context.runOnContext(nothing -> onRun(run, applied)));
         case Effect.RunOnKeys run ->
-          programs.run(run, applied -> context.runOnContext(nothing -> perform(
-              () -> coordinator.onRunOnKeys(run.operation(), run.attempt(), applied, SystemClock.now()))));
+          programs.run(run, result -> context.runOnContext(nothing -> onRun(run, result)));
       }
     }
   }
 
   /** The turn goes on, so that what follows from several results leaves together. */
   private void onRun(Effect.Run run, List<ChangeBatch.Applied> applied) {
+    made.onRun(run, applied);
     perform(() -> coordinator.onRun(run.operation(), run.attempt(), applied, SystemClock.now()));
+  }
+
+  private void onRun(Effect.RunOnKeys run, ProgramResult result) {
+    made.onRun(run, result);
+    perform(() -> coordinator.onRunOnKeys(run.operation(), run.attempt(), result, SystemClock.now()));
   }
 
   private void onUndelivered(long id) {

@@ -1,22 +1,37 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;
 import io.vertx.core.Context;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.stream.Stream;
 
 /**
  * One event loop's link to one storage shard. The steps of a turn go there as one batch, and their answers return as
  * one. Background steps go in small batches, because a request may have to wait for one of them.
+ *
+ * <p>
+ * A read of a long range of a collection takes the shard milliseconds, and a pipeline may have a thousand of them. So
+ * the shard has only a few at a time, and all other steps pass those that wait.
  */
 final class ShardLink {
   private static final StoreAnswer BUSY = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many storage steps are waiting");
+
+  private static final int LONG_READS_AT_ONCE = 16;
+  private static final int MOST_LONG_READS = 65_536;
+  /** A range of up to so many elements from one of its ends is no long read. */
+  private static final int SHORT_ELEMENTS = 128;
+
+  private record LongRead(long ticket, StoreStep step) {}
 
   /** Receives the answers of a batch, on the event loop. */
   interface Answers {
@@ -32,6 +47,9 @@ final class ShardLink {
   private long bytes;
   private List<StoreStep> steps = new ArrayList<>();
   private long[] tickets = new long[64];
+  private final Deque<LongRead> longReads = new ArrayDeque<>();
+  /** Whether long reads are at the shard, or go there at the end of the turn. */
+  private boolean readsLong;
 
   /** @param isBackground whether no request waits for the steps on this link */
   ShardLink(StorageShard shard, Context context, LoopTurn turn, ValueSizes sizes, boolean isBackground,
@@ -45,6 +63,10 @@ final class ShardLink {
   }
 
   void add(long ticket, StoreStep step) {
+    if (!isBackground && isLong(EpochStep.within(step))) {
+      addLong(ticket, step);
+      return;
+    }
     if (steps.isEmpty()) {
       turn.atEnd(this::handOver);
     }
@@ -58,6 +80,36 @@ final class ShardLink {
     if (valueBytes > ByteBudget.LARGE_BYTES && step instanceof StoreStep.OnKey large) {
       sizes.saw(large.key().bytes(), valueBytes);
     }
+  }
+
+  private static boolean isLong(StoreStep step) {
+    return step instanceof StoreStep.FetchPage || step instanceof StoreStep.FetchRange fetch && !fetch.range().isWhole()
+        && (fetch.range().needsSum() || fetch.range().limit() > SHORT_ELEMENTS);
+  }
+
+  private void addLong(long ticket, StoreStep step) {
+    if (longReads.size() == MOST_LONG_READS) {
+      context.runOnContext(nothing -> answers.accept(new long[] {ticket}, List.of(BUSY)));
+      return;
+    }
+    longReads.add(new LongRead(ticket, step));
+    if (!readsLong) {
+      readsLong = true;
+      turn.atEnd(this::submitLong);
+    }
+  }
+
+  private void submitLong() {
+    readsLong = !longReads.isEmpty();
+    if (!readsLong) {
+      return;
+    }
+    var part = Stream.generate(longReads::poll).limit(Math.min(LONG_READS_AT_ONCE, longReads.size())).toList();
+    submit(part.stream().map(LongRead::step).toList(), part.stream().mapToLong(LongRead::ticket).toArray(), 0,
+        (partTickets, done) -> {
+          turn.atEnd(this::submitLong);
+          answers.accept(partTickets, done);
+        });
   }
 
   private void handOver() {
@@ -102,19 +154,23 @@ final class ShardLink {
   }
 
   private void submit(List<StoreStep> batch, long[] batchTickets, long batchBytes) {
+    submit(batch, batchTickets, batchBytes, answers);
+  }
+
+  private void submit(List<StoreStep> batch, long[] batchTickets, long batchBytes, Answers to) {
     boolean taken = shard.submit(
-        new StepBatch(batch, batchBytes, isBackground, done -> answer(batchTickets, done)));
+        new StepBatch(batch, batchBytes, isBackground, done -> answer(batchTickets, done, to)));
     if (!taken) {
       // A refusal arrives like any other answer. The machine may have its next step ready, and that would be refused
       // within this call.
-      context.runOnContext(nothing -> answers.accept(batchTickets, batch.stream().map(step -> BUSY).toList()));
+      context.runOnContext(nothing -> to.accept(batchTickets, batch.stream().map(step -> BUSY).toList()));
     }
   }
 
   /** Runs on the thread of the shard, or on this loop if the cache had all answers. */
-  private void answer(long[] batchTickets, List<StoreAnswer> done) {
+  private void answer(long[] batchTickets, List<StoreAnswer> done, Answers to) {
     try {
-      context.runOnContext(nothing -> answers.accept(batchTickets, done));
+      context.runOnContext(nothing -> to.accept(batchTickets, done));
     } catch (RejectedExecutionException ended) {
       // A node that stops ends its event loops first. The operations that waited for this answer have ended with them.
     }

@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.RocksEngine;
@@ -11,8 +12,10 @@ import dev.torc.engine.config.Boot;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +53,34 @@ class ShardLinkTest {
       closed.complete(null);
     }
     assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void aShortReadPassesLongOnesThatWait(@TempDir Path directory) {
+    var host = new EngineHost(() -> new Moment(System.nanoTime() / 1_000_000, System.currentTimeMillis()),
+        new SplittableRandom(1), Boot.ofThisMachine(), broken -> {});
+    var page = new StoreStep.FetchPage(Key.of(Bytes.of("k")), new Selected.Page(ValueType.SET, 0, 1_000));
+    var vertx = Vertx.vertx();
+    var answered = new ArrayList<Long>();
+    try (var engine = RocksEngine.open(EngineConfig.of(directory, 64 << 20).withShards(1), host)) {
+      var context = vertx.getOrCreateContext();
+      var done = new CompletableFuture<Void>();
+      context.runOnContext(nothing -> {
+        var link = new ShardLink(engine.shards().getFirst(), context, new LoopTurn(context), new ValueSizes(0), false,
+            (tickets, answers) -> {
+              LongStream.of(tickets).forEach(answered::add);
+              if (answered.size() == 101) {
+                done.complete(null);
+              }
+            });
+        LongStream.range(0, 100).forEach(ticket -> link.add(ticket, page));
+        link.add(100, READ);
+      });
+      done.orTimeout(60, TimeUnit.SECONDS).join();
+      vertx.close().toCompletionStage().toCompletableFuture().join();
+    }
+    assertThat(answered.indexOf(100L)).isLessThanOrEqualTo(16);
+    assertThat(answered).doesNotHaveDuplicates();
   }
 
   /** A request may have to wait for one batch of background work. */

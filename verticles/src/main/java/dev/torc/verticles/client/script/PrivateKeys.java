@@ -32,6 +32,7 @@ import dev.torc.protocol.command.Level;
 import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.loop.Requests;
+import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -92,6 +93,15 @@ final class PrivateKeys implements Requests, AutoCloseable {
     }
   }
 
+  /** The commands of a program have taken so long that no request waits for it any more. */
+  static final class Overdue extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+
+    private Overdue() {
+      super(null, null, false, false);
+    }
+  }
+
   private final ProgramCopies copies;
   private final Map<ProgramInput.Part, Outcome.Found> parts = new LinkedHashMap<>();
   /** The elements of these parts. */
@@ -106,6 +116,7 @@ final class PrivateKeys implements Requests, AutoCloseable {
   /** The program that runs now. */
   private Program program;
   private RandomGenerator random;
+  private long endNanos;
   /** What each program has made. The copies keep it until all programs have ended. */
   private final List<Reservation> memory = new ArrayList<>();
   private int pushed;
@@ -130,8 +141,10 @@ final class PrivateKeys implements Requests, AutoCloseable {
    * From here on, {@link #undo} takes back all writes.
    *
    * @param made takes what the program writes. It is closed with the copies
+   * @param latestNanos after this time, a request ends the program
    */
-  void begin(Program next, Reservation made) {
+  void begin(Program next, Reservation made, long latestNanos) {
+    endNanos = latestNanos;
     memory.add(made);
     program = next;
     random = new SplittableRandom(next.seed());
@@ -203,6 +216,9 @@ final class PrivateKeys implements Requests, AutoCloseable {
 
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
+    if (SystemClock.nanos() - endNanos > 0) {
+      throw new Overdue();
+    }
     outcome.accept(switch (request) {
       case Request.Read read -> switch (read.selected()) {
         case Selected.Ids some -> new Outcome.Found(withElements(read.key(), some.ids()), 1, 0);

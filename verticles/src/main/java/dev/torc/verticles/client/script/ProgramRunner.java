@@ -40,6 +40,8 @@ final class ProgramRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ProgramRunner.class);
   /** One message carries what all programs of a batch write. Their clients wait for it. */
   private static final long MOST_WRITTEN_TOGETHER = 256 << 10;
+  private static final RespValue OVERDUE = ErrorCode.ERR
+      .error("the commands of the script or transaction ran longer than request.timeout; nothing was written");
   private static final long REPEATED_BYTES = 4 << 20;
   private static final RespValue NOT_REPEATED = ErrorCode.TRYAGAIN.error("the node that ran the script or transaction "
       + "gave no answer, and another node takes over only those that need up to " + REPEATED_BYTES
@@ -143,7 +145,8 @@ final class ProgramRunner {
    */
   Ended run(Program program, boolean isRepeated, PrivateKeys keys, long mostNanos) {
     long mostBytes = isRepeated ? REPEATED_BYTES : Long.MAX_VALUE;
-    keys.begin(program, Reservation.forWork(node.memory(), mostBytes));
+    keys.begin(program, Reservation.forWork(node.memory(), mostBytes),
+        SystemClock.nanos() + mostNanos + 1_000_000 * node.config().request().timeoutMillis());
     var ended = start(program, new ProgramRun(keys, node, mostBytes), keys, mostNanos);
     if (!ended.isApplied()) {
       keys.undo();
@@ -161,6 +164,8 @@ final class ProgramRunner {
       return new Ended(new ChangeResult.Lacks(undeclared.key()), false, false);
     } catch (PrivateKeys.Undeclared part) {
       return new Ended(new ChangeResult.Lacks(program.keys().getFirst()), false, false);
+    } catch (PrivateKeys.Overdue overdue) {
+      return new Ended(Ended.encoded(OVERDUE, List.of(), List.of(), program), false, true);
     } catch (NoRoomException full) {
       var error = isRepeated(run) ? NOT_REPEATED : RespValue.error(full.getMessage() + "; nothing was written");
       return new Ended(Ended.encoded(error, List.of(), List.of(), program), false, true);
