@@ -23,6 +23,8 @@ final class Targets {
   private final Detector detector;
   private final RandomGenerator random;
   private final RandomOrder peers;
+  /** How many peers were down or unreached in the last round. */
+  private int lastAway;
 
   Targets(GossipConfig config, List<Address> seeds, MemberTable table, Detector detector, RandomGenerator random) {
     this.config = config;
@@ -60,13 +62,15 @@ final class Targets {
 
   /**
    * In some rounds, a peer that is down or unreached. It may be back, or in the other half of a partition together with
-   * all its monitors.
+   * all its monitors. While peers come back, one is asked in each round, because a partition may have ended.
    */
   Optional<NodeId> dead() {
-    if (random.nextInt(ROUNDS_PER_DEAD_PEER) > 0) {
+    var away = detector.away();
+    boolean hasReturned = away.size() < lastAway;
+    lastAway = away.size();
+    if (random.nextInt(ROUNDS_PER_DEAD_PEER) > 0 && !hasReturned) {
       return Optional.empty();
     }
-    var away = detector.away();
     return away.isEmpty() ? Optional.empty() : Optional.of(away.get(random.nextInt(away.size())));
   }
 

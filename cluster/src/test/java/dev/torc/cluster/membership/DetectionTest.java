@@ -9,6 +9,7 @@ import dev.torc.cluster.membership.GossipEffect.PeerUnreached;
 import dev.torc.cluster.membership.GossipEffect.PeerUp;
 import dev.torc.cluster.membership.detection.DetectionConfig;
 import dev.torc.cluster.membership.detection.Monitors;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage.Ack2;
 import dev.torc.cluster.message.GossipMessage.Ping;
 import dev.torc.cluster.message.Member;
@@ -258,7 +259,8 @@ class DetectionTest {
     var target = net.nodes.get(2).address;
     assertThat(helper.gossiper.onGossip(ping, GossipNet.ELSEWHERE, helper.moment()))
         .containsExactly(new GossipEffect.SendGossip(
-            new Contact(target.host(), target.port(), 2), new Ping("c", ping.asker(), ping.target(), true)));
+            new Contact(target.host(), target.port(), Format.CURRENT),
+            new Ping("c", ping.asker(), ping.target(), true)));
     assertThat(helper.gossiper.onGossip(new Ping("c", ping.asker(), ping.target(), true), GossipNet.ELSEWHERE,
         helper.moment()))
         .isEmpty();
