@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +19,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PemTest {
   @TempDir
   Path directory;
+
+  @Test
+  void aByteOrderMarkIsNoPartOfASecret() throws IOException {
+    for (var encoding : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      var file = Files.writeString(directory.resolve("secret"), "\ufeff0123456789abcdef\r\n", encoding);
+      assertThat(new Secrets(List.of(), Optional.of(file)).current()).containsExactly("0123456789abcdef");
+    }
+  }
 
   private static Path file(String name) {
     return Path.of("src", "test", "resources", "pem", name);
