@@ -203,7 +203,7 @@ node_memory() {
   memory=$(((10#${BASH_REMATCH[1]} * unit + 10#${thousandths:0:3} * unit / 1000) / 1048576))
 }
 
-# Sets sizes to Java's options for a node with so many MiB. The class MemoryPlan has the same formulas, and explains them.
+# Sets sizes to Java's options for a node with so many MiB. The class MemoryPlan has the same formulas.
 size_java() {
   local all=$(($1 < 512 ? 512 : $1)) heap
   heap=$(((all - 192) * 5 / 8))

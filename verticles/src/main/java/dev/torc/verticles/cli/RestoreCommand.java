@@ -34,7 +34,7 @@ final class RestoreCommand implements Callable<Integer> {
   private Path target;
 
   @Option(names = "--force",
-      description = "Restore although acknowledged writes may be missing, or although the times of older copies differ.")
+      description = "Restore although acknowledged writes may be missing, or the times of older copies differ.")
   private boolean force;
 
   @Parameters(arity = "1..*", paramLabel = "COPY",
