@@ -185,7 +185,11 @@ class KnownBadTest {
     long known = seeds().getOrDefault(bad.name(), 0L);
     assertThat(known).as("a seed for %s in %s", bad, SEEDS).isPositive();
     var seeds = LongStream.concat(LongStream.of(known), LongStream.rangeClosed(1, MOST_SEEDS));
-    assertThat(seeds.anyMatch(seed -> breaks(bad, seed))).as("%s breaks %s under some seed", bad, bad.broken).isTrue();
+    var found = seeds.filter(seed -> breaks(bad, seed)).findFirst();
+    assertThat(found).as("a seed under which %s breaks %s", bad, bad.broken).isPresent();
+    if (found.getAsLong() != known) {
+      System.out.println("this line in " + SEEDS + " saves the search: " + bad + " " + found.getAsLong());
+    }
   }
 
   static boolean breaks(KnownBad bad, long seed) {

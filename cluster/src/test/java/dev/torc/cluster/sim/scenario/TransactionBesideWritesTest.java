@@ -63,7 +63,7 @@ class TransactionBesideWritesTest {
    */
   private static final long ONCE_FAILED = 284;
   /** Tried first, because the schedule is rare. */
-  private static final int FINDS_LATE_LOCKS = 93;
+  private static final int FINDS_LATE_LOCKS = 121;
 
   /** The correct code with late copies of locks. */
   private static class LateLocks extends Mutant {
@@ -153,7 +153,9 @@ class TransactionBesideWritesTest {
 
   /** Whether a write is lost under one of the seeds. The first such seed is the last one that runs. */
   private static boolean loses(IntStream seeds, Supplier<Mutant> mutant) {
-    return seeds.anyMatch(seed -> run(seed, mutant.get()).containsKey(Invariant.NO_SIBLING_LOST));
+    var found = seeds.filter(seed -> run(seed, mutant.get()).containsKey(Invariant.NO_SIBLING_LOST)).findFirst();
+    found.ifPresent(seed -> System.out.println("seed " + seed + " finds " + mutant.get().getClass().getSimpleName()));
+    return found.isPresent();
   }
 
   /** The invariants that do not hold under the seed. */
