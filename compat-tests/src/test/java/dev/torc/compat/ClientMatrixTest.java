@@ -133,10 +133,11 @@ class ClientMatrixTest {
     assertThat(client.get(key("i"))).isEqualTo(bytes("2"));
   }
 
+  /** All clients write their own values to the same keys, so that later scans have few keys to read. */
   @Test
   void aPipelineOfTenThousandIsAnsweredInOrder() {
-    var keys = IntStream.range(0, 5_000).mapToObj(i -> key("p" + i)).toList();
-    var values = IntStream.range(0, 5_000).mapToObj(i -> bytes("v" + i)).toList();
+    var keys = IntStream.range(0, 5_000).mapToObj(i -> bytes("pipelined:" + i)).toList();
+    var values = IntStream.range(0, 5_000).mapToObj(i -> bytes(kind + ":" + i)).toList();
     List<byte[]> found = client.pipeline(keys, values);
     assertThat(found).usingElementComparator(Arrays::compare).containsExactlyElementsOf(values);
   }

@@ -242,6 +242,12 @@ class CommandLineTest {
       var built = Files.createDirectories(target.resolve("verticles/target"));
       Files.copy(from.resolve("verticles/target/torc.jar"), built.resolve("torc.jar"));
       Files.createSymbolicLink(built.resolve("lib"), from.resolve("verticles/target/lib"));
+      // An empty archive of classes saves the time to make one.
+      try (var archives = Files.newDirectoryStream(from.resolve("verticles/target"), "torc-*.{aot,jsa}")) {
+        for (var archive : archives) {
+          Files.createFile(built.resolve(archive.getFileName()));
+        }
+      }
     }
     return target;
   }
