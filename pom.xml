@@ -414,6 +414,9 @@
     <profile>
       <!-- mvn -Psystem,nightly verify: also the simulation of 10,000 worlds, an hour of a thousand nodes' gossip, and longer chaos. -->
       <id>nightly</id>
+      <properties>
+        <tests.excluded>nothing</tests.excluded>
+      </properties>
       <build>
         <pluginManagement>
           <plugins>
