@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.verticles.config.Seed;
+import dev.torc.verticles.security.ClusterKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -40,6 +42,16 @@ class FormatTwoDataTest {
   @Test
   void aBackupIsRestoredWhole() throws Exception {
     assertIsWhole(restore("new", "monday/n1", "monday/n2"));
+  }
+
+  @Test
+  void allRestoredNodesHaveOneClusterKey() throws IOException {
+    ReleasedDataTest.unpack("/released/backups-at-10506eaa.zip", directory);
+    var restored = new Restore(List.of(directory.resolve("monday/n1"), directory.resolve("monday/n2")),
+        List.of(Seed.parse("127.0.0.1:7001"), Seed.parse("127.0.0.1:7002")), directory.resolve("new"), false).run();
+
+    assertThat(restored.stream().map(node -> ClusterKey.read(node.directory(), Optional.empty()).own()).distinct())
+        .singleElement().matches(Optional::isPresent);
   }
 
   @Test
