@@ -13,8 +13,9 @@ record ReliabilityReport(long seed, Duration time, Mayhem mayhem, Outcomes outco
 
   void write() throws IOException {
     var page = new StringBuilder("# Reliability, measured\n\n");
-    page.append(String.format(Locale.ROOT, "`mvn -Psystem verify -Dchaos.minutes=%.1f -Dchaos.seed=%d`: %d nodes, %d s.%n%n",
-        time.toMillis() / 60_000.0, seed, Stage.NODES, time.toSeconds()));
+    page.append(
+        String.format(Locale.ROOT, "`mvn -Psystem verify -Dchaos.minutes=%.1f -Dchaos.seed=%d`: %d nodes, %d s.%n%n",
+            time.toMillis() / 60_000.0, seed, Stage.NODES, time.toSeconds()));
     page.append("| fault | times |\n|---|---|\n");
     mayhem.done().forEach((kind, times) -> page.append("| ").append(kind.text).append(" | ").append(times)
         .append(" |\n"));

@@ -45,8 +45,10 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
     var form = Form.values()[random.nextInt(Form.values().length)];
     long bytes = words.stream().mapToLong(word -> word.length() + 10).sum();
     int times = form == Form.ALONE ? 1 : Math.clamp(MOST_BYTES / bytes, 1, random.nextBoolean() ? 1 : 1_000);
+    // A client cannot leave its transaction, and that may take a thousand round trips.
+    int clients = random.nextInt(4) == 0 && (form != Form.TRANSACTION || times <= 100) ? 8 : 1;
     return new ExtremeCase(words, form == Form.SCRIPT && words.size() > MOST_SCRIPT_ARGUMENTS ? Form.ALONE : form,
-        times, random.nextInt(4) == 0 ? 8 : 1);
+        times, clients);
   }
 
   /**

@@ -35,7 +35,7 @@ class ExtremeCommandsTest {
   private static final int NODES = Integer.getInteger("extreme.nodes", 1);
   private static final String ONLY = System.getProperty("extreme.only", ".*");
   /** The build runs one of so many commands. */
-  private static final int SHARE = 6;
+  private static final int SHARE = 8;
   private static final long MOST_WAIT_MILLIS = 1_000;
 
   private final Stock stock = SEEDS == 0
@@ -47,7 +47,7 @@ class ExtremeCommandsTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noCommandEndsANodeOrHoldsUpAnotherClient() throws InterruptedException {
-    try (var cluster = Cluster.start("extreme", NODES, "memory=512MiB", "request.timeout=5s")) {
+    try (var cluster = Cluster.start("extreme", NODES, "memory=" + 512 * NODES + "MiB", "request.timeout=5s")) {
       var commands = commands(cluster);
       for (int seed = FIRST; seed < FIRST + Math.max(1, SEEDS); seed++) {
         for (var command : commands) {

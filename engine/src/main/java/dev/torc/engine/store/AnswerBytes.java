@@ -1,5 +1,6 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Element;
 import java.util.List;
@@ -42,7 +43,7 @@ final class AnswerBytes {
     return tooLarge;
   }
 
-  /** Returns the answer to a read, or a refusal in its place. */
+  /** Returns the answer, or a refusal in its place. A promise stays valid, as it does if its answer is lost. */
   StoreAnswer admit(StoreAnswer answer) {
     long size = sizeOf(answer.content());
     if (size > SMALL_BYTES && bytes > limitBytes) {
@@ -58,6 +59,7 @@ final class AnswerBytes {
     }
     return switch (answer) {
       case StoreAnswer.HeldUnsettled held -> sizeOf(held.content());
+      case AcceptorAnswer.Promised promised -> promised.value().valueBytes() + promised.held().valueBytes();
       case StoreAnswer.HeldPage page -> sizeOf(page.record().elements());
       case StoreAnswer.HeldRange range -> sizeOf(range.record().elements()) + sizeOf(range.others().listed());
       default -> 0;

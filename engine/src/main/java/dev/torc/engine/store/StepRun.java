@@ -140,7 +140,8 @@ public final class StepRun {
     while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
       var answer = apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused);
-      answers.add(steps.get(end) instanceof StoreStep.Fetch ? answered.admit(answer) : answer);
+      boolean reads = steps.get(end) instanceof StoreStep.Fetch || steps.get(end) instanceof AcceptorStep.Prepare;
+      answers.add(reads ? answered.admit(answer) : answer);
       end++;
     }
     if (isDurable(tables)) {

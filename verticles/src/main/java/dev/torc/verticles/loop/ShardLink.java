@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +28,7 @@ final class ShardLink {
       "too many storage steps are waiting");
 
   private static final int LONG_READS_AT_ONCE = 16;
+  private static final long QUICK_NANOS = 20_000_000;
   private static final int MOST_LONG_READS = 65_536;
   /** A range of up to so many elements from one of its ends is no long read. */
   private static final int SHORT_ELEMENTS = 128;
@@ -50,6 +52,8 @@ final class ShardLink {
   private final Deque<LongRead> longReads = new ArrayDeque<>();
   /** Whether long reads are at the shard, or go there at the end of the turn. */
   private boolean readsLong;
+  /** How many go next. It begins with 1, and doubles while the shard answers quickly. */
+  private int longReadsAtOnce = 1;
 
   /** @param isBackground whether no request waits for the steps on this link */
   ShardLink(StorageShard shard, Context context, LoopTurn turn, ValueSizes sizes, boolean isBackground,
@@ -102,11 +106,15 @@ final class ShardLink {
   private void submitLong() {
     readsLong = !longReads.isEmpty();
     if (!readsLong) {
+      longReadsAtOnce = 1;
       return;
     }
-    var part = Stream.generate(longReads::poll).limit(Math.min(LONG_READS_AT_ONCE, longReads.size())).toList();
+    long startNanos = SystemClock.nanos();
+    var part = Stream.generate(longReads::poll).limit(Math.min(longReadsAtOnce, longReads.size())).toList();
     submit(part.stream().map(LongRead::step).toList(), part.stream().mapToLong(LongRead::ticket).toArray(), 0,
         (partTickets, done) -> {
+          boolean isQuick = SystemClock.nanos() - startNanos < QUICK_NANOS;
+          longReadsAtOnce = Math.clamp(isQuick ? 2L * longReadsAtOnce : longReadsAtOnce / 2, 1, LONG_READS_AT_ONCE);
           turn.atEnd(this::submitLong);
           answers.accept(partTickets, done);
         });

@@ -6,6 +6,7 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.SharedNode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -130,10 +131,12 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
-  void oneReadOfAStoreHasALimit() {
-    IntStream.range(0, 20).forEach(i -> client.ask("HSET wide f" + i + " " + MIB));
-    assertThat(client.ask("HTTL wide FIELDS 20" + words("f", 20))).startsWith("-").contains("engine.queue-limit");
+  void theElementsOfOneReadAndOfOneTransactionHaveALimit() {
+    IntStream.range(0, 150).forEach(i -> client.ask("HSET wide f" + i + " " + HALF.substring(1 << 18)));
+    assertThat(client.ask("HTTL wide FIELDS 80" + words("f", 80))).startsWith("-").contains("engine.queue-limit");
     assertThat(client.ask("HTTL wide FIELDS 2 f0 f1")).isEqualTo("[:-1, :-1]");
+    assertThat(client.askAll("MULTI", "HTTL wide FIELDS 150" + words("f", 150), "HLEN wide", "EXEC").getLast())
+        .startsWith("-ERR the elements of a transaction or a script may have");
   }
 
   @Test
@@ -195,6 +198,13 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
+  void aNameFarLongerThanAnyFieldIsNotLocked() {
+    assertThat(client.ask("HGETDEL h FIELDS 1 " + MIB)).contains("cannot be locked");
+    assertThat(client.ask("EVAL return(redis.call('hget',KEYS[1],ARGV[1])) 1 h " + HALF)).contains("cannot be locked");
+    assertThat(client.ask("HGET h " + MIB)).isEqualTo("nil");
+  }
+
+  @Test
   void aProgramThatRunsAgainForAnotherPageGivesItsMemoryBack() {
     for (int i = 0; i < 3; i++) {
       client.ask("RPUSH long" + words("i".repeat(100), 700));
@@ -211,6 +221,15 @@ class ClientMemoryTest extends SharedNode {
       }
     }
     assertThat(node.state().memory().replies().heldBytes()).isLessThan((4 + 8) << 20);
+  }
+
+  @Test
+  void theReadsOfAKilledClientEnd() {
+    var other = other();
+    var id = other.ask("CLIENT ID").substring(1);
+    other.send(Collections.nCopies(1_000, "SORT list GET none*").toArray(String[]::new));
+    assertThat(other.read()).startsWith("[nil");
+    assertThat(client.ask("CLIENT KILL ID " + id)).isEqualTo(":1");
   }
 
   @Test

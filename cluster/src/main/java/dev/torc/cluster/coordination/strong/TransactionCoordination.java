@@ -219,13 +219,18 @@ public final class TransactionCoordination extends Coordination implements Trans
   }
 
   /**
-   * Locks the primary, then all other keys at once. The locks last for half of the remaining time. So another operation
-   * that waits for a dead coordinator has time left.
+   * Locks the primary, then the other keys together. The locks last for half of the remaining time. So another
+   * operation that waits for a dead coordinator has time left.
    */
   private void lock(EventContext context) {
     phase = Phase.LOCKING;
-    boolean isFirst = parts.primary().locked == null;
-    var missing = parts.placesOf(part -> part.locked == null && (!isFirst || part == parts.primary()));
+    if (parts.areElementsTooLarge()) {
+      onRefused(new Outcome.Refused(Outcome.Reason.TOO_LARGE, "the elements of a transaction or a script may have "
+          + TransactionParts.MOST_ELEMENT_BYTES + " bytes together"));
+      release(context);
+      return;
+    }
+    var missing = parts.nextToLock();
     if (missing.isEmpty()) {
       onHeld(context);
       return;

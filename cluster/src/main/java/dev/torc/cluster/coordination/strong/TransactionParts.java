@@ -11,11 +11,13 @@ import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The keys that one attempt of a transaction locks, and the parts of collections that it reads. */
 final class TransactionParts {
@@ -56,6 +58,12 @@ final class TransactionParts {
     boolean isOfAll() { return part.selected() instanceof Selected.Range range && range.isWhole(); }
   }
 
+  /** The values of all locked elements are in memory at once. */
+  static final long MOST_ELEMENT_BYTES = 32 << 20;
+  /** So many elements are locked before anything is known of their sizes. */
+  private static final int FIRST_ELEMENTS = 16;
+  private static final long ROUND_BYTES = 4 << 20;
+
   private final List<Part> parts = new ArrayList<>();
   private final TreeMap<Key, Part> byKey = new TreeMap<>();
   private final List<Reading> readings = new ArrayList<>();
@@ -86,6 +94,30 @@ final class TransactionParts {
 
   List<Integer> placesOf(Predicate<Part> which) {
     return IntStream.range(0, parts.size()).filter(place -> which.test(parts.get(place))).boxed().toList();
+  }
+
+  /**
+   * The places to lock next: the primary, then all other keys. Elements follow in rounds of a few MB, by the size of
+   * the largest one so far.
+   */
+  List<Integer> nextToLock() {
+    if (primary().locked == null) {
+      return List.of(0);
+    }
+    var sizes = elementSizes();
+    long count = sizes.getCount() == 0 ? FIRST_ELEMENTS : Math.max(1, ROUND_BYTES / Math.max(1, sizes.getMax()));
+    return Stream.concat(placesOf(part -> part.locked == null && !part.isElement()).stream(),
+        placesOf(part -> part.locked == null && part.isElement()).stream().limit(count))
+        .sorted().toList();
+  }
+
+  boolean areElementsTooLarge() {
+    return elementSizes().getSum() > MOST_ELEMENT_BYTES;
+  }
+
+  private LongSummaryStatistics elementSizes() {
+    return parts.stream().filter(part -> part.locked != null && part.isElement())
+        .mapToLong(part -> part.locked.held().valueBytes()).summaryStatistics();
   }
 
   /** Those at which earlier attempts have left something. */

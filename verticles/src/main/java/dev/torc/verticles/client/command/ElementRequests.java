@@ -482,6 +482,8 @@ final class ElementRequests {
   /** Changes several elements, each one by an operation of its own. Only some of them are open at a time. */
   void changeEach(Bytes key, List<NamedChange> changes, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<List<ChangeResult>> then) {
+    // The refusal must come before the first change.
+    changes.forEach(change -> KeyRequests.checkStrongName(change.name));
     changeEach(key, changes, new ArrayList<>(changes.size()), by, reply, then);
   }
 
@@ -513,6 +515,7 @@ final class ElementRequests {
   }
 
   private Request strong(Bytes key, Bytes name, Change change, ConnectionTerms by) {
+    KeyRequests.checkStrongName(name);
     return new Request.ChangeElement(by.key(key), type, id(name), change, requests.levels().strong(key));
   }
 

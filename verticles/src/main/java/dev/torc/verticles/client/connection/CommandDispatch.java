@@ -260,7 +260,7 @@ final class CommandDispatch {
 
     /** A command that may wait for days leaves the memory for which other commands wait. */
     private void run() {
-      if (isClosed && isPointless()) {
+      if (isClosed && isTooLate()) {
         answer(CLIENT_HAS_LEFT);
         return;
       }
@@ -272,14 +272,16 @@ final class CommandDispatch {
     }
 
     /** A client may send writes and leave without their replies. They still begin for the time of one request. */
-    private boolean isPointless() {
-      return command.access() == Access.READ
-          || SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
+    private boolean isTooLate() {
+      return SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
     }
 
+    /** A read ends at its next step once its client has left. */
     @Override
     public void resume(Runnable step) {
-      if (isPlain && !time.isUsedUp()) {
+      if (isClosed && command.access() == Access.READ) {
+        answer(CLIENT_HAS_LEFT);
+      } else if (isPlain && !time.isUsedUp()) {
         runNow(step);
       } else {
         time.submit(() -> runNow(step));

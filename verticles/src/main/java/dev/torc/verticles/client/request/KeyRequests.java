@@ -19,9 +19,11 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Condition;
+import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;
@@ -41,6 +43,7 @@ import java.util.random.RandomGenerator;
  */
 public final class KeyRequests {
   private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
+  private static final int MOST_STRONG_NAME_BYTES = 256 << 10;
   private static final Change DELETE = new Change.Remove(Condition.ALWAYS, false);
 
   private final Requests shell;
@@ -164,6 +167,19 @@ public final class KeyRequests {
   public Request strong(List<Key> keys, TransactionChange transaction) {
     var registers = keys.stream().map(this::register).toList();
     return new Request.StrongAll(registers, transaction, levels.strong(keys.getFirst().bytes()));
+  }
+
+  /**
+   * A strong operation stores its state under the name of the element, even if there is no such element. A name of many
+   * MB would stall the disk for all clients.
+   *
+   * @throws NoRoomException if the name is that long
+   */
+  public static void checkStrongName(Bytes name) {
+    if (name.size() > MOST_STRONG_NAME_BYTES) {
+      throw new NoRoomException(ErrorCode.ERR.text("a field or member of " + name.size()
+          + " bytes cannot be locked; allowed: " + MOST_STRONG_NAME_BYTES));
+    }
   }
 
   /** Gives the elements of a collection to another key. */

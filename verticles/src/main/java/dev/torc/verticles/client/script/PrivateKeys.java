@@ -31,6 +31,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.loop.Requests;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
@@ -325,6 +326,7 @@ final class PrivateKeys implements Requests, AutoCloseable {
   private StoredRecord element(Key collection, Bytes id) {
     var key = collection.element(id);
     if (!copies.contains(key)) {
+      KeyRequests.checkStrongName(id);
       memory().charge(COPY_BYTES + key.bytes().size());
       lackedElements.add(key);
       copies.add(key, seen.getOrDefault(key, StoredRecord.EMPTY));
