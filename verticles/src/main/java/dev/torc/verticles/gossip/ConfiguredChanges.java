@@ -3,11 +3,16 @@ package dev.torc.verticles.gossip;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.acl.UserTable;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,7 +23,11 @@ final class ConfiguredChanges {
 
   private final List<OperatorChange> left;
   private final Runnable whenMade;
+  private final Deque<Held> held = new ArrayDeque<>();
   private long nextMillis;
+
+  /** The request of a client, which waits until {@code endMillis} at most. */
+  private record Held(TopologyRequest request, Consumer<TopologyRequest.Result> result, long endMillis) {}
 
   /** @param whenMade called once, when nothing is left */
   ConfiguredChanges(List<OperatorChange> changes, Runnable whenMade) {
@@ -26,7 +35,42 @@ final class ConfiguredChanges {
     this.whenMade = whenMade;
   }
 
+  /**
+   * Holds a client's change of a user until the configured rules of that user are made. If it came first, the user
+   * would not be new, and would never get its configured password. Returns whether the request is held.
+   */
+  boolean holds(TopologyRequest request, Consumer<TopologyRequest.Result> result, long endMillis) {
+    return request.change() instanceof OperatorChange.ChangeUsers && (!held.isEmpty() || mustWait(request))
+        && held.add(new Held(request, result, endMillis));
+  }
+
+  private boolean mustWait(TopologyRequest request) {
+    return left.stream().flatMap(ConfiguredChanges::users)
+        .anyMatch(name -> users(request.change()).anyMatch(name::equals));
+  }
+
+  private static Stream<Bytes> users(OperatorChange change) {
+    return !(change instanceof OperatorChange.ChangeUsers it) ? Stream.empty() : switch (it.change()) {
+      case UserChange.Set set -> Stream.of(set.name());
+      case UserChange.Delete delete -> delete.names().stream();
+    };
+  }
+
+  private void release(BiConsumer<TopologyRequest, Consumer<TopologyRequest.Result>> requests, Moment now) {
+    while (!held.isEmpty()) {
+      var first = held.peek();
+      if (!mustWait(first.request)) {
+        requests.accept(held.poll().request, first.result);
+      } else if (now.steadyMillis() >= first.endMillis) {
+        held.poll().result.accept(new TopologyRequest.Result.Unanswered());
+      } else {
+        return;
+      }
+    }
+  }
+
   void onTick(Topology topology, BiConsumer<TopologyRequest, Consumer<TopologyRequest.Result>> requests, Moment now) {
+    release(requests, now);
     if (left.isEmpty() || now.steadyMillis() < nextMillis) {
       return;
     }

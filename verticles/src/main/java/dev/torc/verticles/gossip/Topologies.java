@@ -109,7 +109,7 @@ public final class Topologies {
     latestUsers.ask(answer -> askForLatest(answer, now));
     unsaved.ifPresent(topology -> perform(List.of(new TopologyEffect.Follow(topology))));
     perform(agreement.onTick(now));
-    configured.onTick(agreement.topology(), this::request, now);
+    configured.onTick(agreement.topology(), this::propose, now);
     publication.onUsers(configured.on(agreement.topology().users().table()));
     moveOn(now);
     callRoll(now);
@@ -197,6 +197,12 @@ public final class Topologies {
 
   /** Makes a change. The result comes when a majority of the council has agreed, or not in time. */
   void request(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
+    if (agreement == null || !configured.holds(request, result, SystemClock.now().steadyMillis() + CHANGE_MILLIS)) {
+      propose(request, result);
+    }
+  }
+
+  private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
     if (agreement == null) {
       result.accept(new TopologyRequest.Result.Refused("the topology cannot change yet: "
           + ClusterView.whyUnchangeable(gossiper.formed(), Format.ofCluster(gossiper.members()))));

@@ -200,6 +200,15 @@ class AdmissionTest {
     nodes.awaitUp("a", PASSWORD, 2);
   }
 
+  /** The council gets one configured user in each tick, and the default user last. */
+  @Test
+  void aChangeOfTheDefaultUserRightAfterTheFoundingKeepsTheConfiguredPassword() {
+    nodes.start("a", GUARD, "users=u1 off\nu2 off\nu3 off\nu4 off\nu5 off\nu6 off\nu7 off\nu8 off");
+    nodes.await("the council decides", () -> nodes.ask("a", PASSWORD, "ACL SETUSER default -keys").equals("+OK"));
+
+    assertThat(nodes.ask("a", "", "PING")).startsWith("-NOAUTH");
+  }
+
   @Test
   void aNewRequirepassRescuesAClusterWhoseDefaultUserIsOff() {
     nodes.start("a", GUARD);
