@@ -19,6 +19,12 @@
       <artifactId>torc-script</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-cluster</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
