@@ -122,6 +122,10 @@ public final class PeerLinks implements Peers {
     return key;
   }
 
+  int memberCount() {
+    return view == null ? 0 : view.members().size();
+  }
+
   /** Empty before the first view. */
   Optional<KeyDesk> desk(boolean needsPassword) {
     return Optional.ofNullable(view)

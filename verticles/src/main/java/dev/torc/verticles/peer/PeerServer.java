@@ -19,6 +19,8 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -36,7 +38,11 @@ public final class PeerServer {
   private static final byte[] REFUSAL = new byte[0];
   /** The origin of a connection that belongs to no peer. */
   private static final long NO_PEER = -1;
+  /** Connections without a hello share the node's open files with the database. All members may connect at once. */
+  private static final int MOST_UNKNOWN = 64;
+  private static final int UNKNOWN_PER_MEMBER = 8;
 
+  private final SequencedSet<FrameSocket> unknown = new LinkedHashSet<>();
   private final Vertx vertx;
   private final NetServer server;
   private final PeerHello hello;
@@ -86,7 +92,10 @@ public final class PeerServer {
 
   private void onConnection(NetSocket socket) {
     settings.tls().accept(socket);
-    new Incoming(socket);
+    unknown.add(new Incoming(socket).frames);
+    if (unknown.size() > MOST_UNKNOWN + UNKNOWN_PER_MEMBER * links.memberCount()) {
+      unknown.removeFirst().close();
+    }
   }
 
   private final class Incoming {
@@ -102,6 +111,7 @@ public final class PeerServer {
       proof = new IncomingProof(vertx, frames, links.key(),
           () -> links.desk(needsPassword.test(socket.remoteAddress())));
       frames.onClose(() -> {
+        unknown.remove(frames);
         links.closed(origin);
         proof.onClosed();
       });
@@ -151,6 +161,7 @@ public final class PeerServer {
       var answer = hello.atMost(greeting.format());
       format = answer.format();
       origin = links.opened(greeting.node(), format, frames, this::demandKey);
+      unknown.remove(frames);
       frames.takeLargeMessages();
       frames.send(answer.encode());
     }
@@ -184,6 +195,7 @@ public final class PeerServer {
     /** The council may need longer than a connection has for its hello. */
     private void takeIn(JoinRequest request) {
       origin = NO_PEER;
+      unknown.remove(frames);
       if (!request.cluster().equals(hello.cluster())) {
         proof.answer(JoinRequest.Answer.refused("this is the cluster " + hello.cluster() + ", not " + request.cluster()
             + " (torc.cluster.name)").encode());

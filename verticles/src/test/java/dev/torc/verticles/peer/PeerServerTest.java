@@ -24,6 +24,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.time.SystemClock;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -55,6 +56,25 @@ class PeerServerTest {
     try (var peer = RawPeer.to(port())) {
       peer.send(new PeerHello("torc", RawPeer.ID, Format.CURRENT).encode());
       assertThat(PeerHello.decode(peer.receiveBytes()).cluster()).isEqualTo("torc");
+    }
+  }
+
+  /** The first silent connection ends long before its time, because the last one can still send its hello then. */
+  @Test
+  void silentConnectionsCloseTheOldestOneAndNoLink() throws Exception {
+    var silent = new ArrayList<RawPeer>();
+    try (var member = RawPeer.welcomedBy(port())) {
+      while (silent.size() < 200) {
+        silent.add(RawPeer.to(port()));
+      }
+      for (var early : silent.subList(0, 20)) {
+        assertThat(early.isAtEnd()).isTrue();
+      }
+      silent.getLast().send(new PeerHello("torc", new NodeId(98), Format.CURRENT).encode());
+      assertThat(PeerHello.decode(silent.getLast().receiveBytes()).cluster()).isEqualTo("torc");
+      assertThat(member.send(fetch(1, "none")).receiveSingle().id()).isEqualTo(1);
+    } finally {
+      silent.forEach(RawPeer::close);
     }
   }
 
