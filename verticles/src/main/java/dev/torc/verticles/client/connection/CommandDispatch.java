@@ -37,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class CommandDispatch {
   private static final Logger LOG = LoggerFactory.getLogger(CommandDispatch.class);
   private static final long LONGEST_TIMER_MILLIS = 60_000;
+  private static final int FEW_WORDS = 64;
   private static final RespValue CLIENT_HAS_LEFT = ErrorCode.ERR.error("the client has left");
   private static final List<String> WHILE_LISTENING = List.of("subscribe", "psubscribe", "ssubscribe", "unsubscribe",
       "punsubscribe", "sunsubscribe", "ping", "quit", "reset");
@@ -118,7 +119,7 @@ final class CommandDispatch {
       refusal = new Command.Refused(Errors.whileListening(spec.name()));
     }
     var parsed = refusal == null ? parse(words) : refusal;
-    var excess = input.refusal(words.size(), parsed.keys().size());
+    var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
     if (excess != null) {
       refusal = new Command.Refused(excess);
       parsed = refusal;
@@ -132,7 +133,7 @@ final class CommandDispatch {
     if (wasOpen && !transaction.isOpen() || command instanceof TransactionCommand.Unwatch) {
       session.watch(Map.of());
     }
-    if (CommandHandler.isAtOnce(command)) {
+    if (!running.isPlain && CommandHandler.isAtOnce(command)) {
       running.runAtOnce();
     } else {
       running.submit();
@@ -231,10 +232,10 @@ final class CommandDispatch {
       keys = command.keys().size();
       keysInProgress += keys;
       loop.sample(command, terms.database());
-      if (CommandHandler.isAwaited(command)) {
+      if (!isPlain && CommandHandler.isAwaited(command)) {
         awaited = this;
       }
-      long read = replies.expected(command);
+      long read = command instanceof DataCommand.Set ? 0 : replies.expected(command);
       claim = order.claim(command, terms.session().isPresent(), () -> start(read));
       order.submit(claim);
     }
@@ -339,7 +340,7 @@ final class CommandDispatch {
         given = connection.reply(ticket, wanted, onlyReads, readBytes);
       }
       loop.meters().record(calls, command, given,
-          BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
+          !isPlain && BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
       if (claim != null) {
         claim.done();
       }

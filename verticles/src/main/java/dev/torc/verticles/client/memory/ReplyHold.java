@@ -80,8 +80,14 @@ public final class ReplyHold {
   }
 
   public static long bytesOf(RespValue reply) {
+    if (reply instanceof RespValue.Bulk bulk) {
+      return bulk.bytes().size();
+    }
+    return reply == RespValue.OK || reply == RespValue.NIL ? 0 : bytesOfOther(reply);
+  }
+
+  private static long bytesOfOther(RespValue reply) {
     return switch (reply) {
-      case RespValue.Bulk bulk -> bulk.bytes().size();
       case RespValue.Encoded encoded -> encoded.bytes().size();
       case RespValue.Verbatim text -> text.bytes().size();
       case RespValue.Simple simple -> simple.text().length();
@@ -100,7 +106,7 @@ public final class ReplyHold {
 
   /** The memory of the objects of a reply, without its texts. */
   public static long overheadOf(RespValue reply) {
-    if (reply instanceof RespValue.Bulk || reply == RespValue.OK) {
+    if (reply instanceof RespValue.Bulk || reply == RespValue.OK || reply == RespValue.NIL) {
       return 0;
     }
     var items = items(reply);

@@ -141,7 +141,9 @@ public final class Reservation implements AutoCloseable {
 
   @Override
   public void close() {
-    isClosed = this != NONE;
-    resize(0);
+    if (this != NONE) {
+      isClosed = true;
+      resize(0);
+    }
   }
 }
