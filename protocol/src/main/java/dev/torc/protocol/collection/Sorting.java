@@ -122,8 +122,13 @@ public record Sorting(Optional<Pattern> by, long offset, long count, List<Patter
   /** An element with the value by which it is sorted. */
   private record Keyed(Bytes element, Optional<Bytes> value, double number) {}
 
+  /** Redis reads the number up to the first zero byte. */
   private static Optional<Double> number(Bytes value) {
-    var number = Scores.parseBound(value);
+    int end = 0;
+    while (end < value.size() && value.at(end) != 0) {
+      end++;
+    }
+    var number = Scores.parseBound(end == value.size() ? value : value.slice(0, end));
     return number.isPresent() ? Optional.of(number.getAsDouble() + 0.0) : Optional.empty();
   }
 
