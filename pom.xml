@@ -17,6 +17,7 @@
 
   <modules>
     <module>protocol</module>
+    <module>commands</module>
     <module>script</module>
     <module>cluster</module>
     <module>engine</module>
@@ -93,6 +94,11 @@
       <dependency>
         <groupId>dev.torc</groupId>
         <artifactId>torc-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.torc</groupId>
+        <artifactId>torc-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -62,6 +62,12 @@
       <artifactId>redisson</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- It is compared with redis-server. -->
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -109,6 +109,12 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- ArchitectureTest reads all modules. -->
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

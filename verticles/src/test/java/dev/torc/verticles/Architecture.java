@@ -46,6 +46,7 @@ record Architecture(String root) {
   private static final Map<String, List<List<String>>> ORDER = Map.of(
       "protocol", List.of(List.of(""), List.of("resp"), List.of("value"), List.of("command"), List.of("command.parse"),
           List.of("command.table"), List.of("acl")),
+      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("type"), List.of("")),
       "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
           List.of("")),
       "engine", List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
@@ -80,12 +81,12 @@ record Architecture(String root) {
 
   ArchRule importsRunDownwardsOnly() {
     return layeredArchitecture().consideringOnlyDependenciesInLayers().layer("protocol").definedBy(below("protocol"))
-        .layer("script").definedBy(below("script"))
+        .layer("script").definedBy(below("script")).layer("commands").definedBy(below("commands"))
         .layer("cluster").definedBy(below("cluster")).layer("engine").definedBy(below("engine")).layer("verticles")
         .definedBy(below("verticles")).whereLayer("protocol").mayNotAccessAnyLayer().whereLayer("script")
         .mayOnlyAccessLayers("protocol").whereLayer("cluster")
         .mayOnlyAccessLayers("protocol").whereLayer("engine").mayOnlyAccessLayers("protocol", "cluster")
-        .whereLayer("verticles").mayNotBeAccessedByAnyLayer();
+        .whereLayer("commands").mayOnlyAccessLayers("protocol").whereLayer("verticles").mayNotBeAccessedByAnyLayer();
   }
 
   ArchRule packagesKeepTheirOrder() {
@@ -225,7 +226,7 @@ record Architecture(String root) {
   }
 
   private String[] core() {
-    return new String[] {below("protocol"), below("script"), below("cluster")};
+    return new String[] {below("protocol"), below("commands"), below("script"), below("cluster")};
   }
 
   private String[] rooms(List<String> names) {
@@ -251,7 +252,8 @@ record Architecture(String root) {
 
   private boolean isPureOrOfTheCore(JavaClass type) {
     var plain = type.getBaseComponentType();
-    return isBelow(plain, "protocol") || isBelow(plain, "script") || isBelow(plain, "cluster") || plain.isPrimitive()
+    return isBelow(plain, "protocol") || isBelow(plain, "commands") || isBelow(plain, "script")
+        || isBelow(plain, "cluster") || plain.isPrimitive()
         || PURE_CLASSES.contains(plain.getName())
         || PURE_PACKAGES.contains(plain.getPackageName()) && !IMPURE_CLASSES.contains(plain.getName());
   }

@@ -30,7 +30,7 @@ class ArchitectureTest {
 
   @Test
   void allModulesAreLookedAt() {
-    for (var module : List.of("protocol", "script", "cluster", "engine", "verticles")) {
+    for (var module : List.of("protocol", "commands", "script", "cluster", "engine", "verticles")) {
       assertThat(TORC.stream().filter(type -> type.getPackageName().startsWith("dev.torc." + module)).count())
           .as("classes of %s", module).isGreaterThan(20);
     }

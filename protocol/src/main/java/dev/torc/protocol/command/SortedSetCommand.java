@@ -280,7 +280,8 @@ public sealed interface SortedSetCommand extends CollectionCommand {
     return score.isPresent() ? new RespValue.DoubleReply(score.getAsDouble()) : RespValue.NIL;
   }
 
-  private static RespValue members(List<ScoredMember> members, boolean withScores) {
+  /** The reply of ZRANGE, which other commands share. */
+  static RespValue members(List<ScoredMember> members, boolean withScores) {
     return withScores
         ? new RespValue.Pairs(membersAndScores(members))
         : RespValue.array(members.stream().map(member -> RespValue.bulk(member.member())).toList());

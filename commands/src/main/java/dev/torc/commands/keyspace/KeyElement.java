@@ -1,0 +1,40 @@
+package dev.torc.commands.keyspace;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ScoredMember;
+import dev.torc.protocol.collection.StoredScore;
+
+/**
+ * A field of a hash, a member of a set or a sorted set, or an item of a list.
+ *
+ * @param name of an item: its place, from {@link Keyspace#nameBetween}
+ * @param order of a member of a sorted set: its score. Of a field: the number of its creation. Otherwise empty
+ * @param value of a field or an item; otherwise empty
+ * @param expiresAtMillis of a field; {@link Root#NEVER} if it does not expire
+ */
+public record KeyElement(Bytes name, Bytes order, Bytes value, long expiresAtMillis) {
+  public static KeyElement member(Bytes name) {
+    return new KeyElement(name, Bytes.EMPTY, Bytes.EMPTY, Root.NEVER);
+  }
+
+  public static KeyElement scored(ScoredMember member) {
+    return new KeyElement(member.member(), StoredScore.of(member.score()), Bytes.EMPTY, Root.NEVER);
+  }
+
+  public static KeyElement item(Bytes name, Bytes value) {
+    return new KeyElement(name, Bytes.EMPTY, value, Root.NEVER);
+  }
+
+  /** A member of a plain set has the score 1. */
+  public ScoredMember asScored() {
+    return new ScoredMember(name, order.size() == 0 ? 1 : StoredScore.read(order));
+  }
+
+  public KeyElement expiringAt(long millis) {
+    return new KeyElement(name, order, value, millis);
+  }
+
+  public SortPosition position() {
+    return new SortPosition(order, name);
+  }
+}

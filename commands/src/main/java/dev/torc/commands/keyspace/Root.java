@@ -1,0 +1,26 @@
+package dev.torc.commands.keyspace;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+
+/**
+ * A key without its elements.
+ *
+ * @param value of a string; empty for a collection
+ * @param expiresAtMillis {@link #NEVER} if the key does not expire
+ */
+public record Root(ValueType type, Bytes value, long expiresAtMillis) {
+  public static final long NEVER = 0;
+
+  public static Root string(Bytes value, long expiresAtMillis) {
+    return new Root(ValueType.STRING, value, expiresAtMillis);
+  }
+
+  public static Root collection(ValueType type) {
+    return new Root(type, Bytes.EMPTY, NEVER);
+  }
+
+  public Root expiringAt(long millis) {
+    return new Root(type, value, millis);
+  }
+}

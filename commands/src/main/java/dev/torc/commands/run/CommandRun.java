@@ -1,0 +1,203 @@
+package dev.torc.commands.run;
+
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Root;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.Expiry;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The keys as one command sees them. It removes what has expired when it finds it, as Redis does. It collects the
+ * events, and counts what the command reads against its limit.
+ */
+public final class CommandRun {
+  /** The memory of a value in a reply, beside its bytes. */
+  private static final int EACH_BYTES = 64;
+
+  private final Keyspace keyspace;
+  private final CommandInput input;
+  private final CommandLimits limits;
+  private final List<KeyspaceEvent> events = new ArrayList<>();
+  private long readBytes;
+
+  public CommandRun(Keyspace keyspace, CommandInput input, CommandLimits limits) {
+    this.keyspace = keyspace;
+    this.input = input;
+    this.limits = limits;
+  }
+
+  public Keyspace keyspace() {
+    return keyspace;
+  }
+
+  public CommandInput input() {
+    return input;
+  }
+
+  public CommandLimits limits() {
+    return limits;
+  }
+
+  public List<KeyspaceEvent> events() {
+    return List.copyOf(events);
+  }
+
+  /** The key of this name in the selected database. */
+  public KeyName key(Bytes name) {
+    return new KeyName(input.database(), name);
+  }
+
+  // ---- reads
+
+  /** The key, if it exists and has not expired. */
+  public Optional<Root> find(KeyName key) {
+    var root = keyspace.root(key);
+    if (root.isPresent() && hasPassed(root.get().expiresAtMillis())) {
+      keyspace.remove(key);
+      events.add(new KeyspaceEvent('x', "expired", key));
+      return Optional.empty();
+    }
+    return root.filter(it -> it.type() != ValueType.HASH || outlivesItsFields(key));
+  }
+
+  private boolean outlivesItsFields(KeyName hash) {
+    var expired = keyspace.expired(hash, input.nowMillis());
+    if (expired.isEmpty()) {
+      return true;
+    }
+    var fields = new OpenCollection(this, hash, ValueType.HASH, true);
+    expired.forEach(fields::remove);
+    fields.onChanged("hexpired");
+    return fields.exists();
+  }
+
+  /** As {@link #find}, where Redis sends the event {@code keymiss}. */
+  public Optional<Root> read(KeyName key) {
+    var root = find(key);
+    if (root.isEmpty()) {
+      events.add(new KeyspaceEvent('m', "keymiss", key));
+    }
+    return root;
+  }
+
+  public Optional<Root> findString(Bytes name) {
+    return ofType(find(key(name)), ValueType.STRING);
+  }
+
+  public Optional<Root> readString(Bytes name) {
+    return ofType(read(key(name)), ValueType.STRING);
+  }
+
+  /** A collection for a command that may change it. */
+  public OpenCollection open(Bytes name, ValueType type) {
+    return collection(key(name), find(key(name)), type);
+  }
+
+  /** As {@link #open}, where Redis sends the event {@code keymiss}. */
+  public OpenCollection view(Bytes name, ValueType type) {
+    return collection(key(name), read(key(name)), type);
+  }
+
+  /** @param root what {@link #find} has returned */
+  public OpenCollection collection(KeyName key, Optional<Root> root, ValueType type) {
+    return new OpenCollection(this, key, type, ofType(root, type).isPresent());
+  }
+
+  private static Optional<Root> ofType(Optional<Root> root, ValueType type) {
+    CommandError.unless(root.isEmpty() || root.get().type() == type, Errors.WRONG_TYPE);
+    return root;
+  }
+
+  // ---- writes
+
+  /** Replaces the key, whatever it holds. */
+  public void replace(KeyName key, Root root) {
+    if (find(key).isEmpty()) {
+      events.add(new KeyspaceEvent('n', "new", key));
+    } else {
+      keyspace.remove(key);
+    }
+    keyspace.put(key, root);
+  }
+
+  /** Replaces the key by a collection, which the caller must fill. */
+  public OpenCollection create(KeyName key, Root root) {
+    replace(key, root);
+    return new OpenCollection(this, key, root.type(), true);
+  }
+
+  /** Replaces the key by these elements, or deletes it if there are none. The reply is their number. */
+  public RespValue store(Bytes name, ValueType type, List<KeyElement> elements, String event) {
+    if (elements.isEmpty()) {
+      delete(key(name));
+    } else {
+      var stored = create(key(name), Root.collection(type));
+      stored.addAll(elements);
+      stored.emit(event);
+    }
+    return RespValue.integer(elements.size());
+  }
+
+  /** Whether the key existed. */
+  public boolean delete(KeyName key) {
+    boolean exists = find(key).isPresent();
+    if (exists) {
+      keyspace.remove(key);
+      emit("del", key);
+    }
+    return exists;
+  }
+
+  /** An event of the class {@code g}. */
+  public void emit(String name, KeyName key) {
+    events.add(new KeyspaceEvent('g', name, key));
+  }
+
+  public void emit(ValueType type, String name, KeyName key) {
+    events.add(new KeyspaceEvent(KeyspaceEvent.letterOf(type), name, key));
+  }
+
+  // ---- time
+
+  /** @param kept the time for KEEPTTL. Any other time before 1970 becomes 1, because 0 stands for never */
+  public long expiresAtMillis(Expiry expiry, long kept) {
+    return switch (expiry) {
+      case Expiry.Never never -> Root.NEVER;
+      case Expiry.KeepTtl keep -> kept;
+      case Expiry.At at -> Math.max(1, at.unixMillis());
+      case Expiry.In in -> Math.max(1, input.nowMillis() + in.millis());
+    };
+  }
+
+  public boolean hasPassed(long expiresAtMillis) {
+    return expiresAtMillis != Root.NEVER && expiresAtMillis <= input.nowMillis();
+  }
+
+  // ---- limits
+
+  /** Counts values that the command holds or is about to make. */
+  public void count(long values, long bytes) {
+    readBytes += EACH_BYTES * values + bytes;
+    if (readBytes > limits.maxReadBytes()) {
+      throw new CommandError(
+          "ERR the command needs " + readBytes + " bytes or more; allowed: " + limits.maxReadBytes());
+    }
+  }
+
+  public Bytes counted(Bytes value) {
+    count(1, value.size());
+    return value;
+  }
+
+  public KeyElement counted(KeyElement element) {
+    count(1, (long) element.name().size() + element.value().size());
+    return element;
+  }
+}

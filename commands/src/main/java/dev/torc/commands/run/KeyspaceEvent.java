@@ -1,0 +1,21 @@
+package dev.torc.commands.run;
+
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.protocol.collection.ValueType;
+
+/**
+ * A notification about a key, with the name that Redis gives it.
+ *
+ * @param letter its class in {@code notify-keyspace-events}
+ */
+public record KeyspaceEvent(char letter, String name, KeyName key) {
+  static char letterOf(ValueType type) {
+    return switch (type) {
+      case STRING -> '$';
+      case HASH -> 'h';
+      case SET -> 's';
+      case SORTED_SET -> 'z';
+      case LIST -> 'l';
+    };
+  }
+}

@@ -1,0 +1,256 @@
+package dev.torc.commands.run;
+
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.Draw;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.resp.Decimal;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * One collection during a command. A key that does not exist is an empty collection. The first element creates the key,
+ * and {@link #onChanged} deletes it after the last one.
+ */
+public final class OpenCollection {
+  /**
+   * Redis keeps the fields of a hash in the order of their creation up to this size, and the integers of a set sorted.
+   */
+  private static final int SMALL = 512;
+  private static final int PAGE = 1_000;
+  /** A random element is one of so many behind a random cursor. The first one alone would favour large gaps. */
+  private static final int SAMPLE = 16;
+
+  private final CommandRun run;
+  private final Keyspace keyspace;
+  private final KeyName key;
+  private final ValueType type;
+  private boolean exists;
+
+  OpenCollection(CommandRun run, KeyName key, ValueType type, boolean exists) {
+    this.run = run;
+    this.keyspace = run.keyspace();
+    this.key = key;
+    this.type = type;
+    this.exists = exists;
+  }
+
+  public boolean exists() {
+    return exists;
+  }
+
+  public int count() {
+    return exists ? keyspace.count(key) : 0;
+  }
+
+  // ---- by name
+
+  /** The caller counts the element if it keeps it. */
+  public Optional<KeyElement> find(Bytes name) {
+    return exists ? keyspace.element(key, name) : Optional.empty();
+  }
+
+  public boolean has(Bytes name) {
+    return find(name).isPresent();
+  }
+
+  public void put(KeyElement element) {
+    createIfAbsent();
+    keyspace.putElement(key, element);
+  }
+
+  /** Whether the element existed. */
+  public boolean remove(Bytes name) {
+    boolean existed = has(name);
+    if (existed) {
+      keyspace.removeElement(key, name);
+    }
+    return existed;
+  }
+
+  /** Removes elements, and sends the event if one existed. Returns how many existed. */
+  public int removeAll(List<Bytes> names, String event) {
+    int removed = 0;
+    for (var name : names) {
+      removed += remove(name) ? 1 : 0;
+    }
+    if (removed > 0) {
+      onChanged(event);
+    }
+    return removed;
+  }
+
+  /** Adds new elements. Items and fields get their places in this key, in the given order. */
+  public void addAll(List<KeyElement> elements) {
+    for (var element : elements) {
+      switch (type) {
+        case LIST -> push(ListCommand.Side.RIGHT, element.value());
+        case HASH -> putField(element.name(), element.value(), element.expiresAtMillis());
+        default -> put(element);
+      }
+    }
+  }
+
+  /** A field that exists keeps its place among the others. Returns whether the field is new. */
+  public boolean putField(Bytes name, Bytes value, long expiresAtMillis) {
+    createIfAbsent();
+    var old = find(name);
+    var order = old.map(KeyElement::order).orElseGet(() -> BigEndian.of(keyspace.nextNumber(key)));
+    put(new KeyElement(name, order, value, expiresAtMillis));
+    return old.isEmpty();
+  }
+
+  private void createIfAbsent() {
+    if (!exists) {
+      run.replace(key, Root.collection(type));
+      exists = true;
+    }
+  }
+
+  public void emit(String event) {
+    run.emit(type, event, key);
+  }
+
+  /** Sends the event, and deletes the key if it has no elements. */
+  public void onChanged(String event) {
+    emit(event);
+    if (count() == 0) {
+      keyspace.remove(key);
+      exists = false;
+      run.emit("del", key);
+    }
+  }
+
+  // ---- listings
+
+  /** All elements, in the order in which Redis returns them wherever programs can rely on it. */
+  public List<KeyElement> all() {
+    if (type == ValueType.LIST || type == ValueType.SORTED_SET) {
+      return range(0, count());
+    }
+    var all = new ArrayList<KeyElement>();
+    long cursor = 0;
+    do {
+      var page = page(cursor, PAGE);
+      all.addAll(page.items());
+      cursor = page.next();
+    } while (cursor != 0);
+    if (type == ValueType.SET) {
+      return inSetOrder(all);
+    }
+    all.sort(Comparator.comparing(KeyElement::position));
+    return all;
+  }
+
+  public List<Bytes> names() {
+    return all().stream().map(KeyElement::name).toList();
+  }
+
+  /** Sorts a small set of integers. */
+  public static List<KeyElement> inSetOrder(List<KeyElement> members) {
+    return members.size() > SMALL || members.stream().anyMatch(it -> Decimal.parse(it.name()).isEmpty())
+        ? members
+        : members.stream().sorted(Comparator.comparingLong(it -> Decimal.parse(it.name()).getAsLong())).toList();
+  }
+
+  /** A page of HSCAN and its relatives. As in Redis, a small collection is on the first one. */
+  public Keyspace.Page<KeyElement> scan(long cursor, long count) {
+    return cursor == 0 && count() <= SMALL
+        ? new Keyspace.Page<>(all(), 0)
+        : page(cursor, (int) Math.min(count, PAGE));
+  }
+
+  private Keyspace.Page<KeyElement> page(long cursor, int count) {
+    if (!exists) {
+      return new Keyspace.Page<>(List.of(), 0);
+    }
+    var page = keyspace.elements(key, cursor, count);
+    page.items().forEach(run::counted);
+    return page;
+  }
+
+  /** Random elements. It reads the whole collection only if that is small, or if the reply has a large part of it. */
+  public List<KeyElement> draw(Draw draw) {
+    long wanted = Math.abs(draw.count());
+    if (count() <= SAMPLE || wanted >= count() / 3) {
+      var drawn = draw.from(all(), run.input().random());
+      if (draw.count() < 0) {
+        drawn.forEach(run::counted);
+      }
+      return drawn;
+    }
+    var drawn = new ArrayList<KeyElement>();
+    var names = new TreeSet<Bytes>();
+    while (drawn.size() < wanted) {
+      var element = run.counted(random());
+      if (draw.count() < 0 || names.add(element.name())) {
+        drawn.add(element);
+      }
+    }
+    return drawn;
+  }
+
+  private KeyElement random() {
+    var random = run.input().random();
+    var sample = new ArrayList<>(keyspace.elements(key, random.nextLong(), SAMPLE).items());
+    if (sample.size() < SAMPLE) {
+      sample.addAll(keyspace.elements(key, 0, SAMPLE - sample.size()).items());
+    }
+    return sample.get(random.nextInt(sample.size()));
+  }
+
+  // ---- sorted sets and lists
+
+  /** As {@link Keyspace#inOrder}. The caller counts the elements that it keeps. */
+  public Stream<KeyElement> inOrder(SortPosition from, boolean isDescending, long skipped) {
+    return exists ? keyspace.inOrder(key, from, isDescending, skipped) : Stream.empty();
+  }
+
+  /** The elements from one end on. */
+  public Stream<KeyElement> fromEnd(boolean isDescending, long skipped) {
+    return inOrder(isDescending ? SortPosition.END : SortPosition.FIRST, isDescending, skipped);
+  }
+
+  /** The first elements at one end. */
+  public List<KeyElement> atEnd(boolean isDescending, long count) {
+    return fromEnd(isDescending, 0).limit(count).map(run::counted).toList();
+  }
+
+  /** The elements with ranks from the first number to before the second one. It skips from the nearer end. */
+  public List<KeyElement> range(int from, int to) {
+    if (from >= to) {
+      return List.of();
+    }
+    int behind = count() - to;
+    boolean isDescending = behind < from;
+    var found = fromEnd(isDescending, Math.min(from, behind)).limit(to - from).map(run::counted).toList();
+    return isDescending ? found.reversed() : found;
+  }
+
+  public int rank(SortPosition position) {
+    return exists ? keyspace.rank(key, position) : 0;
+  }
+
+  public void push(ListCommand.Side side, Bytes value) {
+    boolean isRight = side == ListCommand.Side.RIGHT;
+    insert(isRight ? SortPosition.END : SortPosition.FIRST, value);
+  }
+
+  /** Adds an item to a list, behind all that are before this position. */
+  public void insert(SortPosition position, Bytes value) {
+    createIfAbsent();
+    var left = inOrder(position, true, 0).findFirst().map(KeyElement::name);
+    var right = inOrder(position, false, 0).findFirst().map(KeyElement::name);
+    put(KeyElement.item(keyspace.nameBetween(key, left, right), value));
+  }
+}

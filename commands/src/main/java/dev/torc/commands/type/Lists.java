@@ -1,0 +1,165 @@
+package dev.torc.commands.type;
+
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.run.CommandError;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.OpenCollection;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.PositionSearch;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Commands on lists. A search reads from its end of the list up to its last match. */
+public record Lists(CommandRun run) {
+  /** @param index from the left */
+  private record Match(KeyElement item, long index) {}
+
+  public RespValue execute(ListCommand command) {
+    return switch (command) {
+      case ListCommand.Range range -> {
+        var list = view(range.key());
+        var items = list.range(range.range().from(list.count()), range.range().to(list.count()));
+        yield RespValue.array(items.stream().map(item -> RespValue.bulk(item.value())).toList());
+      }
+      case ListCommand.Index index ->
+        at(view(index.key()), index.index()).map(item -> RespValue.bulk(item.value())).orElse(RespValue.NIL);
+      case ListCommand.Position position -> positions(position);
+      case ListCommand.Len length -> RespValue.integer(view(length.key()).count());
+      case ListCommand.Push push -> push(push);
+      case ListCommand.Insert insert -> insert(insert);
+      case ListCommand.Set set -> set(set);
+      case ListCommand.Trim trim -> trim(trim);
+      case ListCommand.Rem rem -> {
+        var list = open(rem.key());
+        var names = search(list, rem.search()).stream().map(match -> match.item.name()).toList();
+        yield RespValue.integer(list.removeAll(names, "lrem"));
+      }
+      case ListCommand.Pop pop -> {
+        boolean existed = open(pop.key()).exists();
+        yield pop.reply(pop(pop.key(), pop.side(), pop.count().orElse(1)), existed);
+      }
+      case ListCommand.MPop pop -> firstExisting(pop.keys())
+          .map(key -> pop.reply(key, pop(key, pop.side(), pop.count()))).orElse(ListCommand.MPop.NOTHING);
+      case ListCommand.BlockingPop pop -> firstExisting(pop.keys())
+          .map(key -> pop.reply(key, pop(key, pop.side(), 1).getFirst())).orElse(ListCommand.BlockingPop.NOTHING);
+      case ListCommand.Move move -> move(move);
+    };
+  }
+
+  private OpenCollection view(Bytes key) {
+    return run.view(key, ValueType.LIST);
+  }
+
+  private OpenCollection open(Bytes key) {
+    return run.open(key, ValueType.LIST);
+  }
+
+  /** @param index a negative number counts from the end */
+  private static Optional<KeyElement> at(OpenCollection list, long index) {
+    long rank = index < 0 ? list.count() + index : index;
+    return rank < 0 || rank >= list.count()
+        ? Optional.empty()
+        : list.range((int) rank, (int) rank + 1).stream().findFirst();
+  }
+
+  private List<Match> search(OpenCollection list, PositionSearch search) {
+    boolean isFromRight = search.rank() < 0;
+    int count = list.count();
+    long wanted = search.count() == 0 ? count : search.count();
+    long skipped = Math.abs(search.rank()) - 1;
+    var items = list.fromEnd(isFromRight, 0).limit(search.longest() == 0 ? count : search.longest()).iterator();
+    var found = new ArrayList<Match>();
+    for (int read = 0; found.size() < wanted && items.hasNext(); read++) {
+      var item = items.next();
+      if (item.value().equals(search.element()) && skipped-- <= 0) {
+        found.add(new Match(run.counted(item), isFromRight ? count - 1 - read : read));
+      }
+    }
+    return found;
+  }
+
+  private RespValue positions(ListCommand.Position position) {
+    var found = search(view(position.key()), position.search()).stream().map(it -> RespValue.integer(it.index))
+        .toList();
+    return position.isArray() ? RespValue.array(found) : found.stream().findFirst().orElse(RespValue.NIL);
+  }
+
+  private static String event(ListCommand.Side side, String verb) {
+    return (side == ListCommand.Side.LEFT ? "l" : "r") + verb;
+  }
+
+  private RespValue push(ListCommand.Push push) {
+    var list = open(push.key());
+    if (list.exists() || !push.onlyIfExists()) {
+      push.elements().forEach(value -> list.push(push.side(), value));
+      list.emit(event(push.side(), "push"));
+    }
+    return RespValue.integer(list.count());
+  }
+
+  private RespValue insert(ListCommand.Insert insert) {
+    var list = open(insert.key());
+    var pivots = search(list, PositionSearch.first(insert.pivot()));
+    if (pivots.isEmpty()) {
+      return RespValue.integer(list.exists() ? -1 : 0);
+    }
+    var pivot = pivots.getFirst().item.position();
+    list.insert(insert.isBefore() ? pivot : pivot.next(), insert.element());
+    list.emit("linsert");
+    return RespValue.integer(list.count());
+  }
+
+  private RespValue set(ListCommand.Set set) {
+    var list = open(set.key());
+    CommandError.unless(list.exists(), Errors.NO_SUCH_KEY);
+    var item = at(list, set.index()).orElseThrow(() -> new CommandError(Errors.INDEX));
+    list.put(KeyElement.item(item.name(), set.element()));
+    list.emit("lset");
+    return RespValue.OK;
+  }
+
+  private RespValue trim(ListCommand.Trim trim) {
+    var list = open(trim.key());
+    if (list.exists()) {
+      int count = list.count();
+      var dropped = Stream
+          .concat(list.fromEnd(false, 0).limit(trim.kept().from(count)),
+              list.fromEnd(true, 0).limit(count - trim.kept().to(count)))
+          .map(item -> run.counted(item.name())).toList();
+      dropped.forEach(list::remove);
+      list.onChanged("ltrim");
+    }
+    return RespValue.OK;
+  }
+
+  private Optional<Bytes> firstExisting(List<Bytes> keys) {
+    return keys.stream().filter(key -> open(key).exists()).findFirst();
+  }
+
+  private List<Bytes> pop(Bytes key, ListCommand.Side side, long count) {
+    var list = open(key);
+    var items = list.atEnd(side == ListCommand.Side.RIGHT, count);
+    list.removeAll(Sets.names(items), event(side, "pop"));
+    return items.stream().map(KeyElement::value).toList();
+  }
+
+  /** The push comes first, so a list that moves its only item to itself keeps its expiry. */
+  private RespValue move(ListCommand.Move move) {
+    var source = open(move.source());
+    if (!source.exists()) {
+      return move.nothing();
+    }
+    var destination = open(move.destination());
+    var item = source.atEnd(move.from() == ListCommand.Side.RIGHT, 1).getFirst();
+    destination.push(move.to(), item.value());
+    destination.emit(event(move.to(), "push"));
+    source.removeAll(List.of(item.name()), event(move.from(), "pop"));
+    return RespValue.bulk(item.value());
+  }
+}

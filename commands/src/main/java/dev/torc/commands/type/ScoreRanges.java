@@ -1,0 +1,68 @@
+package dev.torc.commands.type;
+
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.OpenCollection;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.MemberRange;
+import dev.torc.protocol.collection.Selection;
+import dev.torc.protocol.collection.StoredScore;
+import java.util.List;
+
+/** Finds the members of a sorted set by rank, score or name. It seeks to the beginning of the range. */
+record ScoreRanges(CommandRun run, OpenCollection set) {
+  /** From the first position to before the second one. */
+  private record Span(SortPosition from, SortPosition to) {
+    boolean contains(KeyElement member) {
+      return member.position().compareTo(from) >= 0 && member.position().compareTo(to) < 0;
+    }
+  }
+
+  List<KeyElement> select(Selection selection) {
+    boolean isReversed = selection.isReversed();
+    if (selection.range() instanceof MemberRange.ByIndex byIndex) {
+      int count = set.count();
+      int from = byIndex.range().from(count);
+      int to = byIndex.range().to(count);
+      return isReversed ? set.range(count - to, count - from).reversed() : set.range(from, to);
+    }
+    if (selection.offset() < 0) {
+      return List.of();
+    }
+    var span = span(selection.range());
+    return set.inOrder(isReversed ? span.to : span.from, isReversed, selection.offset()).takeWhile(span::contains)
+        .limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count()).map(run::counted).toList();
+  }
+
+  int count(MemberRange range) {
+    var span = span(range);
+    return Math.max(0, set.rank(span.to) - set.rank(span.from));
+  }
+
+  private Span span(MemberRange range) {
+    return switch (range) {
+      case MemberRange.ByScore scores ->
+        new Span(atScore(scores.min(), scores.isMinExcluded()), atScore(scores.max(), !scores.isMaxExcluded()));
+      case MemberRange.ByLex names -> new Span(atName(names.min(), true), atName(names.max(), false));
+      case MemberRange.ByIndex ranks -> throw new IllegalArgumentException("ranks have no positions");
+    };
+  }
+
+  private static SortPosition atScore(double score, boolean isBehind) {
+    return isBehind ? SortPosition.behind(StoredScore.of(score)) : SortPosition.before(StoredScore.of(score));
+  }
+
+  /** All members have the score of the first one, as Redis requires. */
+  private SortPosition atName(MemberRange.LexBound bound, boolean isLower) {
+    return switch (bound) {
+      case MemberRange.LexBound.Least least -> SortPosition.FIRST;
+      case MemberRange.LexBound.Greatest greatest -> SortPosition.END;
+      case MemberRange.LexBound.At at -> {
+        var order = set.fromEnd(false, 0).findFirst().map(KeyElement::order).orElse(Bytes.EMPTY);
+        var position = new SortPosition(order, at.member());
+        yield at.isExcluded() == isLower ? position.next() : position;
+      }
+    };
+  }
+}

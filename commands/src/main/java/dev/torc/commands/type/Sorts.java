@@ -1,0 +1,44 @@
+package dev.torc.commands.type;
+
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.run.CommandError;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.Sorting;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.CollectionCommand;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.resp.RespValue;
+import java.util.Optional;
+
+/** SORT and SORT_RO. */
+public record Sorts(CommandRun run) {
+  public RespValue sort(CollectionCommand.Sort sort) {
+    var key = run.key(sort.key());
+    var root = run.read(key);
+    var type = root.map(Root::type).orElse(ValueType.LIST);
+    CommandError.unless(type != ValueType.STRING && type != ValueType.HASH, Errors.WRONG_TYPE);
+    var elements = run.collection(key, root, type).all().stream()
+        .map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
+    var sorting = sort.sorting(type, run.input().isInScript());
+    var sorted = sorting.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
+    long gets = sorting.gets().size();
+    run.count(gets * sorted.size(), gets * sorted.stream().mapToLong(Bytes::size).sum());
+    var values = sorting.values(sorted, this::value);
+    return sort.destination().map(destination -> run.store(destination, ValueType.LIST,
+        CollectionCommand.Sort.stored(values).stream().map(value -> KeyElement.item(Bytes.EMPTY, value)).toList(),
+        "sortstore")).orElseGet(() -> CollectionCommand.Sort.reply(values));
+  }
+
+  /** A key of another type has no value. */
+  private Optional<Bytes> value(Sorting.Reference reference) {
+    var key = run.key(run.counted(reference.key()));
+    var type = reference.field().isPresent() ? ValueType.HASH : ValueType.STRING;
+    var root = run.read(key).filter(it -> it.type() == type);
+    var value = type == ValueType.STRING
+        ? root.map(Root::value)
+        : run.collection(key, root, type).find(reference.field().get()).map(KeyElement::value);
+    return value.map(run::counted);
+  }
+}

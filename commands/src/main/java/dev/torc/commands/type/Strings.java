@@ -1,0 +1,184 @@
+package dev.torc.commands.type;
+
+import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.run.CommandError;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.Condition;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.Expiry;
+import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.value.BitField;
+import dev.torc.protocol.value.Bits;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Commands on strings and their bits. */
+public record Strings(CommandRun run) {
+  private static final String LCS_TYPE = "ERR The specified keys must contain string values";
+  private static final String DELEX_TYPE = "ERR Key should be of string type if conditions are specified";
+
+  public RespValue read(Bytes key, Function<Bytes, RespValue> present, RespValue absent) {
+    return run.readString(key).map(Root::value).map(present).orElse(absent);
+  }
+
+  /** A key of another type reads as nil. */
+  public RespValue getAll(List<Bytes> keys) {
+    return RespValue.array(keys.stream().map(key -> run.read(run.key(key))
+        .filter(root -> root.type() == ValueType.STRING).map(root -> RespValue.bulk(run.counted(root.value())))
+        .orElse(RespValue.NIL)).toList());
+  }
+
+  public RespValue commonSubsequence(DataCommand.Lcs lcs) {
+    var roots = lcs.keys().stream().map(key -> run.read(run.key(key))).toList();
+    CommandError.unless(roots.stream().flatMap(Optional::stream).allMatch(it -> it.type() == ValueType.STRING),
+        LCS_TYPE);
+    return lcs.reply(valueOf(roots.getFirst()), valueOf(roots.getLast()), run.limits().maxValueBytes());
+  }
+
+  private static Bytes valueOf(Optional<Root> root) {
+    return root.map(Root::value).orElse(Bytes.EMPTY);
+  }
+
+  // ---- writes of the whole value
+
+  public RespValue set(Bytes name, Bytes value, Expiry expiry) {
+    var key = run.key(name);
+    long expiresAtMillis = run.expiresAtMillis(expiry, expiryOf(run.find(key)));
+    run.replace(key, Root.string(value, expiresAtMillis));
+    run.emit(ValueType.STRING, "set", key);
+    if (expiry instanceof Expiry.At || expiry instanceof Expiry.In) {
+      run.emit("expire", key);
+    }
+    return RespValue.OK;
+  }
+
+  private static long expiryOf(Optional<Root> root) {
+    return root.map(Root::expiresAtMillis).orElse(Root.NEVER);
+  }
+
+  public RespValue setAll(List<DataCommand.Entry> entries) {
+    entries.forEach(entry -> set(entry.key(), entry.value(), Expiry.NONE));
+    return RespValue.OK;
+  }
+
+  public RespValue setAllIfAbsent(List<DataCommand.Entry> entries) {
+    if (entries.stream().anyMatch(entry -> run.find(run.key(entry.key())).isPresent())) {
+      return RespValue.ZERO;
+    }
+    setAll(entries);
+    return RespValue.ONE;
+  }
+
+  public RespValue setIf(StrongCommand.SetIf set) {
+    var old = set.returnsOld() ? run.readString(set.key()) : tested(set.key(), set.condition());
+    boolean holds = set.condition().holds(old.map(Root::value));
+    if (holds) {
+      set(set.key(), set.value(), set.expiry());
+    }
+    if (set.returnsOld()) {
+      return old.map(root -> RespValue.bulk(root.value())).orElse(RespValue.NIL);
+    }
+    return set.form() == StrongCommand.SetIf.Form.SETNX
+        ? RespValue.integer(holds ? 1 : 0)
+        : holds ? RespValue.OK : RespValue.NIL;
+  }
+
+  /** Only a condition on the value needs a string. */
+  private Optional<Root> tested(Bytes key, Condition condition) {
+    return switch (condition.kind()) {
+      case ALWAYS, NX, XX -> run.find(run.key(key));
+      case IFEQ, IFNE, IFDEQ, IFDNE -> run.findString(key);
+    };
+  }
+
+  public RespValue remove(StrongCommand.Remove remove) {
+    boolean returnsOld = remove.form() == StrongCommand.Remove.Form.GETDEL;
+    boolean reads = returnsOld || remove.condition().kind() != Condition.Kind.ALWAYS;
+    var root = reads ? run.read(run.key(remove.key())) : run.find(run.key(remove.key()));
+    CommandError.unless(!reads || root.isEmpty() || root.get().type() == ValueType.STRING,
+        remove.form() == StrongCommand.Remove.Form.DELEX ? DELEX_TYPE : Errors.WRONG_TYPE);
+    var old = root.map(Root::value);
+    boolean isDeleted = remove.condition().holds(old) && run.delete(run.key(remove.key()));
+    return returnsOld ? old.map(RespValue::bulk).orElse(RespValue.NIL) : RespValue.integer(isDeleted ? 1 : 0);
+  }
+
+  public RespValue getAndExpire(StrongCommand.GetEx get) {
+    var root = run.readString(get.key());
+    if (root.isEmpty()) {
+      return RespValue.NIL;
+    }
+    get.expiry().ifPresent(
+        expiry -> new AnyKeys(run).setExpiry(run.key(get.key()), root.get(), run.expiresAtMillis(expiry, Root.NEVER)));
+    return RespValue.bulk(root.get().value());
+  }
+
+  public RespValue combine(DataCommand.BitOp operation) {
+    var sources = operation.sources().stream().map(key -> run.counted(valueOf(run.readString(key)))).toList();
+    var result = Bits.combine(operation.operation(), sources);
+    if (result.size() == 0) {
+      run.delete(run.key(operation.destination()));
+    } else {
+      set(operation.destination(), result, Expiry.NONE);
+    }
+    return RespValue.integer(result.size());
+  }
+
+  // ---- changes of the value, which keep its expiry
+
+  public RespValue add(StrongCommand.Add add) {
+    var old = run.findString(add.key());
+    long sum = Sums.integer(old.map(Root::value), add.by(), Errors.NOT_AN_INTEGER);
+    change(add.key(), old, Bytes.of(Long.toString(sum)), "incrby");
+    return RespValue.integer(sum);
+  }
+
+  public RespValue addDecimal(StrongCommand.AddDecimal add) {
+    var old = run.findString(add.key());
+    var sum = Sums.decimal(old.map(Root::value), add.by(), Errors.NOT_A_FLOAT);
+    change(add.key(), old, sum, "incrbyfloat");
+    return RespValue.bulk(sum);
+  }
+
+  public RespValue append(StrongCommand.Append append) {
+    var old = run.findString(append.key());
+    return overwrite(append.key(), old, valueOf(old).size(), append.value(), "append");
+  }
+
+  public RespValue setRange(StrongCommand.SetRange range) {
+    var old = run.findString(range.key());
+    return range.value().size() == 0
+        ? RespValue.integer(valueOf(old).size())
+        : overwrite(range.key(), old, range.offset(), range.value(), "setrange");
+  }
+
+  private RespValue overwrite(Bytes key, Optional<Root> old, long offset, Bytes part, String event) {
+    CommandError.unless(offset <= (long) run.limits().maxValueBytes() - part.size(), Errors.STRING_TOO_LONG);
+    var value = Arrays.copyOf(valueOf(old).array(), Math.max(valueOf(old).size(), (int) offset + part.size()));
+    System.arraycopy(part.array(), 0, value, (int) offset, part.size());
+    change(key, old, Bytes.of(value), event);
+    return RespValue.integer(value.length);
+  }
+
+  public RespValue setBits(StrongCommand.SetBitFields fields) {
+    CommandError.unless(BitField.sizeAfter(fields.steps()) <= run.limits().maxValueBytes(), Errors.BIT_OFFSET);
+    var old = run.findString(fields.key());
+    var result = BitField.apply(valueOf(old), fields.steps());
+    if (!result.value().equals(valueOf(old))) {
+      change(fields.key(), old, result.value(), "setbit");
+    }
+    return fields.isSetBit()
+        ? RespValue.integer(result.numbers().getFirst().getAsLong())
+        : DataCommand.GetBitFields.numbers(result.numbers());
+  }
+
+  private void change(Bytes key, Optional<Root> old, Bytes value, String event) {
+    run.replace(run.key(key), Root.string(value, expiryOf(old)));
+    run.emit(ValueType.STRING, event, run.key(key));
+  }
+}

@@ -1,0 +1,60 @@
+package dev.torc.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.MemoryKeyspace;
+import java.lang.reflect.Proxy;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The elements that a command reads follow its answer, and not the size of the collection. */
+class CostTest {
+  private static final int SIZE = 5_000;
+  private static final MemoryKeyspace KEYS = new MemoryKeyspace();
+
+  private long touched;
+
+  @BeforeAll
+  static void fill() {
+    var model = new Model(KEYS);
+    List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD lex 0 m#", "RPUSH l i#", "RPUSH capped i#")
+        .forEach(line -> model.repeat(SIZE, line));
+    model.execute("SADD few m10 m11 other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"HGET h f7", "HSET h new v", "HLEN h", "HRANDFIELD h 2", "HSCAN h 0", "SPOP s", "SCARD s",
+      "SRANDMEMBER s -2", "SINTER s few", "SINTERCARD 2 s few", "SDIFF few s", "ZINTER 2 z few", "ZDIFF 2 few z",
+      "ZRANGE z -3 -1", "ZREVRANGE z 0 2", "ZRANGEBYSCORE z 2500 +inf LIMIT 0 3", "ZREVRANGEBYSCORE z 2500 2498",
+      "ZRANGEBYLEX lex [m25 + LIMIT 0 3", "ZREMRANGEBYRANK z 0 0", "ZREMRANGEBYSCORE z 3000 3001", "ZPOPMAX z 2",
+      "ZRANDMEMBER z", "LINDEX l -2", "LRANGE l -3 -1", "LPUSH l x", "RPOP l", "LPOS l i3", "LREM l 1 i5",
+      "LINSERT l AFTER i2 x", "LSET l -1 x", "LTRIM capped 0 4997", "LMOVE l l RIGHT LEFT", "MEMORY USAGE few"})
+  void aShortAnswerReadsFewElements(String command) {
+    assertThat(new Model(counting()).ask(command)).doesNotStartWith("-");
+    assertThat(touched).isBetween(1L, 60L);
+  }
+
+  @Test
+  void aWholeCollectionIsCounted() {
+    new Model(counting()).execute("ZRANGE lex 0 -1");
+    assertThat(touched).isGreaterThanOrEqualTo(SIZE);
+  }
+
+  /** Counts each call, and each element that is listed or skipped. */
+  private Keyspace counting() {
+    return (Keyspace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Keyspace.class},
+        (proxy, method, arguments) -> {
+          touched += method.getName().equals("inOrder") ? 1 + (long) arguments[3] : 1;
+          var result = method.invoke(KEYS, arguments);
+          if (result instanceof Keyspace.Page<?> page) {
+            touched += page.items().size();
+          }
+          return result instanceof Stream<?> elements ? elements.peek(element -> touched++) : result;
+        });
+  }
+}
