@@ -227,7 +227,7 @@ class ClientMemoryTest extends SharedNode {
   void theReadsOfAKilledClientEnd() {
     var other = other();
     var id = other.ask("CLIENT ID").substring(1);
-    other.send(Collections.nCopies(1_000, "SORT list GET none*").toArray(String[]::new));
+    other.send(Collections.nCopies(1_000, "SORT list GET a* GET b* GET c* GET d*").toArray(String[]::new));
     assertThat(other.read()).startsWith("[nil");
     assertThat(client.ask("CLIENT KILL ID " + id)).isEqualTo(":1");
   }

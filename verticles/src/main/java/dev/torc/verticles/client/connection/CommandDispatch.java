@@ -3,6 +3,7 @@ package dev.torc.verticles.client.connection;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
@@ -280,7 +281,7 @@ final class CommandDispatch {
     /** A read ends at its next step once its client has left. */
     @Override
     public void resume(Runnable step) {
-      if (isClosed && command.access() == Access.READ) {
+      if (isClosed && onlyReads(command)) {
         answer(CLIENT_HAS_LEFT);
       } else if (isPlain && !time.isUsedUp()) {
         runNow(step);
@@ -296,7 +297,7 @@ final class CommandDispatch {
         return;
       }
       LOG.error("the command {} of {} ended with an exception", calls.name(), session.address, fault);
-      answer(command.access() == Access.READ
+      answer(onlyReads(command)
           ? ErrorCode.ERR.error("fault of the node: " + fault)
           : ErrorCode.UNCERTAIN.error("fault of the node: " + fault + "; the command may be applied"));
     }
@@ -336,8 +337,7 @@ final class CommandDispatch {
       if (wanted == null) {
         connection.skip(ticket);
       } else {
-        boolean onlyReads = command.access() == Access.READ || command instanceof KeyspaceCommand.Keys;
-        given = connection.reply(ticket, wanted, onlyReads, readBytes);
+        given = connection.reply(ticket, wanted, onlyReads(command), readBytes);
       }
       loop.meters().record(calls, command, given,
           !isPlain && BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
@@ -345,6 +345,13 @@ final class CommandDispatch {
         claim.done();
       }
     }
+  }
+
+  /** Some reads wait for all earlier commands, because they do not name their keys. */
+  private static boolean onlyReads(Command command) {
+    return command.access() == Access.READ || command instanceof KeyspaceCommand.Keys
+        || command instanceof KeyspaceCommand.Scan
+        || command instanceof CollectionCommand.Sort sort && sort.destination().isEmpty();
   }
 
   /** What a client gets of a reply after CLIENT REPLY OFF or SKIP: the confirmations of channels; null for nothing. */
