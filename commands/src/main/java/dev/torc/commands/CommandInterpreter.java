@@ -90,7 +90,7 @@ public record CommandInterpreter(CommandLimits limits) {
       case DataCommand.StrLen it -> strings.read(it.key(), value -> RespValue.integer(value.size()), RespValue.ZERO);
       case DataCommand.GetRange it -> strings.read(it.key(), value -> RespValue.bulk(it.of(value)), RespValue.bulk(""));
       case DataCommand.Digest it -> strings.read(it.key(), value -> RespValue.bulk(Xxh3.hex(value)), RespValue.NIL);
-      case DataCommand.MGet get -> strings.getAll(get.keys());
+      case DataCommand.MGet get -> strings.readAll(get.keys());
       case DataCommand.Set set -> strings.set(set.key(), set.value(), set.expiry());
       case DataCommand.MSet set -> strings.setAll(set.entries());
       case DataCommand.Lcs lcs -> strings.commonSubsequence(lcs);
@@ -114,7 +114,7 @@ public record CommandInterpreter(CommandLimits limits) {
     return switch (command) {
       case StrongCommand.SetIf set -> strings.setIf(set);
       case StrongCommand.MSetNx set -> strings.setAllIfAbsent(set.entries());
-      case StrongCommand.GetEx get -> strings.getAndExpire(get);
+      case StrongCommand.GetEx get -> strings.readAndExpire(get);
       case StrongCommand.Remove remove -> strings.remove(remove);
       case StrongCommand.Add add -> strings.add(add);
       case StrongCommand.AddDecimal add -> strings.addDecimal(add);

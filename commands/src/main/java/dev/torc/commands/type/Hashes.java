@@ -43,8 +43,8 @@ public record Hashes(CommandRun run) {
       case HashCommand.IncrByFloat add -> addDecimal(hash, add);
       case HashCommand.Expire expire -> expire(hash, expire);
       case HashCommand.Persist persist -> numbers(persist(hash, persist.fields()));
-      case HashCommand.GetEx get -> getAndExpire(hash, get);
-      case HashCommand.GetDel get -> getAndDelete(hash, get);
+      case HashCommand.GetEx get -> readAndExpire(hash, get);
+      case HashCommand.GetDel get -> readAndDelete(hash, get);
       case HashCommand.SetEx set -> setExpiring(hash, set);
     };
   }
@@ -101,7 +101,7 @@ public record Hashes(CommandRun run) {
   }
 
   /** A field that is named twice is returned once. */
-  private RespValue getAndDelete(OpenCollection hash, HashCommand.GetDel get) {
+  private RespValue readAndDelete(OpenCollection hash, HashCommand.GetDel get) {
     var reply = get.reply(valuesBeforeDeletion(hash, get.fields()));
     hash.removeAll(get.fields(), "hdel");
     return reply;
@@ -160,7 +160,7 @@ public record Hashes(CommandRun run) {
     return results;
   }
 
-  private RespValue getAndExpire(OpenCollection hash, HashCommand.GetEx get) {
+  private RespValue readAndExpire(OpenCollection hash, HashCommand.GetEx get) {
     long millis = run.expiresAtMillis(get.expiry().orElse(Expiry.NONE), Root.NEVER);
     var values = run.hasPassed(millis) ? valuesBeforeDeletion(hash, get.fields()) : values(hash, get.fields());
     if (millis != Root.NEVER) {

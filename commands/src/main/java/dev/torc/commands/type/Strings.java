@@ -28,7 +28,7 @@ public record Strings(CommandRun run) {
   }
 
   /** A key of another type reads as nil. */
-  public RespValue getAll(List<Bytes> keys) {
+  public RespValue readAll(List<Bytes> keys) {
     return RespValue.array(keys.stream().map(key -> run.read(run.key(key))
         .filter(root -> root.type() == ValueType.STRING).map(root -> RespValue.bulk(run.counted(root.value())))
         .orElse(RespValue.NIL)).toList());
@@ -108,7 +108,7 @@ public record Strings(CommandRun run) {
     return returnsOld ? old.map(RespValue::bulk).orElse(RespValue.NIL) : RespValue.integer(isDeleted ? 1 : 0);
   }
 
-  public RespValue getAndExpire(StrongCommand.GetEx get) {
+  public RespValue readAndExpire(StrongCommand.GetEx get) {
     var root = run.readString(get.key());
     if (root.isEmpty()) {
       return RespValue.NIL;
