@@ -14,19 +14,21 @@ public final class Budgets {
 
   /** A node that is down or demands a login is not checked. */
   public static void assertZero(List<Integer> ports) {
-    for (int port : ports) {
-      Eventually.that("all budgets of the node at port " + port + " are zero", LIMIT, () -> {
-        var held = held(port);
-        if (!held.isEmpty()) {
-          throw new IllegalStateException(held.toString());
-        }
-        return true;
-      });
-    }
+    ports.forEach(port -> assertZero("127.0.0.1", port));
   }
 
-  private static List<String> held(int port) {
-    try (var socket = RespSocket.connect("127.0.0.1", port, ANSWER_MILLIS)) {
+  static void assertZero(String host, int port) {
+    Eventually.that("all budgets of the node at " + host + ":" + port + " are zero", LIMIT, () -> {
+      var held = held(host, port);
+      if (!held.isEmpty()) {
+        throw new IllegalStateException(held.toString());
+      }
+      return true;
+    });
+  }
+
+  private static List<String> held(String host, int port) {
+    try (var socket = RespSocket.connect(host, port, ANSWER_MILLIS)) {
       return String.valueOf(socket.call("INFO", "memory")).lines()
           .filter(line -> line.matches("torc_(held|waiting)_\\w+:.*") && !line.endsWith(":0")).toList();
     } catch (UncheckedIOException silent) {

@@ -195,7 +195,12 @@ public final class NetworkedCluster implements AutoCloseable {
 
   @Override
   public void close() {
-    processes.forEach(process -> process.destroyForcibly().onExit().join());
-    network.close();
+    try {
+      IntStream.range(0, processes.size()).filter(this::isRunning)
+          .forEach(node -> Budgets.assertZero(network.address(node), PORT));
+    } finally {
+      processes.forEach(process -> process.destroyForcibly().onExit().join());
+      network.close();
+    }
   }
 }

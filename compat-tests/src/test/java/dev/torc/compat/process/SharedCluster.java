@@ -1,5 +1,6 @@
 package dev.torc.compat.process;
 
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
@@ -7,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * Three nodes for all tests that leave them as they were. The first test that needs them starts them, and they are
  * stopped after the last.
  */
-public final class SharedCluster implements BeforeAllCallback {
+public final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
   private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace.create(SharedCluster.class);
   /** None of these tests is about time, and other tests use the machine too. */
   private static final String[] PATIENCE = {"request.timeout=10s", "client.unread-timeout=10m"};
@@ -19,6 +20,13 @@ public final class SharedCluster implements BeforeAllCallback {
       cluster = Cluster.start("shared", 3, PATIENCE);
       return (AutoCloseable) cluster::close;
     });
+  }
+
+  @Override
+  public void afterAll(ExtensionContext context) {
+    if (cluster != null) {
+      Budgets.assertZero(cluster.ports());
+    }
   }
 
   public static Cluster get() {
