@@ -3,6 +3,8 @@
 <configuration>
   <include resource="logback-${torc.log.format:-text}.xml"/>
   <logger name="io.netty" level="WARN"/>
+  <!-- Vert.x closes a connection that arrives while a port has no event loop, as it opens or closes. That is no fault. -->
+  <logger name="io.netty.bootstrap.ServerBootstrap" level="ERROR"/>
   <root level="${torc.log.level:-info}">
     <appender-ref ref="OUT"/>
   </root>

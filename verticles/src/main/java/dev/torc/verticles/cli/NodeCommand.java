@@ -125,15 +125,15 @@ class NodeCommand implements Callable<Integer> {
     // The logger reads its level when it is created.
     var log = LoggerFactory.getLogger(NodeCommand.class);
     warnings.forEach(log::warn);
-    var memory = config.memorySum(JavaMemory.directBytes());
-    log.info(memory.line());
-    memory.warnings().forEach(log::warn);
     PortCheck.of(config).inUse().ifPresent(line -> {
       throw new StartException(line);
     });
     if (recover) {
       setAside(config);
     }
+    var memory = config.memorySum(JavaMemory.directBytes());
+    log.info(memory.line());
+    memory.warnings().forEach(log::warn);
     var stopped = new CountDownLatch(1);
     RunningNode node = start(config);
     JavaMemory.collectBeforeGrowing();
