@@ -51,4 +51,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- .ci/run runs the tests of this module in a process of their own, beside the tests of real nodes. -->
+      <id>simulation-apart</id>
+      <properties>
+        <skipTests>true</skipTests>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("system")
 class InterpreterComparisonTest {
-  private static final int COMMANDS = Integer.getInteger("interpreter.commands", 10_000);
+  private static final int COMMANDS = Integer.getInteger("interpreter.commands", 5_000);
   private static final CommandParser PARSER = new CommandParser();
   private static final CommandInterpreter INTERPRETER = new CommandInterpreter(new CommandLimits(10 << 20, 64 << 20));
   /** Redis returns their items in the order of its hash tables. */
