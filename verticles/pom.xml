@@ -127,7 +127,7 @@
         <configuration>
           <forkCount>3</forkCount>
           <systemPropertyVariables>
-            <tests.fork>${surefire.forkNumber}</tests.fork>
+            <tests.fork>$${surefire.forkNumber}</tests.fork>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -11,9 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys with the same names in several databases of three nodes. */
+@Tag("system")
 class DatabasesTest {
   private static final int KEYS = 60;
   private static final List<Integer> DATABASES = List.of(0, 1, 15);

@@ -20,8 +20,11 @@ import java.util.concurrent.locks.LockSupport;
 
 /** A cluster of one node in this process, on ports that were free. */
 public final class OneNode implements AutoCloseable {
-  /** Each process of tests has its own ports, so that none takes a port that another has just found free. */
-  private static final int PORTS = 2_000;
+  /**
+   * Each process of tests has its own ports, so that none takes a port that another has just found free. The ports
+   * 1,000 and 2,000 above them belong to no other process.
+   */
+  private static final int PORTS = 250;
   private static final int FIRST_PORT = 24_000 + PORTS * Integer.getInteger("tests.fork", 0);
   private static final long PATIENCE_SECONDS = 60;
   private static final long RELEASE_SECONDS = 20;

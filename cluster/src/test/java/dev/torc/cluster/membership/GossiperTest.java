@@ -20,6 +20,7 @@ import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -220,6 +221,7 @@ class GossiperTest {
 
   @ParameterizedTest
   @ValueSource(ints = {10, 30, 100})
+  @Tag("system")
   void theyAgreeInRoundsThatGrowAsTheLogarithm(int nodes) {
     GossipNet net = new GossipNet(nodes + 1, GossipConfig.of("c", nodes));
     net.loss = 0.05;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,6 +60,7 @@ class PolicyGossipTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 30, 100})
+  @Tag("system")
   void aChangeReachesAllInRoundsThatGrowAsTheLogarithmThoughAFifthIsLost(int nodes) {
     var net = GossipNet.formed(nodes, nodes, 60_000);
     net.loss = 0.2;

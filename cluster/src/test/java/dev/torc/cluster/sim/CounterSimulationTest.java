@@ -6,9 +6,11 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.workload.CounterWorkload;
 import java.util.ArrayList;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code -Dsim.seeds=N} runs N seeds, and {@code -Dsim.seed=N} runs one seed and prints its trace. */
+@Tag("system")
 class CounterSimulationTest {
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -13,6 +14,7 @@ class ReplayTest {
   private static final String TIME_AND_NODE = "^ *\\d+ (\\d+ )?";
 
   @Test
+  @Tag("system")
   void theLegendNamesEachFormThatALineOfATraceHas() {
     var signs = new TreeSet<String>();
     for (long seed = 1; seed <= 5; seed++) {

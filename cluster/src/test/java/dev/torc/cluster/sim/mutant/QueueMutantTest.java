@@ -8,9 +8,11 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.workload.QueueWorkload;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The simulation of queues finds what loses an item, gives it twice, or changes the order. */
+@Tag("system")
 class QueueMutantTest {
   private static final long MOST_SEEDS = 300;
 
