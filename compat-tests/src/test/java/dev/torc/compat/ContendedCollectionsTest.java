@@ -10,11 +10,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients of all nodes change one collection at the same time. */
 @ExtendWith(SharedCluster.class)
+@Tag("system")
 class ContendedCollectionsTest {
   private static final int NODES = 3;
   private static final int ROUNDS = 40;
