@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.engine.config.Boot;
 import dev.torc.engine.database.Database;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -26,6 +25,8 @@ class KillTest {
   private Path directory;
   @TempDir
   private Path temporary;
+  @TempDir
+  private Path output;
 
   @Test
   void aKilledProcessLosesNoAcknowledgedWriteAndItsActorsGoOn() throws Exception {
@@ -55,7 +56,7 @@ class KillTest {
         "-Djava.io.tmpdir=" + forLibrary, "-cp",
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
         WritingProcess.class.getName(), directory.toString())
-        .redirectError(new File(directory.toFile().getParentFile(), "stderr-of-the-killed")).start();
+        .redirectError(output.resolve("stderr").toFile()).start();
     var acknowledged = new LinkedHashMap<String, Long>();
     try (var lines = new BufferedReader(
         new InputStreamReader(process.getInputStream(), StandardCharsets.US_ASCII))) {

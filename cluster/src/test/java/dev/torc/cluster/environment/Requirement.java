@@ -17,6 +17,9 @@ public final class Requirement {
   /** @param missing what is missing and how to get it, as in "no nft; install it (Debian: apt install nftables)" */
   public static void check(boolean met, String missing) {
     Assertions.assertFalse(IS_JDK_ONLY, "this test needs more than a JDK, so it needs @Tag(\"system\")");
+    if (!met && !CI) {
+      System.err.println("*** SKIPPED: " + missing + " ***");
+    }
     check(met, missing, CI);
   }
 
@@ -27,7 +30,6 @@ public final class Requirement {
     if (ci) {
       Assertions.fail(missing + ". With CI=true no test may be skipped.");
     }
-    System.err.println("*** SKIPPED: " + missing + " ***");
     Assumptions.abort(missing);
   }
 }
