@@ -17,8 +17,8 @@
 
   <modules>
     <module>protocol</module>
-    <module>commands</module>
     <module>script</module>
+    <module>commands</module>
     <module>cluster</module>
     <module>engine</module>
     <module>verticles</module>

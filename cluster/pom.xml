@@ -19,6 +19,10 @@
       <groupId>dev.torc</groupId>
       <artifactId>torc-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -14,5 +14,9 @@
       <groupId>dev.torc</groupId>
       <artifactId>torc-protocol</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-script</artifactId>
+    </dependency>
   </dependencies>
 </project>
