@@ -41,7 +41,8 @@ class CommandInterpreterTest {
     assertThat(model.ask("HLEN h")).isEqualTo("1");
     model.nowMillis += 10;
     assertThat(model.ask("KEYS *")).isEmpty();
-    assertThat(model.events()).containsExactly("hexpired", "del");
+    assertThat(model.ask("EXISTS h")).isEqualTo("0");
+    assertThat(model.events()).containsExactly("hexpired", "del", "keymiss");
     assertThat(model.ask("SETNX h 1")).isEqualTo("1");
   }
 

@@ -9,8 +9,9 @@ import java.util.stream.Stream;
  * The keys of all databases, as one command after another sees them. Each write is visible to the next call.
  *
  * <p>
- * A keyspace does not hide what has expired, check types, or remove a collection that has become empty. A method may
- * throw an exception of its own, for example for a key that must be fetched first. The exception ends the command.
+ * A keyspace does not hide what has expired, check types, or remove a collection that has become empty. Each method may
+ * throw {@link Unavailable}. It may also guess that a key is absent and go on. Such a run is discarded and repeated, so a
+ * run must have no effect but its result.
  */
 public interface Keyspace {
   /**
@@ -29,12 +30,34 @@ public interface Keyspace {
   /** Removes the key with its elements. */
   void remove(KeyName key);
 
-  /** @param count about how many names to return */
-  Page<Bytes> keys(int database, long cursor, int count);
+  /** As {@link #remove}, but a store writes a tombstone also if the key is absent. */
+  void removeForGood(KeyName key);
+
+  /** A number that changes with every write to the key or its elements. */
+  long fingerprint(KeyName key);
+
+  /**
+   * Lists the keys that have not expired at this time. They do not count as read.
+   *
+   * @param count about how many names to return
+   */
+  Page<Bytes> keys(int database, long cursor, int count, long nowMillis);
 
   long size(int database);
 
   void flush(int database);
+
+  /** Marks the present state. The mark is valid until the request ends, or is rolled back to an earlier one. */
+  int savepoint();
+
+  /** Takes back the writes since the savepoint. They no longer count as written. */
+  void rollBack(int savepoint);
+
+  /** The size of what the current request has written. */
+  long writtenBytes();
+
+  /** The number of keys and elements that the current request has written. */
+  long writtenRecords();
 
   // ---- The key of each method below is a collection that exists.
 
@@ -57,14 +80,17 @@ public interface Keyspace {
    */
   Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped);
 
-  /** The number of elements of a sorted set or a list before this position. */
-  int rank(KeyName key, SortPosition position);
+  /** The number of elements of a sorted set or a list from one position to before a later one. */
+  int countBetween(KeyName key, SortPosition from, SortPosition to);
 
   /** The names of the fields of a hash that expire at this time or earlier. */
   List<Bytes> expired(KeyName key, long nowMillis);
 
-  /** A name for a new item of a list, between those of two neighbours. An end of the list has no neighbour. */
-  Bytes nameBetween(KeyName key, Optional<Bytes> left, Optional<Bytes> right);
+  /** A name for a new item of a list, between those of two neighbours. */
+  Bytes nameBetween(KeyName key, Bytes left, Bytes right);
+
+  /** A name for a new item at one end of a list, which may be empty. */
+  Bytes nameAtEnd(KeyName key, boolean isRight);
 
   /** A number for a new field, above those of all other fields of the hash. */
   long nextNumber(KeyName key);

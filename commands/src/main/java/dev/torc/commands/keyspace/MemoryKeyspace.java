@@ -2,8 +2,11 @@ package dev.torc.commands.keyspace;
 
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -19,7 +22,18 @@ public final class MemoryKeyspace implements Keyspace {
   private static final Bytes FIRST_ITEM = BigEndian.of(Long.MIN_VALUE);
 
   private final Map<Integer, HashOrder<Stored>> databases = new TreeMap<>();
+  /** The number of the last write of each key, also of a removed one. */
+  private final Map<KeyName, Long> lastWrites = new LinkedHashMap<>();
+  /** Empty until the request takes its first savepoint. */
+  private final List<Undo> undos = new ArrayList<>();
+  private boolean hasSavepoint;
   private long lastNumber;
+  private long writtenBytes;
+  private long writtenRecords;
+
+  private interface Undo {
+    void apply();
+  }
 
   private static final class Stored {
     private Root root;
@@ -29,6 +43,23 @@ public final class MemoryKeyspace implements Keyspace {
 
     private Stored(Root root) {
       this.root = root;
+    }
+
+    /** Returns the element that had this name. */
+    private Optional<KeyElement> set(Bytes name, Optional<KeyElement> element) {
+      var old = byName.remove(name);
+      old.ifPresent(it -> {
+        inOrder.remove(it.position());
+        byExpiry.remove(expiry(it));
+      });
+      element.ifPresent(it -> {
+        byName.put(name, it);
+        inOrder.put(it.position(), it);
+        if (it.expiresAtMillis() != Root.NEVER) {
+          byExpiry.add(expiry(it));
+        }
+      });
+      return old;
     }
   }
 
@@ -51,18 +82,91 @@ public final class MemoryKeyspace implements Keyspace {
 
   @Override
   public void put(KeyName key, Root root) {
-    find(key).ifPresentOrElse(stored -> stored.root = root,
-        () -> database(key.database()).put(key.name(), new Stored(root)));
+    var stored = find(key).orElse(null);
+    if (stored == null) {
+      database(key.database()).put(key.name(), new Stored(root));
+      onWritten(key, root.value().size(), () -> database(key.database()).remove(key.name()));
+    } else {
+      var old = stored.root;
+      stored.root = root;
+      onWritten(key, root.value().size(), () -> stored.root = old);
+    }
   }
 
   @Override
   public void remove(KeyName key) {
-    database(key.database()).remove(key.name());
+    database(key.database()).remove(key.name())
+        .ifPresent(old -> onWritten(key, 0, () -> database(key.database()).put(key.name(), old)));
   }
 
   @Override
-  public Page<Bytes> keys(int database, long cursor, int count) {
-    return database(database).page(cursor, count, (name, stored) -> name);
+  public void removeForGood(KeyName key) {
+    remove(key);
+  }
+
+  @Override
+  public long fingerprint(KeyName key) {
+    return lastWrites.getOrDefault(key, 0L);
+  }
+
+  private void onWritten(KeyName key, long size, Undo undo) {
+    long bytes = key.name().size() + size;
+    long lastWrite = fingerprint(key);
+    lastWrites.put(key, ++lastNumber);
+    writtenBytes += bytes;
+    writtenRecords++;
+    if (hasSavepoint) {
+      undos.add(() -> {
+        undo.apply();
+        lastWrites.put(key, lastWrite);
+        writtenBytes -= bytes;
+        writtenRecords--;
+      });
+    }
+  }
+
+  /** Drops the savepoints, and counts the writes from 0. */
+  public void beginRequest() {
+    undos.clear();
+    hasSavepoint = false;
+    writtenBytes = 0;
+    writtenRecords = 0;
+  }
+
+  @Override
+  public int savepoint() {
+    hasSavepoint = true;
+    return undos.size();
+  }
+
+  @Override
+  public void rollBack(int savepoint) {
+    while (undos.size() > savepoint) {
+      undos.removeLast().apply();
+    }
+  }
+
+  @Override
+  public long writtenBytes() {
+    return writtenBytes;
+  }
+
+  @Override
+  public long writtenRecords() {
+    return writtenRecords;
+  }
+
+  @Override
+  public Page<Bytes> keys(int database, long cursor, int count, long nowMillis) {
+    var page = database(database).page(cursor, count, (name, stored) -> new KeyName(database, name));
+    return new Page<>(page.items().stream().filter(key -> isLive(key, nowMillis)).map(KeyName::name).toList(),
+        page.next());
+  }
+
+  private boolean isLive(KeyName key, long nowMillis) {
+    var root = stored(key).root;
+    return (root.expiresAtMillis() == Root.NEVER || root.expiresAtMillis() > nowMillis)
+        && (root.type() != ValueType.HASH || expired(key, nowMillis).size() < count(key));
   }
 
   @Override
@@ -72,7 +176,8 @@ public final class MemoryKeyspace implements Keyspace {
 
   @Override
   public void flush(int database) {
-    databases.remove(database);
+    database(database).page(0, Integer.MAX_VALUE, (name, stored) -> new KeyName(database, name)).items()
+        .forEach(this::remove);
   }
 
   @Override
@@ -87,22 +192,16 @@ public final class MemoryKeyspace implements Keyspace {
 
   @Override
   public void putElement(KeyName key, KeyElement element) {
-    removeElement(key, element.name());
     var stored = stored(key);
-    stored.byName.put(element.name(), element);
-    stored.inOrder.put(element.position(), element);
-    if (element.expiresAtMillis() != Root.NEVER) {
-      stored.byExpiry.add(expiry(element));
-    }
+    var old = stored.set(element.name(), Optional.of(element));
+    onWritten(key, (long) element.name().size() + element.value().size(), () -> stored.set(element.name(), old));
   }
 
   @Override
   public void removeElement(KeyName key, Bytes name) {
     var stored = stored(key);
-    stored.byName.remove(name).ifPresent(element -> {
-      stored.inOrder.remove(element.position());
-      stored.byExpiry.remove(expiry(element));
-    });
+    var old = stored.set(name, Optional.empty());
+    onWritten(key, name.size(), () -> stored.set(name, old));
   }
 
   private static SortPosition expiry(KeyElement element) {
@@ -124,8 +223,8 @@ public final class MemoryKeyspace implements Keyspace {
   }
 
   @Override
-  public int rank(KeyName key, SortPosition position) {
-    return stored(key).inOrder.headMap(position).size();
+  public int countBetween(KeyName key, SortPosition from, SortPosition to) {
+    return stored(key).inOrder.subMap(from, to).size();
   }
 
   @Override
@@ -136,15 +235,17 @@ public final class MemoryKeyspace implements Keyspace {
 
   /** A name is a number: 8 bytes for its whole part, and a fraction for an item that was inserted between two. */
   @Override
-  public Bytes nameBetween(KeyName key, Optional<Bytes> left, Optional<Bytes> right) {
-    if (left.isPresent() && right.isPresent()) {
-      return middle(left.get(), right.get());
+  public Bytes nameAtEnd(KeyName key, boolean isRight) {
+    var items = stored(key).inOrder;
+    if (items.isEmpty()) {
+      return FIRST_ITEM;
     }
-    return left.or(() -> right).map(name -> BigEndian.read(name.slice(0, Long.BYTES)) + (left.isPresent() ? 1 : -1))
-        .map(BigEndian::of).orElse(FIRST_ITEM);
+    var neighbour = isRight ? items.lastKey() : items.firstKey();
+    return BigEndian.of(BigEndian.read(neighbour.name().slice(0, Long.BYTES)) + (isRight ? 1 : -1));
   }
 
-  private static Bytes middle(Bytes left, Bytes right) {
+  @Override
+  public Bytes nameBetween(KeyName key, Bytes left, Bytes right) {
     int size = Math.max(left.size(), right.size()) + 1;
     var middle = new BigInteger(1, Arrays.copyOf(left.array(), size))
         .add(new BigInteger(1, Arrays.copyOf(right.array(), size))).shiftRight(1);

@@ -46,7 +46,7 @@ public final class CommandRun {
   }
 
   public List<KeyspaceEvent> events() {
-    return List.copyOf(events);
+    return events;
   }
 
   /** The key of this name in the selected database. */
@@ -119,9 +119,14 @@ public final class CommandRun {
 
   /** Replaces the key, whatever it holds. */
   public void replace(KeyName key, Root root) {
-    if (find(key).isEmpty()) {
+    replace(key, find(key), root);
+  }
+
+  /** @param old what {@link #find} has returned */
+  public void replace(KeyName key, Optional<Root> old, Root root) {
+    if (old.isEmpty()) {
       events.add(new KeyspaceEvent('n', "new", key));
-    } else {
+    } else if (old.get().type() != ValueType.STRING || root.type() != ValueType.STRING) {
       keyspace.remove(key);
     }
     keyspace.put(key, root);

@@ -90,6 +90,17 @@ public final class OpenCollection {
     return removed;
   }
 
+  /** As {@link #removeAll}, for elements that the command has just read. */
+  public int removeFound(List<KeyElement> elements, String event) {
+    for (var element : elements) {
+      keyspace.removeElement(key, element.name());
+    }
+    if (!elements.isEmpty()) {
+      onChanged(event);
+    }
+    return elements.size();
+  }
+
   /** Adds new elements. Items and fields get their places in this key, in the given order. */
   public void addAll(List<KeyElement> elements) {
     for (var element : elements) {
@@ -223,7 +234,7 @@ public final class OpenCollection {
 
   /** The first elements at one end. */
   public List<KeyElement> atEnd(boolean isDescending, long count) {
-    return fromEnd(isDescending, 0).limit(count).map(run::counted).toList();
+    return count() == 0 ? List.of() : fromEnd(isDescending, 0).limit(Math.min(count, count())).map(run::counted).toList();
   }
 
   /** The elements with ranks from the first number to before the second one. It skips from the nearer end. */
@@ -237,20 +248,23 @@ public final class OpenCollection {
     return isDescending ? found.reversed() : found;
   }
 
-  public int rank(SortPosition position) {
-    return exists ? keyspace.rank(key, position) : 0;
+  /** The number of elements from one position to before the other. */
+  public int countBetween(SortPosition from, SortPosition to) {
+    return exists ? new RangeCount(keyspace, key).between(from, to) : 0;
   }
 
   public void push(ListCommand.Side side, Bytes value) {
-    boolean isRight = side == ListCommand.Side.RIGHT;
-    insert(isRight ? SortPosition.END : SortPosition.FIRST, value);
+    createIfAbsent();
+    put(KeyElement.item(keyspace.nameAtEnd(key, side == ListCommand.Side.RIGHT), value));
   }
 
-  /** Adds an item to a list, behind all that are before this position. */
+  /** Adds an item to a list that exists, behind all that are before this position. */
   public void insert(SortPosition position, Bytes value) {
-    createIfAbsent();
     var left = inOrder(position, true, 0).findFirst().map(KeyElement::name);
     var right = inOrder(position, false, 0).findFirst().map(KeyElement::name);
-    put(KeyElement.item(keyspace.nameBetween(key, left, right), value));
+    var name = left.isPresent() && right.isPresent()
+        ? keyspace.nameBetween(key, left.get(), right.get())
+        : keyspace.nameAtEnd(key, right.isEmpty());
+    put(KeyElement.item(name, value));
   }
 }

@@ -65,7 +65,10 @@ public record Hashes(CommandRun run) {
   }
 
   private static RespValue set(OpenCollection hash, HashCommand.Set set) {
-    long added = set.fields().stream().filter(field -> hash.putField(field.name(), field.value(), Root.NEVER)).count();
+    int added = 0;
+    for (var field : set.fields()) {
+      added += hash.putField(field.name(), field.value(), Root.NEVER) ? 1 : 0;
+    }
     hash.emit("hset");
     return set.returnsCount() ? RespValue.integer(added) : RespValue.OK;
   }

@@ -61,14 +61,14 @@ public record KeyListings(CommandRun run) {
 
   /** The keys of a page that match and have not expired. */
   private Keyspace.Page<Bytes> page(long cursor, int count, Optional<Glob> pattern, Optional<String> type) {
-    var page = run.keyspace().keys(run.input().database(), cursor, count);
+    var page = run.keyspace().keys(run.input().database(), cursor, count, run.input().nowMillis());
     var matcher = new GlobMatcher();
     var names = matcher.filter(pattern, page.items(), name -> name);
     if (matcher.isExhausted() && GlobMatcher.error() instanceof RespValue.Error error) {
       throw new CommandError(error.text());
     }
-    return new Keyspace.Page<>(names.stream().filter(name -> run.find(run.key(name))
-        .filter(root -> type.isEmpty() || type.get().equals(root.type().word())).isPresent()).toList(), page.next());
+    return new Keyspace.Page<>(names.stream().filter(name -> type.isEmpty() || run.find(run.key(name))
+        .filter(root -> type.get().equals(root.type().word())).isPresent()).toList(), page.next());
   }
 
   private RespValue flush(boolean isEveryDatabase) {

@@ -37,8 +37,7 @@ public record Lists(CommandRun run) {
       case ListCommand.Trim trim -> trim(trim);
       case ListCommand.Rem rem -> {
         var list = open(rem.key());
-        var names = search(list, rem.search()).stream().map(match -> match.item.name()).toList();
-        yield RespValue.integer(list.removeAll(names, "lrem"));
+        yield RespValue.integer(list.removeFound(search(list, rem.search()).stream().map(Match::item).toList(), "lrem"));
       }
       case ListCommand.Pop pop -> {
         boolean existed = open(pop.key()).exists();
@@ -71,6 +70,9 @@ public record Lists(CommandRun run) {
   private List<Match> search(OpenCollection list, PositionSearch search) {
     boolean isFromRight = search.rank() < 0;
     int count = list.count();
+    if (count == 0) {
+      return List.of();
+    }
     long wanted = search.count() == 0 ? count : search.count();
     long skipped = Math.abs(search.rank()) - 1;
     var items = list.fromEnd(isFromRight, 0).limit(search.longest() == 0 ? count : search.longest()).iterator();
@@ -145,7 +147,7 @@ public record Lists(CommandRun run) {
   private List<Bytes> pop(Bytes key, ListCommand.Side side, long count) {
     var list = open(key);
     var items = list.atEnd(side == ListCommand.Side.RIGHT, count);
-    list.removeAll(Sets.names(items), event(side, "pop"));
+    list.removeFound(items, event(side, "pop"));
     return items.stream().map(KeyElement::value).toList();
   }
 
@@ -159,7 +161,7 @@ public record Lists(CommandRun run) {
     var item = source.atEnd(move.from() == ListCommand.Side.RIGHT, 1).getFirst();
     destination.push(move.to(), item.value());
     destination.emit(event(move.to(), "push"));
-    source.removeAll(List.of(item.name()), event(move.from(), "pop"));
+    source.removeFound(List.of(item), event(move.from(), "pop"));
     return RespValue.bulk(item.value());
   }
 }

@@ -37,7 +37,7 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
 
   int count(MemberRange range) {
     var span = span(range);
-    return Math.max(0, set.rank(span.to) - set.rank(span.from));
+    return set.countBetween(span.from, span.to);
   }
 
   private Span span(MemberRange range) {

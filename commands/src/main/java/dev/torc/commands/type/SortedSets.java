@@ -1,6 +1,7 @@
 package dev.torc.commands.type;
 
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
@@ -75,13 +76,14 @@ public record SortedSets(CommandRun run) {
   }
 
   private static OptionalDouble score(OpenCollection set, Bytes member) {
-    return set.find(member).stream().mapToDouble(it -> it.asScored().score()).findFirst();
+    var found = set.find(member);
+    return found.isPresent() ? OptionalDouble.of(found.get().asScored().score()) : OptionalDouble.empty();
   }
 
   private RespValue rank(SortedSetCommand.Rank rank) {
     var set = view(rank.key());
     return set.find(rank.member()).map(member -> {
-      int before = set.rank(member.position());
+      int before = set.countBetween(SortPosition.FIRST, member.position());
       return rank.reply(rank.isReversed() ? set.count() - 1 - before : before, member.asScored().score());
     }).orElse(rank.absent());
   }
@@ -169,7 +171,7 @@ public record SortedSets(CommandRun run) {
   private RespValue removeRange(SortedSetCommand.RemRange rem) {
     var set = open(rem.key());
     var members = new ScoreRanges(run, set).select(new Selection(rem.range(), false));
-    return RespValue.integer(set.removeAll(Sets.names(members), switch (rem.range()) {
+    return RespValue.integer(set.removeFound(members, switch (rem.range()) {
       case MemberRange.ByIndex ranks -> "zremrangebyrank";
       case MemberRange.ByScore scores -> "zremrangebyscore";
       case MemberRange.ByLex names -> "zremrangebylex";
@@ -184,7 +186,7 @@ public record SortedSets(CommandRun run) {
     var set = open(key);
     boolean isMax = end == SortedSetCommand.End.MAX;
     var members = set.atEnd(isMax, count);
-    set.removeAll(Sets.names(members), isMax ? "zpopmax" : "zpopmin");
+    set.removeFound(members, isMax ? "zpopmax" : "zpopmin");
     return scored(members);
   }
 }

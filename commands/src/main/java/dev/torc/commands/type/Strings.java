@@ -49,8 +49,8 @@ public record Strings(CommandRun run) {
 
   public RespValue set(Bytes name, Bytes value, Expiry expiry) {
     var key = run.key(name);
-    long expiresAtMillis = run.expiresAtMillis(expiry, expiryOf(run.find(key)));
-    run.replace(key, Root.string(value, expiresAtMillis));
+    var old = run.find(key);
+    run.replace(key, old, Root.string(value, run.expiresAtMillis(expiry, expiryOf(old))));
     run.emit(ValueType.STRING, "set", key);
     if (expiry instanceof Expiry.At || expiry instanceof Expiry.In) {
       run.emit("expire", key);
@@ -178,7 +178,7 @@ public record Strings(CommandRun run) {
   }
 
   private void change(Bytes key, Optional<Root> old, Bytes value, String event) {
-    run.replace(run.key(key), Root.string(value, expiryOf(old)));
+    run.replace(run.key(key), old, Root.string(value, expiryOf(old)));
     run.emit(ValueType.STRING, event, run.key(key));
   }
 }
