@@ -6,7 +6,7 @@
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 torc=$here/../torc
 declare -A port=([redis]=$base [torc1]=$((base + 1)) [torc3]=$((base + 2)) [kvrocks]=$((base + 6))
-  [former1]=$((base + 7)) [former3]=$((base + 8)))
+  [former1]=$((base + 7)) [former3]=$((base + 8)) [torc5]=$((base + 11)) [etcd]=$((base + 16)))
 declare -A pids=()
 
 for tool in redis-server redis-benchmark redis-cli; do
@@ -18,17 +18,15 @@ done
 
 work=$(mktemp -d "${TMPDIR:-/tmp}/torc-bench.XXXXXX")
 clean() {
-  local server
-  for server in torc1 torc3 former1 former3; do
+  local server pid
+  for server in torc1 torc3 torc5 former1 former3; do
     if [[ -d $work/$server ]]; then
       "$torc" down --data "$work/$server" >/dev/null || true
     fi
   done
-  for server in redis kvrocks; do
-    if [[ -n ${pids[$server]:-} ]]; then
-      kill "${pids[$server]}" || true
-      wait "${pids[$server]}" || true
-    fi
+  for pid in ${pids[redis]:-} ${pids[kvrocks]:-} ${pids[etcd]:-}; do
+    kill "$pid" || true
+    wait "$pid" || true
   done
   rm -rf "$work"
 }
@@ -46,9 +44,58 @@ start_redis() {
 start_kvrocks() {
   mkdir "$work/kvrocks"
   "$kvrocks" --bind 127.0.0.1 --port "${port[kvrocks]}" --dir "$work/kvrocks" --log-dir stdout \
-    >"$work/kvrocks/log" 2>&1 &
+    ${kvrocks_arguments[@]+"${kvrocks_arguments[@]}"} >"$work/kvrocks/log" 2>&1 &
   pids[kvrocks]=$!
   await kvrocks
+}
+
+# Three members. Their client ports follow each other, and so do their peer ports.
+start_etcd() {
+  local i all="" client peer
+  for i in 0 1 2; do
+    all+=${all:+,}n$i=http://127.0.0.1:$((port[etcd] + 3 + i))
+  done
+  for i in 0 1 2; do
+    client=http://127.0.0.1:$((port[etcd] + i)) peer=http://127.0.0.1:$((port[etcd] + 3 + i))
+    "$etcd" --name "n$i" --data-dir "$work/etcd$i" --log-level error --initial-cluster "$all" \
+      --listen-client-urls "$client" --advertise-client-urls "$client" \
+      --listen-peer-urls "$peer" --initial-advertise-peer-urls "$peer" >"$work/etcd$i.log" 2>&1 &
+    pids[etcd]+=" $!"
+  done
+  for _ in {1..100}; do
+    node "$here/etcd-puts.js" "${port[etcd]}" 1 1 1 >/dev/null 2>&1 && return
+    sleep 0.2
+  done
+  echo "$name: etcd did not start: $(tail -n 1 "$work/etcd0.log")" >&2
+  exit 1
+}
+
+# Takes a server out of the comparison if its program is missing.
+optional() { # server program
+  local server kept=()
+  for server in "${servers[@]}"; do
+    if [[ $server == "$1" ]] && ! command -v "$2" >/dev/null; then
+      echo "$name: no $2 in the PATH, so $1 is left out (conda-forge has it)" >&2
+    else
+      kept+=("$server")
+    fi
+  done
+  servers=("${kept[@]}")
+}
+
+# The clients for Node.js are those of the tests, unless NODE_PATH names others.
+need_node_clients() {
+  export NODE_PATH=${NODE_PATH:-$here/../../compat-tests/src/test/programs/node_modules}
+  node -e "require('ioredis'), require('bull')" 2>/dev/null || {
+    echo "$name: no ioredis or Bull (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)" >&2
+    exit 1
+  }
+}
+
+# Prints the client ports of all nodes of a server, with commas.
+ports() { # server
+  local nodes=${1##*[a-z]}
+  seq -s , "${port[$1]}" $((port[$1] + ${nodes:-1} - 1))
 }
 
 await() { # server
@@ -85,11 +132,11 @@ start_servers() {
     case $server in
       redis) start_redis ;;
       kvrocks) start_kvrocks ;;
-      torc1) start_torc torc1 1 ;;
-      torc3) start_torc torc3 3 ;;
+      etcd) start_etcd ;;
+      torc[135]) start_torc "$server" "${server#torc}" ;;
       former[13]) start_torc "$server" "${server#former}" "${FORMER:?must name another checkout of Torc}/deploy/torc" ;;
       *)
-        echo "$name: SERVERS = $server is not allowed; allowed: redis, kvrocks, torc1, torc3, former1, former3" >&2
+        echo "$name: SERVERS = $server is not allowed; allowed: redis, kvrocks, etcd, torc1, torc3, torc5, former1, former3" >&2
         exit 1
         ;;
     esac
