@@ -242,6 +242,7 @@ public final class Bundles {
       case StoreAnswer.Held held -> held.record().valueBytes();
       case StoreAnswer.HeldPage held -> held.record().valueBytes();
       case StoreAnswer.HeldPageSum held -> held.record().valueBytes();
+      case StoreAnswer.Seen seen -> seen.record().valueBytes() + seen.survey().valueBytes();
       case StoreAnswer.HeldRange held -> held.record().valueBytes() + held.others().valueBytes();
       case StoreAnswer.Stored stored -> stored.record().valueBytes();
       case StoreAnswer.Page page -> page.keys().stream().mapToLong(key -> key.bytes().size()).sum();

@@ -1,7 +1,9 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
@@ -51,6 +53,7 @@ public sealed interface Selected {
   /**
    * Some of the elements in the order of their collection ({@link Element#order}), and how many there are. The answer
    * contains a {@link Survey}. It leaves out the elements in {@code apart}, whose records the answer contains instead.
+   * For a hash, a {@link StoreStep.Look} lists the fields that expire, in the order of {@link #orderOfField}.
    *
    * @param from the order of the first element, included; empty for the begin of the collection
    * @param to the order behind the last element; empty for the end of the collection
@@ -66,7 +69,7 @@ public sealed interface Selected {
       if (type == ValueType.STRING || skipped < 0 || limit < 0) {
         throw new IllegalArgumentException(limit + " elements of " + type + " behind " + skipped);
       }
-      if (!isOrdered(type) && (from.isPresent() || to.isPresent() || skipped > 0 || limit > 0)) {
+      if (type == ValueType.SET && (from.isPresent() || to.isPresent() || skipped > 0 || limit > 0)) {
         throw new IllegalArgumentException("a " + type.word() + " has no order");
       }
     }
@@ -74,6 +77,24 @@ public sealed interface Selected {
     /** How many elements a collection has. */
     public static Range count(ValueType type) {
       return new Range(type, Optional.empty(), Optional.empty(), false, 0, 0, List.of());
+    }
+
+    /** Where a field that expires is in a range of its hash. */
+    public static Bytes orderOfField(long expiresAtMillis, Bytes name) {
+      var order = new byte[Long.BYTES + name.size()];
+      BigEndian.put(expiresAtMillis, order, 0);
+      System.arraycopy(name.array(), 0, order, Long.BYTES, name.size());
+      return Bytes.of(order);
+    }
+
+    /** Where an element with this value is; empty for a field that does not expire. */
+    public Optional<Bytes> order(Bytes name, Content value) {
+      if (type != ValueType.HASH) {
+        return Optional.of(Element.order(type, name, value.value()));
+      }
+      return value.expiresAtMillis() == Content.NEVER
+          ? Optional.empty()
+          : Optional.of(orderOfField(value.expiresAtMillis(), name));
     }
 
     public static boolean isOrdered(ValueType type) {

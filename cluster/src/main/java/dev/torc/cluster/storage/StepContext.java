@@ -12,7 +12,7 @@ public interface StepContext {
   /** The actor under which this replica stamps writes of the slot. It is created when it is first used. */
   long actor(int slot);
 
-  /** A new actor, never 0. The caller must store it, because the store does not. */
+  /** A new actor, never 0 or that of the batches. The caller must store it, because the store does not. */
   long freshActor();
 
   /**

@@ -9,7 +9,7 @@ import java.util.List;
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, StoreAnswer.HeldUnsettled,
-    StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
+    StoreAnswer.Seen, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Moved, AcceptorAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
 
@@ -44,6 +44,19 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * @param others what the replica holds of all other elements
    */
   record HeldRange(StoredRecord record, Survey others) implements StoreAnswer {}
+
+  /**
+   * Answers a {@link StoreStep.Look}.
+   *
+   * @param record with the elements that were asked for by id, also absent ones, or with the live elements of a page
+   * @param lastPlace where a page ends; otherwise {@link Key#LAST_PLACE}
+   * @param survey of a range, without sum and changed ids; otherwise {@link Survey#NONE}
+   */
+  record Seen(StoredRecord record, Summary summary, int lastPlace, Survey survey) implements StoreAnswer {
+    public Seen(StoredRecord record, Summary summary) {
+      this(record, summary, Key.LAST_PLACE, Survey.NONE);
+    }
+  }
 
   /**
    * Answers a fetch if the record may lack the write of a transaction that has happened.
@@ -167,15 +180,15 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   /**
    * The latest sibling before a step. With it, a delete can report whether there was a value, without a read.
    *
-   * @param hlc 0 if there was none
+   * @param rank 0 if there was none
    * @param isUnseen whether there was a collection or a count that the write does not delete, because its coordinator
    *   had not seen it. Then the write is made again
    */
-  record Before(long hlc, long actor, boolean isLive, boolean isUnseen) {
+  record Before(long rank, long actor, boolean isLive, boolean isUnseen) {
     public static final Before NOTHING = new Before(0, 0, false);
 
-    public Before(long hlc, long actor, boolean isLive) {
-      this(hlc, actor, isLive, false);
+    public Before(long rank, long actor, boolean isLive) {
+      this(rank, actor, isLive, false);
     }
 
     static Before of(StoredRecord record, long wallMillis) {
@@ -191,8 +204,8 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
       if (record.siblings().isEmpty() || !incoming.elements().isEmpty()) {
         return NOTHING;
       }
-      var latest = record.siblings().getLast();
-      return new Before(latest.dot().hlc(), latest.dot().actor(), record.isLive(wallMillis),
+      var latest = record.ranked().getLast();
+      return new Before(latest.rank(), latest.dot().actor(), record.isLive(wallMillis),
           hasUnseen(record, incoming));
     }
 
@@ -215,12 +228,12 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     }
 
     public boolean isLaterThan(Dot write) {
-      return new Dot(actor, hlc).compareTo(write) > 0;
+      return new Dot(actor, rank).compareTo(write) > 0;
     }
 
     public Before or(Before other) {
-      var later = new Dot(actor, hlc).compareTo(new Dot(other.actor, other.hlc)) >= 0 ? this : other;
-      return isUnseen == other.isUnseen ? later : new Before(later.hlc, later.actor, later.isLive, true);
+      var later = new Dot(actor, rank).compareTo(new Dot(other.actor, other.rank)) >= 0 ? this : other;
+      return isUnseen == other.isUnseen ? later : new Before(later.rank, later.actor, later.isLive, true);
     }
   }
 }

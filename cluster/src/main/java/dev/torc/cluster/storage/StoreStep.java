@@ -28,8 +28,8 @@ import java.util.function.Function;
  * the same code. A step on a key reads, decides and writes atomically.
  */
 public sealed interface StoreStep
-    permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Scan, StoreStep.Count,
-    StoreStep.Leftovers, EpochStep, AcceptorStep, HintStep, SlotStep, ReapStep, TreeStep {
+    permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.Scan,
+    StoreStep.Count, StoreStep.Leftovers, EpochStep, AcceptorStep, HintStep, SlotStep, ReapStep, TreeStep {
 
   /** Whether the answer waits until everything so far is on disk, whatever the store's setting for syncs. */
   default boolean isSynced() {
@@ -152,6 +152,13 @@ public sealed interface StoreStep
 
   /** Reads a record with a survey of its elements. Answered with {@link StoreAnswer.HeldRange}. */
   record FetchRange(Key key, Selected.Range range) implements StoreStep {}
+
+  /**
+   * Reads a record with its {@link Summary} and some of its elements, all of one state. Answered with
+   * {@link StoreAnswer.Seen}, or with {@link StoreAnswer.Cause#COUNTING} while the collection has no summary yet. Each
+   * further step then counts more of it.
+   */
+  record Look(Key key, Selected selected) implements StoreStep {}
 
   /**
    * A new write. Only this step creates a dot. The dot is above every HLC that the write supersedes or follows: those
@@ -413,6 +420,36 @@ public sealed interface StoreStep
     @Override
     public boolean storesValue() {
       return !ReapStep.isDeleted(incoming);
+    }
+
+    @Override
+    public long valueBytes() {
+      return incoming.valueBytes();
+    }
+  }
+
+  /**
+   * Merges the writes of a committed batch into a node's own store. A nearly full disk does not refuse it, because the
+   * replica has voted for the batch.
+   */
+  record Commit(Key key, StoredRecord incoming) implements OnKey {
+    private static final StoreAnswer MERGED = new StoreAnswer.Merged(Before.NOTHING);
+
+    @Override
+    public List<Bytes> elements() {
+      return ids(incoming.elements(), Element::id);
+    }
+
+    @Override
+    public boolean isEnough(StoredRecord outline) {
+      return new Merge(key, incoming).isEnough(outline);
+    }
+
+    @Override
+    public Applied apply(StoredRecord current, StepContext at) {
+      at.clock().fold(incoming.version().greatestHlc(), at.now());
+      var merged = current.merge(incoming);
+      return new Applied(merged.equals(current) ? current : merged, MERGED);
     }
 
     @Override

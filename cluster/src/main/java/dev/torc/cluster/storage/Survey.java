@@ -22,6 +22,9 @@ import java.util.Optional;
  */
 public record Survey(boolean isCounted, long sum, long count, List<Element> listed, Optional<Bytes> next,
     List<Bytes> changed) {
+  /** In the answer to a {@link StoreStep.Look} that asks for no range. */
+  public static final Survey NONE = new Survey(true, 0, 0, List.of(), Optional.empty(), List.of());
+
   public Survey {
     listed = List.copyOf(listed);
     changed = List.copyOf(changed);

@@ -85,8 +85,8 @@ final class CountedSiblings {
       return text;
     }
     return isPresent()
-        ? new Sibling(valid.getLast().dot(), Content.of(counter, expiresAtMillis))
-        : new Sibling(siblings.getLast().dot(), Content.TOMBSTONE);
+        ? valid.getLast().with(Content.of(counter, expiresAtMillis))
+        : siblings.getLast().with(Content.TOMBSTONE);
   }
 
   private boolean isPresent() { return !valid.isEmpty() && counter.isPresent(); }

@@ -8,6 +8,11 @@ package dev.torc.cluster.version;
  * @param hlc a reading of {@link dev.torc.cluster.time.HybridClock}, greater than 0
  */
 public record Dot(long actor, long hlc) implements Comparable<Dot> {
+  /**
+   * The actor of all batches. The batches of a key are serial, so they can share one. It is the least actor, and no
+   * replica draws it.
+   */
+  public static final long BATCHES = 1;
 
   @Override
   public int compareTo(Dot other) {

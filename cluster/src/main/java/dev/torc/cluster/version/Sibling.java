@@ -1,7 +1,29 @@
 package dev.torc.cluster.version;
 
-/** One of the concurrent contents of a key, with the dot of its write. */
-public record Sibling(Dot dot, Content content) {
+/**
+ * One of the concurrent contents of a key, with the dot of its write.
+ *
+ * @param rank decides which sibling of a key is the latest. A plain write has the HLC of its dot, and a value of a
+ *   batch inherits the rank of the value that it replaces. For a field of a hash it is the place in the order of
+ *   creation
+ */
+public record Sibling(Dot dot, Content content, long rank) {
+  public Sibling(Dot dot, Content content) {
+    this(dot, content, dot.hlc());
+  }
+
+  /** The same write with another content. */
+  public Sibling with(Content other) {
+    return new Sibling(dot, other, rank);
+  }
+
+  /** Compares ranks. At equal ranks a plain write follows a batch, because {@link Dot#BATCHES} is the least actor. */
+  public static int byRank(Sibling one, Sibling other) {
+    int order = Long.compareUnsigned(one.rank, other.rank);
+    order = order != 0 ? order : Long.compareUnsigned(one.dot.actor(), other.dot.actor());
+    return order != 0 ? order : one.dot.compareTo(other.dot);
+  }
+
   /**
    * Whether readers see this value of an element.
    *
@@ -14,7 +36,7 @@ public record Sibling(Dot dot, Content content) {
   /** The dot comes first, because it nearly always decides. The compiler's own method begins with the content. */
   @Override
   public boolean equals(Object other) {
-    return other instanceof Sibling that && dot.equals(that.dot) && content.equals(that.content);
+    return other instanceof Sibling that && dot.equals(that.dot) && rank == that.rank && content.equals(that.content);
   }
 
   @Override

@@ -17,7 +17,7 @@ import java.util.OptionalLong;
  * because HLC readings have gaps.
  *
  * @param version covers the dots of all siblings
- * @param siblings sorted by dot, the latest last, no dot twice
+ * @param siblings sorted by dot, no dot twice
  * @param elements of a collection: those that a request concerns, sorted by id. They travel with the record of their
  *   key, and a store keeps each of them as a record of its own
  */
@@ -82,7 +82,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    */
   public StoredRecord outline() {
     var only = siblings.getFirst();
-    return new StoredRecord(version, List.of(new Sibling(only.dot(),
+    return new StoredRecord(version, List.of(only.with(
         new Content(only.content().isTombstone(), Bytes.EMPTY, only.content().expiresAtMillis()))));
   }
 
@@ -91,9 +91,30 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return new StoredRecord(version.with(dot), siblings, elements);
   }
 
-  /** The sibling with the greatest dot, a value or a tombstone. */
+  /** The sibling with the greatest rank, a value or a tombstone. */
   public Optional<Sibling> latest() {
-    return siblings.isEmpty() ? Optional.empty() : Optional.of(siblings.getLast());
+    return siblings.isEmpty() ? Optional.empty() : Optional.of(ranked().getLast());
+  }
+
+  /** The siblings in the order of their ranks, the latest last. */
+  public List<Sibling> ranked() {
+    return siblings.size() < 2 ? siblings : siblings.stream().sorted(Sibling::byRank).toList();
+  }
+
+  /** The sibling that decides what clients see, also if it has expired or is a tombstone. */
+  public Optional<Sibling> shown() {
+    return visible(0);
+  }
+
+  /** This record, which has one sibling, with another rank. */
+  public StoredRecord withRank(long rank) {
+    if (siblings.size() != 1) {
+      throw new IllegalStateException("a rank for " + siblings.size() + " siblings");
+    }
+    var only = siblings.getFirst();
+    return only.rank() == rank
+        ? this
+        : new StoredRecord(version, List.of(new Sibling(only.dot(), only.content(), rank)), elements);
   }
 
   /** The latest sibling if it is a value that has not expired. */
@@ -122,16 +143,16 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     }
     var string = hasCounts
         ? Optional.of(counted(wallMillis).value())
-        : siblings.stream().filter(it -> !it.content().isCollection()).reduce((older, newer) -> newer);
+        : siblings.stream().filter(it -> !it.content().isCollection()).max(Sibling::byRank);
     if (string.isPresent() && !string.get().content().isTombstone()) {
       return string;
     }
-    var first = siblings.stream().filter(it -> it.content().isCollection()).reduce(StoredRecord::first).get();
+    var first = ranked().stream().filter(it -> it.content().isCollection()).reduce(StoredRecord::first).get();
     var content = first.content();
     for (var sibling : siblings) {
       content = content.join(sibling.content());
     }
-    return Optional.of(new Sibling(first.dot(), content));
+    return Optional.of(first.with(content));
   }
 
   /**
@@ -200,7 +221,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   /** The record of a collection's key, which also knows these strong writes of elements. */
   public StoredRecord knowing(VersionVector strong) {
     return new StoredRecord(version,
-        siblings.stream().map(it -> new Sibling(it.dot(), it.content().knowing(strong))).toList(), elements);
+        siblings.stream().map(it -> it.with(it.content().knowing(strong))).toList(), elements);
   }
 
   /** Whether the key has a value that is no collection of this type. */
@@ -430,7 +451,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   public StoredRecord latestOnly() {
     return siblings.size() < 2 || hasCollection() || hasCounts()
         ? this
-        : new StoredRecord(version, List.of(siblings.getLast()), elements);
+        : new StoredRecord(version, List.of(ranked().getLast()), elements);
   }
 
   /**
@@ -449,7 +470,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
           ? counted.isExpired(sibling)
           : !sibling.content().isTombstone() && hasExpired(sibling.content(), wallMillis);
       any |= expired;
-      collapsed.add(expired ? new Sibling(sibling.dot(), sibling.content().collapsed(version)) : sibling);
+      collapsed.add(expired ? sibling.with(sibling.content().collapsed(version)) : sibling);
     }
     return any ? new StoredRecord(version, collapsed, elements) : this;
   }
@@ -458,7 +479,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   public StoredRecord withoutForgotten(VersionVector deleted, long hlc) {
     return siblings.stream().anyMatch(it -> it.isForgotten(deleted, hlc))
         ? new StoredRecord(version, siblings.stream().map(it -> it.isForgotten(deleted, hlc)
-            ? new Sibling(it.dot(), it.content().collapsed(version))
+            ? it.with(it.content().collapsed(version))
             : it).toList(), elements)
         : this;
   }
@@ -469,7 +490,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
       return this;
     }
     return new StoredRecord(version, siblings.stream().map(it -> !it.content().isTombstone() && deleted.covers(it.dot())
-        ? new Sibling(it.dot(), it.content().collapsed(version))
+        ? it.with(it.content().collapsed(version))
         : it).toList(), elements);
   }
 
@@ -483,10 +504,10 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /** When the latest value expired; empty if it has not, or is a tombstone. */
   public OptionalLong expiredAt(long wallMillis) {
-    return siblings.isEmpty() || siblings.getLast().content().isTombstone()
-        || !siblings.getLast().content().isExpired(wallMillis)
-            ? OptionalLong.empty()
-            : OptionalLong.of(siblings.getLast().content().expiresAtMillis());
+    var content = latest().map(Sibling::content).orElse(Content.TOMBSTONE);
+    return content.isTombstone() || !content.isExpired(wallMillis)
+        ? OptionalLong.empty()
+        : OptionalLong.of(content.expiresAtMillis());
   }
 
   /** What this replica has seen up to the HLC, and which of these writes nothing has superseded. */
@@ -525,7 +546,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   private static Sibling sameWrite(Sibling mine, Sibling theirs) {
     if (mine.content().collection() != CollectionState.NOTHING && theirs.content().isTombstone()
         && mine.content().isTombstone()) {
-      return new Sibling(mine.dot(), mine.content().join(theirs.content()));
+      return mine.with(mine.content().join(theirs.content()));
     }
     return theirs.content().isTombstone() ? theirs : mine;
   }

@@ -25,9 +25,12 @@ import java.util.List;
  * vector  = count { actor (8) hlc (8) } …            actors ascending
  *
  * sibling = flags (1) index of the actor in the vector [hlc (8)] [expiry ms] [state] [counter] [value, length first]
+ *           [rank]
  *           flags: 1 tombstone, 2 has an expiry, 4 the hlc is not the vector's own, 8 (from format 2 on) the vector has
  *           no entry for the actor, which stands in place of its index, 16 (from format 2 on) has a state, 32 (from
- *           format 2 on) has a counter
+ *           format 2 on) has a counter, 64 (from format 3 on) has a rank that is not its hlc
+ *
+ * rank    = the hlc minus the rank, zigzag
  *
  * state   = type (1) vector vector ms               what the value says of the elements of its key
  * counter = see {@link CounterCodec}                 a count has no value of its own
@@ -45,6 +48,7 @@ public final class RecordCodec {
   private static final int UNLISTED = 8;
   private static final int HAS_STATE = 16;
   private static final int HAS_COUNTER = 32;
+  private static final int HAS_RANK = 64;
   /** A flag beside the type of a collection. */
   private static final int HAS_ORIGIN = 64;
   private static final ValueType[] TYPES = ValueType.values();
@@ -160,25 +164,35 @@ public final class RecordCodec {
   }
 
   private static void writeSibling(Sibling sibling, VersionVector version, ByteWriter out) {
-    int index = version.indexOf(sibling.dot().actor());
+    var dot = sibling.dot();
+    int index = version.indexOf(dot.actor());
+    long below = dot.hlc() - sibling.rank();
+    int flags = flags(sibling.content()) | (below != 0 ? HAS_RANK : 0);
     if (index < 0) {
-      out.u8(flags(sibling.content()) | UNLISTED).i64(sibling.dot().actor()).i64(sibling.dot().hlc());
-      writeBody(sibling.content(), out);
-      return;
-    }
-    boolean older = version.hlcAt(index) != sibling.dot().hlc();
-    out.u8(flags(sibling.content()) | (older ? OLDER : 0)).varint(index);
-    if (older) {
-      out.i64(sibling.dot().hlc());
+      out.u8(flags | UNLISTED).i64(dot.actor()).i64(dot.hlc());
+    } else if (version.hlcAt(index) != dot.hlc()) {
+      out.u8(flags | OLDER).varint(index).i64(dot.hlc());
+    } else {
+      out.u8(flags).varint(index);
     }
     writeBody(sibling.content(), out);
+    if (below != 0) {
+      out.varint(below << 1 ^ below >> 63);
+    }
   }
 
   private static Sibling readSibling(VersionVector version, ByteReader in) {
-    int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER);
-    if ((flags & UNLISTED) != 0) {
-      return new Sibling(readUnlisted(flags, version, in), readBody(flags, in));
+    int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK);
+    var dot = (flags & UNLISTED) != 0 ? readUnlisted(flags, version, in) : readListed(flags, version, in);
+    var content = readBody(flags, in);
+    long zigzag = (flags & HAS_RANK) != 0 ? in.varint() : 0;
+    if ((flags & HAS_RANK) != 0 && zigzag == 0) {
+      throw new MalformedException("a rank that is the sibling's hlc");
     }
+    return new Sibling(dot, content, dot.hlc() - (zigzag >>> 1 ^ -(zigzag & 1)));
+  }
+
+  private static Dot readListed(int flags, VersionVector version, ByteReader in) {
     long index = in.varint();
     if (index < 0 || index >= version.size()) {
       throw new MalformedException("a sibling of an actor outside the version vector");
@@ -188,7 +202,7 @@ public final class RecordCodec {
     if (hlc <= 0 || hlc == own && (flags & OLDER) != 0) {
       throw new MalformedException("a sibling's hlc of " + hlc);
     }
-    return new Sibling(new Dot(version.actorAt((int) index), hlc), readBody(flags, in));
+    return new Dot(version.actorAt((int) index), hlc);
   }
 
   /** The dot of a sibling that only the baseline covers. */

@@ -52,6 +52,8 @@ final class StepCodec {
   private static final int FETCH_ELEMENTS = 26;
   private static final int FETCH_PAGE = 27;
   private static final int FETCH_RANGE = 28;
+  /** From format 3 on. */
+  private static final int LOOK = 29;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -72,6 +74,8 @@ final class StepCodec {
   private static final int HELD_PAGE = 25;
   private static final int HELD_RANGE = 26;
   private static final int HELD_PAGE_SUM = 27;
+  /** From format 3 on. */
+  private static final int SEEN = 28;
 
   private static final int LIVE = 1;
   /** From format 2 on. */
@@ -90,6 +94,7 @@ final class StepCodec {
       case StoreStep.FetchPage fetch -> out.u8(FETCH_PAGE).key(fetch.key()).u8(fetch.page().type().ordinal())
           .varint(fetch.page().fromPlace()).varint(fetch.page().limit()).varint(fetch.mostSent());
       case StoreStep.FetchRange fetch -> SurveyCodec.write(fetch.range(), out.u8(FETCH_RANGE).key(fetch.key()));
+      case StoreStep.Look look -> SurveyCodec.write(look.selected(), out.u8(LOOK).key(look.key()));
       case StoreStep.Merge merge -> {
         out.u8(MERGE).key(merge.key());
         RecordCodec.write(merge.incoming(), out);
@@ -112,6 +117,7 @@ final class StepCodec {
       case HintStep hint -> HintCodec.write(hint, out.u8(HINT));
       case SlotStep slot -> SlotCodec.write(slot, out.u8(ON_SLOT));
       case EpochStep it -> write(it.step(), out.u8(AT_EPOCH).i64(it.epoch()));
+      case StoreStep.Commit commit -> throw new IllegalArgumentException("a commit is for a node's own store");
       case StoreStep.Put put -> throw new IllegalArgumentException("a put is for a node's own store");
     }
   }
@@ -124,6 +130,7 @@ final class StepCodec {
       case FETCH_ELEMENTS -> new StoreStep.Fetch(in.key(), in.intVarint(), in.bool(), readIds(in));
       case FETCH_PAGE -> new StoreStep.FetchPage(in.key(), readPage(in), in.intVarint());
       case FETCH_RANGE -> new StoreStep.FetchRange(in.key(), SurveyCodec.readRange(in));
+      case LOOK -> new StoreStep.Look(in.key(), SurveyCodec.readSelected(in));
       case MERGE -> new StoreStep.Merge(in.key(), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
       case SCAN_IN -> readScan(readDatabase(in), in);
@@ -172,7 +179,7 @@ final class StepCodec {
     }
   }
 
-  private static Selected.Page readPage(ByteReader in) {
+  static Selected.Page readPage(ByteReader in) {
     try {
       return new Selected.Page(in.oneOf(ValueType.values()), in.intVarint(), in.intVarint());
     } catch (IllegalArgumentException outside) {
@@ -210,9 +217,10 @@ final class StepCodec {
         LockCodec.write(held.unsettled(), out.u8(HELD_UNSETTLED));
         write(held.content(), out);
       }
+      case StoreAnswer.Seen seen -> SurveyCodec.write(seen, out.u8(SEEN));
       case StoreAnswer.Merged merged -> {
         var before = merged.before();
-        out.u8(MERGED).i64(before.hlc()).i64(before.actor())
+        out.u8(MERGED).i64(before.rank()).i64(before.actor())
             .u8((before.isLive() ? LIVE : 0) | (before.isUnseen() ? UNSEEN : 0)
                 | (merged.counts().isEmpty() ? 0 : WITH_COUNTS));
         if (!merged.counts().isEmpty()) {
@@ -254,6 +262,7 @@ final class StepCodec {
       }
       case HELD_PAGE_SUM -> new StoreAnswer.HeldPageSum(RecordCodec.read(in), in.intVarint(), in.i64());
       case HELD_RANGE -> new StoreAnswer.HeldRange(RecordCodec.read(in), SurveyCodec.readSurvey(in));
+      case SEEN -> SurveyCodec.readSeen(in);
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(readKeys(in), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());

@@ -1,6 +1,9 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.Summary;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
@@ -8,9 +11,62 @@ import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Optional;
 
-/** The binary form of range reads, and of what replicas answer about the elements of a collection. */
+/** The binary form of selections of elements, and of what replicas answer about the elements of a collection. */
 final class SurveyCodec {
+  private static final int IDS = 0;
+  private static final int PAGE = 1;
+  private static final int RANGE = 2;
+
+  private static final int HAS_SUMMARY = 1;
+  private static final int HAS_PLACE = 2;
+  private static final int HAS_SURVEY = 4;
+
   private SurveyCodec() {}
+
+  static void write(Selected selected, ByteWriter out) {
+    switch (selected) {
+      case Selected.Ids ids -> StepCodec.writeIds(ids.ids(), out.u8(IDS));
+      case Selected.Page page -> out.u8(PAGE).u8(page.type().ordinal()).varint(page.fromPlace()).varint(page.limit());
+      case Selected.Range range -> write(range, out.u8(RANGE));
+    }
+  }
+
+  static Selected readSelected(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case IDS -> new Selected.Ids(StepCodec.readIds(in));
+      case PAGE -> StepCodec.readPage(in);
+      case RANGE -> readRange(in);
+      default -> throw new MalformedException("a selection of kind " + kind);
+    };
+  }
+
+  static void write(StoreAnswer.Seen seen, ByteWriter out) {
+    var summary = seen.summary();
+    int flags = (summary.equals(Summary.NONE) ? 0 : HAS_SUMMARY) | (seen.lastPlace() == Key.LAST_PLACE ? 0 : HAS_PLACE)
+        | (seen.survey().equals(Survey.NONE) ? 0 : HAS_SURVEY);
+    RecordCodec.write(seen.record(), out.u8(flags));
+    if ((flags & HAS_SUMMARY) != 0) {
+      out.varint(summary.count()).i64(summary.checksum()).i64(summary.nextExpiryMillis());
+    }
+    if ((flags & HAS_PLACE) != 0) {
+      out.varint(seen.lastPlace());
+    }
+    if ((flags & HAS_SURVEY) != 0) {
+      write(seen.survey(), out);
+    }
+  }
+
+  static StoreAnswer.Seen readSeen(ByteReader in) {
+    int flags = in.u8();
+    if ((flags & ~(HAS_SUMMARY | HAS_PLACE | HAS_SURVEY)) != 0) {
+      throw new MalformedException("flags of " + flags);
+    }
+    return new StoreAnswer.Seen(RecordCodec.read(in),
+        (flags & HAS_SUMMARY) != 0 ? new Summary(in.varint(), in.i64(), in.i64()) : Summary.NONE,
+        (flags & HAS_PLACE) != 0 ? in.intVarint() : Key.LAST_PLACE,
+        (flags & HAS_SURVEY) != 0 ? readSurvey(in) : Survey.NONE);
+  }
 
   static void write(Selected.Range range, ByteWriter out) {
     out.u8(range.type().ordinal());

@@ -12,6 +12,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -193,6 +195,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case StoreStep.OnKey onKey -> apply(onKey);
             case StoreStep.FetchPage page -> StoreAnswer.HeldUnsettled.of(fetched(page), unsettled(page.key()));
             case StoreStep.FetchRange range -> StoreAnswer.HeldUnsettled.of(fetched(range), unsettled(range.key()));
+            case StoreStep.Look look -> StoreAnswer.CatchingUp.unless(look.key().slot(), this, seen(look));
             case AcceptorStep acceptor -> judge(acceptor);
             case HintStep.ReportMissed report -> trees.onMissed();
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
@@ -326,16 +329,57 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
         .filter(key -> key.isElement() && key.collection().equals(collection));
   }
 
+  /** The summary of a key, made from all its elements. */
+  public Summary summary(Key key) {
+    var type = Summary.typeOf(held(key));
+    var deleted = held(key).deleted(0);
+    var summary = Summary.NONE;
+    for (var element : type == ValueType.STRING ? List.<Element>of() : elements(key, type, List.of())) {
+      summary = summary.changing(element.id(), StoredRecord.EMPTY, element.record(), deleted);
+    }
+    return summary;
+  }
+
+  private List<Element> elements(Key collection, ValueType type, List<Bytes> apart) {
+    return elements(collection).map(key -> new Element(key.elementId(), held(key)))
+        .filter(it -> it.id().at(0) == type.ordinal() && !apart.contains(it.id())).toList();
+  }
+
+  private StoreAnswer.Seen seen(StoreStep.Look look) {
+    var key = look.key();
+    var deleted = held(key).deleted(0);
+    return switch (look.selected()) {
+      case Selected.Ids ids -> new StoreAnswer.Seen(with(key, ids.ids()), summary(key));
+      case Selected.Page page -> {
+        var found = page(key, page, it -> it.live(deleted, 0).isPresent());
+        yield new StoreAnswer.Seen(found.record(), summary(key), found.lastPlace(), Survey.NONE);
+      }
+      case Selected.Range range -> new StoreAnswer.Seen(with(key, range.apart()), summary(key), Key.LAST_PLACE,
+          new MemorySurvey(key, range, deleted, elements(key, range.type(), range.apart()), 0).survey(List.of())
+              .withSum(0));
+    };
+  }
+
+  private StoredRecord with(Key key, List<Bytes> ids) {
+    return Parts.together(held(key), ids, id -> held(key.element(id)));
+  }
+
   private StoreAnswer fetched(StoreStep.FetchPage fetch) {
     var deleted = held(fetch.key()).deleted(0);
+    var found = page(fetch.key(), fetch.page(), it -> !deleted.covers(it.record().version()));
+    return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this,
+        fetch.answer(held(fetch.key()), found.record().elements(), found.lastPlace()));
+  }
+
+  private StoreAnswer.HeldPage page(Key collection, Selected.Page page, Predicate<Element> isListed) {
     var found = new ArrayList<Element>();
     int lastPlace = Key.LAST_PLACE;
     int last = -1;
     long bytes = 0;
-    for (var key : elements(fetch.key()).filter(it -> fetch.page().includes(it.elementId()))
-        .filter(it -> !deleted.covers(held(it).version())).toList()) {
+    for (var key : elements(collection).filter(it -> page.includes(it.elementId()))
+        .filter(it -> isListed.test(new Element(it.elementId(), held(it)))).toList()) {
       int place = Key.place(key.elementId());
-      if (place != last && (found.size() >= fetch.page().limit() || bytes >= Selected.Page.MAX_BYTES)) {
+      if (place != last && (found.size() >= page.limit() || bytes >= Selected.Page.MAX_BYTES)) {
         lastPlace = last;
         break;
       }
@@ -344,17 +388,15 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
       found.add(new Element(key.elementId(), held(key)));
     }
     found.sort(Comparator.comparing(Element::id));
-    return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this,
-        fetch.answer(held(fetch.key()), found, lastPlace));
+    return new StoreAnswer.HeldPage(held(collection).withElements(found), lastPlace);
   }
 
   private StoreAnswer fetched(StoreStep.FetchRange fetch) {
     var own = held(fetch.key());
-    var apart = Parts.together(own, fetch.range().apart(), id -> held(fetch.key().element(id)));
-    var others = elements(fetch.key()).map(key -> new Element(key.elementId(), held(key)))
-        .filter(it -> it.id().at(0) == fetch.range().type().ordinal() && !fetch.range().apart().contains(it.id()));
+    var apart = with(fetch.key(), fetch.range().apart());
+    var others = elements(fetch.key(), fetch.range().type(), fetch.range().apart());
     return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this, new StoreAnswer.HeldRange(apart,
-        new MemorySurvey(fetch.key(), fetch.range(), own.deleted(0), others.toList(), now.wallMillis())
+        new MemorySurvey(fetch.key(), fetch.range(), own.deleted(0), others, now.wallMillis())
             .survey(recent.of(fetch.key(), fetch.range().type(), fetch.range().apart(), now.steadyMillis()))));
   }
 

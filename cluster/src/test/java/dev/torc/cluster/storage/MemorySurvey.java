@@ -27,7 +27,7 @@ record MemorySurvey(Key collection, Selected.Range range, VersionVector deleted,
   private Survey listed(long sum, List<Bytes> changed) {
     var ordered = new TreeMap<Bytes, Element>();
     for (var element : others) {
-      element.live(deleted, wallMillis).map(it -> Element.order(range.type(), element.name(), it.content().value()))
+      element.live(deleted, wallMillis).flatMap(it -> range.order(element.name(), it.content()))
           .filter(range::includes).ifPresent(order -> ordered.put(order, element));
     }
     long passed = 0;

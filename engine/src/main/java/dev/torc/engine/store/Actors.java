@@ -1,6 +1,7 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.version.Dot;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
@@ -38,9 +39,7 @@ final class Actors {
       return inDoubt.computeIfAbsent(slot, unknown -> fresh());
     }
     if (actors[slot] == NONE) {
-      while (actors[slot] == NONE) {
-        actors[slot] = ids.nextLong();
-      }
+      actors[slot] = fresh();
       created.set(slot);
     }
     return actors[slot];
@@ -49,7 +48,7 @@ final class Actors {
   /** A new random actor. */
   long fresh() {
     long id = ids.nextLong();
-    return id == NONE ? fresh() : id;
+    return id == NONE || id == Dot.BATCHES ? fresh() : id;
   }
 
   void forget() {

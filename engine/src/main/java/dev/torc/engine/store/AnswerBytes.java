@@ -61,6 +61,7 @@ final class AnswerBytes {
       case StoreAnswer.HeldUnsettled held -> sizeOf(held.content());
       case AcceptorAnswer.Promised promised -> promised.value().valueBytes() + promised.held().valueBytes();
       case StoreAnswer.HeldPage page -> sizeOf(page.record().elements());
+      case StoreAnswer.Seen seen -> sizeOf(seen.record().elements()) + sizeOf(seen.survey().listed());
       case StoreAnswer.HeldRange range -> sizeOf(range.record().elements()) + sizeOf(range.others().listed());
       default -> 0;
     };

@@ -314,6 +314,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
                 unsettled.find(page.key())));
         case StoreStep.FetchRange range -> answers.add(StoreAnswer.HeldUnsettled
             .of(answered.admit(listings.range(range, collections, tables, this)), unsettled.find(range.key())));
+        case StoreStep.Look look -> answers.add(new Failed(Cause.COUNTING, "the collection has no summary"));
         case HintStep list -> answers.add(listings.hints(list, tables));
         case Scan scan -> answers.add(listings.keys(scan, now, tables));
         case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));

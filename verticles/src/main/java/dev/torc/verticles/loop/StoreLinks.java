@@ -44,6 +44,7 @@ final class StoreLinks {
       case AcceptorStep step -> step.key().slot();
       case HintStep step -> step.slot();
       case StoreStep.FetchPage page -> page.key().slot();
+      case StoreStep.Look look -> look.key().slot();
       case StoreStep.FetchRange range -> range.key().slot();
       case StoreStep.Scan scan -> scan.from().slot();
       case StoreStep.Count count -> 0;

@@ -331,12 +331,12 @@ public final class WriteCoordination extends Coordination {
   /** A quorum has the write, but an older one with a later dot hides it. */
   private void putAbove(EventContext context) {
     phase = Phase.PUTTING_ABOVE;
-    put(newPut(context).above(new StoreStep.Hidden(dot, before.hlc())), context);
+    put(newPut(context).above(new StoreStep.Hidden(dot, before.rank())), context);
   }
 
   /** @param present what the own store holds instead of this write */
   private void onReplaced(StoredRecord present, EventContext context) {
-    if (present.latest().filter(latest -> latest.dot().hlc() > before.hlc()).isPresent()) {
+    if (present.latest().filter(latest -> latest.rank() > before.rank()).isPresent()) {
       replicate(present, context);
     } else {
       phase = Phase.REPLACED;

@@ -122,6 +122,12 @@ public final class CausalOracle {
           history.seen(node).or(history.covered(merge.incoming().version()));
         }
       }
+      case StoreStep.Commit commit -> {
+        if (answer instanceof StoreAnswer.Merged) {
+          commit.incoming().siblings().forEach(sibling -> onStrongWrite(sibling, history));
+          history.seen(node).or(history.covered(commit.incoming().version()));
+        }
+      }
       case StoreStep.Fetch fetch -> {
       }
       case StoreStep.Confirm confirm -> {

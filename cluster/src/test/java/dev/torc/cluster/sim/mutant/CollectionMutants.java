@@ -30,7 +30,7 @@ public final class CollectionMutants {
       var answer = super.perform(store, step, now);
       return answer instanceof StoreAnswer.Merged merged
           ? new StoreAnswer.Merged(
-              new Before(merged.before().hlc(), merged.before().actor(), merged.before().isLive()))
+              new Before(merged.before().rank(), merged.before().actor(), merged.before().isLive()))
           : answer;
     }
   }

@@ -86,7 +86,7 @@ final class ExplainCommand {
    * The latest comes first. Tombstones are included, because this is what the replica holds, not what a read returns.
    */
   private static RespValue siblings(StoredRecord record, long now) {
-    return RespValue.array(record.siblings().reversed().stream().map(sibling -> sibling(sibling, now)).toList());
+    return RespValue.array(record.ranked().reversed().stream().map(sibling -> sibling(sibling, now)).toList());
   }
 
   private static RespValue sibling(Sibling sibling, long now) {

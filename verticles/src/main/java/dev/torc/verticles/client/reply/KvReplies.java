@@ -79,7 +79,7 @@ public final class KvReplies {
     }
     var replies = new ArrayList<RespValue>(record.siblings().size());
     if (record.siblings().stream().anyMatch(sibling -> sibling.content().isLive(now))) {
-      record.siblings().reversed().forEach(sibling -> replies.add(sibling(sibling, now)));
+      record.ranked().reversed().forEach(sibling -> replies.add(sibling(sibling, now)));
     }
     return replies;
   }
