@@ -1,14 +1,12 @@
 package dev.torc.commands;
 
 import dev.torc.commands.keyspace.Keyspace;
-import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.type.AnyKeys;
-import dev.torc.commands.type.Dumps;
 import dev.torc.commands.type.Hashes;
 import dev.torc.commands.type.KeyListings;
 import dev.torc.commands.type.Lists;
@@ -16,7 +14,6 @@ import dev.torc.commands.type.Sets;
 import dev.torc.commands.type.SortedSets;
 import dev.torc.commands.type.Sorts;
 import dev.torc.commands.type.Strings;
-import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
@@ -34,8 +31,11 @@ import java.util.List;
  * if its time were over.
  */
 public record CommandInterpreter(CommandLimits limits) {
-  /** @param events of all classes, in their order. The caller sends those that are switched on, after its commit */
-  public record Executed(RespValue reply, List<KeyspaceEvent> events) {}
+  /**
+   * @param events of all classes, in their order. The caller sends those that are switched on, after its commit
+   * @param isTooLarge whether the reply is the error for a command that needs too much memory
+   */
+  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
   public static boolean executes(Command command) {
@@ -57,18 +57,28 @@ public record CommandInterpreter(CommandLimits limits) {
    * @throws IllegalArgumentException unless the interpreter {@link #executes} the command
    */
   public Executed execute(Command command, Keyspace keyspace, CommandInput input) {
+    return execute(command, new CommandRun(keyspace, input, limits));
+  }
+
+  /** As {@link #execute}, for a blocking command that has waited. It passes over keys that have got another type. */
+  public Executed retry(Command command, Keyspace keyspace, CommandInput input) {
     var run = new CommandRun(keyspace, input, limits);
+    run.passOverOtherTypes();
+    return execute(command, run);
+  }
+
+  private static Executed execute(Command command, CommandRun run) {
     try {
-      return new Executed(reply(command, run), run.events());
+      return new Executed(reply(command, run), run.events(), false);
     } catch (CommandError refused) {
-      return new Executed(RespValue.error(refused.getMessage()), run.events());
+      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit());
     }
   }
 
   private static RespValue reply(Command command, CommandRun run) {
     return switch (command) {
-      case DataCommand data -> data(data, run);
-      case StrongCommand strong -> strong(strong, run);
+      case DataCommand data -> new Strings(run).execute(data);
+      case StrongCommand strong -> new Strings(run).execute(strong);
       case HashCommand hash -> new Hashes(run).execute(hash);
       case SetCommand set -> new Sets(run).execute(set);
       case SortedSetCommand sorted -> new SortedSets(run).execute(sorted);
@@ -79,55 +89,6 @@ public record CommandInterpreter(CommandLimits limits) {
       case Command.Refused refused -> RespValue.error(refused.error());
       case Command.Answered answered -> answered.reply();
       default -> throw notOnKeys(command);
-    };
-  }
-
-  private static RespValue data(DataCommand command, CommandRun run) {
-    var strings = new Strings(run);
-    var keys = new AnyKeys(run);
-    return switch (command) {
-      case DataCommand.Get get -> strings.read(get.key(), RespValue::bulk, RespValue.NIL);
-      case DataCommand.StrLen it -> strings.read(it.key(), value -> RespValue.integer(value.size()), RespValue.ZERO);
-      case DataCommand.GetRange it -> strings.read(it.key(), value -> RespValue.bulk(it.of(value)), RespValue.bulk(""));
-      case DataCommand.Digest it -> strings.read(it.key(), value -> RespValue.bulk(Xxh3.hex(value)), RespValue.NIL);
-      case DataCommand.MGet get -> strings.readAll(get.keys());
-      case DataCommand.Set set -> strings.set(set.key(), set.value(), set.expiry());
-      case DataCommand.MSet set -> strings.setAll(set.entries());
-      case DataCommand.Lcs lcs -> strings.commonSubsequence(lcs);
-      case DataCommand.BitOp operation -> strings.combine(operation);
-      case DataCommand.Del del -> keys.delete(del.keys());
-      case DataCommand.Exists exists -> keys.existing(exists.keys());
-      case DataCommand.Touch touch -> keys.existing(touch.keys());
-      case DataCommand.Ttl ttl -> keys.ttl(ttl);
-      case DataCommand.Type type -> keys.type(type.key());
-      case DataCommand.MemoryUsage usage -> keys.memory(usage.key());
-      case DataCommand.ObjectEncoding encoding -> keys.encoding(encoding.key());
-      case DataCommand.ByExistence query -> query.reply(run.read(run.key(query.key())).map(Root::value));
-      case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());
-      case DataCommand.OfValue query -> query.reply(run.readString(query.key()).map(Root::value));
-    };
-  }
-
-  private static RespValue strong(StrongCommand command, CommandRun run) {
-    var strings = new Strings(run);
-    var keys = new AnyKeys(run);
-    return switch (command) {
-      case StrongCommand.SetIf set -> strings.setIf(set);
-      case StrongCommand.MSetNx set -> strings.setAllIfAbsent(set.entries());
-      case StrongCommand.GetEx get -> strings.readAndExpire(get);
-      case StrongCommand.Remove remove -> strings.remove(remove);
-      case StrongCommand.Add add -> strings.add(add);
-      case StrongCommand.AddDecimal add -> strings.addDecimal(add);
-      case StrongCommand.Append append -> strings.append(append);
-      case StrongCommand.SetRange range -> strings.setRange(range);
-      case StrongCommand.SetBitFields fields -> strings.setBits(fields);
-      case StrongCommand.Restore restore -> new Dumps(run).restore(restore);
-      case StrongCommand.Expire expire -> keys.expire(expire);
-      case StrongCommand.Persist persist -> keys.persist(persist.key());
-      case StrongCommand.Rename rename -> keys.rename(rename);
-      case StrongCommand.Copy copy -> keys.copy(copy);
-      case StrongCommand.Move move -> keys.move(move);
-      case StrongCommand.KvCas swap -> throw notOnKeys(swap);
     };
   }
 

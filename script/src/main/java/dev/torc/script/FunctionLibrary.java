@@ -13,6 +13,7 @@ import dev.torc.script.machine.Closure;
 import dev.torc.script.machine.LuaError;
 import dev.torc.script.machine.Machine;
 import dev.torc.script.value.LuaString;
+import dev.torc.script.value.Sha1;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,7 @@ public final class FunctionLibrary {
 
   private final String name;
   private final Bytes text;
+  private final String sha1;
   private final Prototype code;
   private final List<Function> functions;
 
@@ -36,6 +38,7 @@ public final class FunctionLibrary {
   private FunctionLibrary(String name, Bytes text, Prototype code, List<Function> functions) {
     this.name = name;
     this.text = text;
+    this.sha1 = Sha1.of(text.array());
     this.code = code;
     this.functions = functions;
   }
@@ -94,6 +97,11 @@ public final class FunctionLibrary {
   /** The whole text, with its first line. */
   public Bytes text() {
     return text;
+  }
+
+  /** Of the whole text: 40 hexadecimal digits. */
+  public String sha1() {
+    return sha1;
   }
 
   /** In the order in which they were registered. */

@@ -46,7 +46,8 @@ record Architecture(String root) {
   private static final Map<String, List<List<String>>> ORDER = Map.of(
       "protocol", List.of(List.of(""), List.of("resp"), List.of("value"), List.of("command"), List.of("command.parse"),
           List.of("command.table"), List.of("acl")),
-      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("type"), List.of("")),
+      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("type"), List.of(""),
+          List.of("program")),
       "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
           List.of("")),
       "engine", List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),

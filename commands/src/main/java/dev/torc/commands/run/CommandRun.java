@@ -26,6 +26,7 @@ public final class CommandRun {
   private final CommandLimits limits;
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private long readBytes;
+  private boolean passesOverOtherTypes;
 
   public CommandRun(Keyspace keyspace, CommandInput input, CommandLimits limits) {
     this.keyspace = keyspace;
@@ -97,12 +98,30 @@ public final class CommandRun {
 
   /** A collection for a command that may change it. */
   public OpenCollection open(Bytes name, ValueType type) {
-    return collection(key(name), find(key(name)), type);
+    var key = key(name);
+    return collection(key, find(key), type);
   }
 
   /** As {@link #open}, where Redis sends the event {@code keymiss}. */
   public OpenCollection view(Bytes name, ValueType type) {
-    return collection(key(name), read(key(name)), type);
+    var key = key(name);
+    return collection(key, read(key), type);
+  }
+
+  /** The first of the keys that has elements. */
+  public Optional<Bytes> firstExisting(List<Bytes> names, ValueType type) {
+    for (var name : names) {
+      var root = find(key(name)).filter(it -> !passesOverOtherTypes || it.type() == type);
+      if (ofType(root, type).isPresent()) {
+        return Optional.of(name);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** From now on, another type is no error for {@link #firstExisting}. */
+  public void passOverOtherTypes() {
+    passesOverOtherTypes = true;
   }
 
   /** @param root what {@link #find} has returned */
@@ -190,11 +209,12 @@ public final class CommandRun {
   /** Counts values that the command holds or is about to make. */
   public void count(long values, long bytes) {
     readBytes += EACH_BYTES * values + bytes;
-    if (readBytes > limits.maxReadBytes()) {
-      throw new CommandError(
-          "ERR the command needs " + readBytes + " bytes or more; allowed: " + limits.maxReadBytes());
+    if (isOverLimit()) {
+      throw new CommandError(limits.error());
     }
   }
+
+  public boolean isOverLimit() { return readBytes > limits.maxReadBytes(); }
 
   public Bytes counted(Bytes value) {
     count(1, value.size());

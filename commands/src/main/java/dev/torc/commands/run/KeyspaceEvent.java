@@ -9,6 +9,16 @@ import dev.torc.protocol.collection.ValueType;
  * @param letter its class in {@code notify-keyspace-events}
  */
 public record KeyspaceEvent(char letter, String name, KeyName key) {
+  /** Whether a list or a sorted set may have got elements, so that a blocked client tries again. */
+  public boolean addsElements() {
+    return switch (name) {
+      case "lpush", "rpush", "sortstore", "zadd", "zincr", "zunionstore", "zinterstore", "zdiffstore", "zrangestore",
+          "rename_to", "move_to", "copy_to", "restore" ->
+        true;
+      default -> false;
+    };
+  }
+
   static char letterOf(ValueType type) {
     return switch (type) {
       case STRING -> '$';

@@ -10,6 +10,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
@@ -113,6 +114,7 @@ public record AnyKeys(CommandRun run) {
   public RespValue move(StrongCommand.Move move) {
     var from = run.key(move.key());
     var to = new KeyName(move.database(), move.key());
+    CommandError.unless(KeyspaceCommand.isDatabase(to.database()), Errors.DB_INDEX);
     CommandError.unless(!from.equals(to), Errors.SAME_OBJECT);
     var root = run.find(from);
     if (root.isEmpty() || run.find(to).isPresent()) {
@@ -125,6 +127,7 @@ public record AnyKeys(CommandRun run) {
   public RespValue copy(StrongCommand.Copy copy) {
     var from = run.key(copy.from());
     var to = new KeyName(copy.database().orElse(from.database()), copy.to());
+    CommandError.unless(KeyspaceCommand.isDatabase(to.database()), Errors.DB_INDEX);
     CommandError.unless(!from.equals(to), Errors.SAME_OBJECT);
     var root = run.read(from);
     if (root.isEmpty() || !copy.replace() && run.find(to).isPresent()) {

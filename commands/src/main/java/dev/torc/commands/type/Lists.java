@@ -40,13 +40,14 @@ public record Lists(CommandRun run) {
         yield RespValue.integer(list.removeFound(search(list, rem.search()).stream().map(Match::item).toList(), "lrem"));
       }
       case ListCommand.Pop pop -> {
-        boolean existed = open(pop.key()).exists();
-        yield pop.reply(pop(pop.key(), pop.side(), pop.count().orElse(1)), existed);
+        var list = open(pop.key());
+        boolean existed = list.exists();
+        yield pop.reply(pop(list, pop.side(), pop.count().orElse(1)), existed);
       }
       case ListCommand.MPop pop -> firstExisting(pop.keys())
-          .map(key -> pop.reply(key, pop(key, pop.side(), pop.count()))).orElse(ListCommand.MPop.NOTHING);
+          .map(key -> pop.reply(key, pop(open(key), pop.side(), pop.count()))).orElse(ListCommand.MPop.NOTHING);
       case ListCommand.BlockingPop pop -> firstExisting(pop.keys())
-          .map(key -> pop.reply(key, pop(key, pop.side(), 1).getFirst())).orElse(ListCommand.BlockingPop.NOTHING);
+          .map(key -> pop.reply(key, pop(open(key), pop.side(), 1).getFirst())).orElse(ListCommand.BlockingPop.NOTHING);
       case ListCommand.Move move -> move(move);
     };
   }
@@ -92,15 +93,19 @@ public record Lists(CommandRun run) {
     return position.isArray() ? RespValue.array(found) : found.stream().findFirst().orElse(RespValue.NIL);
   }
 
-  private static String event(ListCommand.Side side, String verb) {
-    return (side == ListCommand.Side.LEFT ? "l" : "r") + verb;
+  private static String pushEvent(ListCommand.Side side) {
+    return side == ListCommand.Side.LEFT ? "lpush" : "rpush";
+  }
+
+  private static String popEvent(ListCommand.Side side) {
+    return side == ListCommand.Side.LEFT ? "lpop" : "rpop";
   }
 
   private RespValue push(ListCommand.Push push) {
     var list = open(push.key());
     if (list.exists() || !push.onlyIfExists()) {
       push.elements().forEach(value -> list.push(push.side(), value));
-      list.emit(event(push.side(), "push"));
+      list.emit(pushEvent(push.side()));
     }
     return RespValue.integer(list.count());
   }
@@ -141,27 +146,26 @@ public record Lists(CommandRun run) {
   }
 
   private Optional<Bytes> firstExisting(List<Bytes> keys) {
-    return keys.stream().filter(key -> open(key).exists()).findFirst();
+    return run.firstExisting(keys, ValueType.LIST);
   }
 
-  private List<Bytes> pop(Bytes key, ListCommand.Side side, long count) {
-    var list = open(key);
+  private static List<Bytes> pop(OpenCollection list, ListCommand.Side side, long count) {
     var items = list.atEnd(side == ListCommand.Side.RIGHT, count);
-    list.removeFound(items, event(side, "pop"));
+    list.removeFound(items, popEvent(side));
     return items.stream().map(KeyElement::value).toList();
   }
 
   /** The push comes first, so a list that moves its only item to itself keeps its expiry. */
   private RespValue move(ListCommand.Move move) {
-    var source = open(move.source());
-    if (!source.exists()) {
+    if (firstExisting(List.of(move.source())).isEmpty()) {
       return move.nothing();
     }
+    var source = open(move.source());
     var destination = open(move.destination());
     var item = source.atEnd(move.from() == ListCommand.Side.RIGHT, 1).getFirst();
     destination.push(move.to(), item.value());
-    destination.emit(event(move.to(), "push"));
-    source.removeFound(List.of(item), event(move.from(), "pop"));
+    destination.emit(pushEvent(move.to()));
+    source.removeFound(List.of(item), popEvent(move.from()));
     return RespValue.bulk(item.value());
   }
 }

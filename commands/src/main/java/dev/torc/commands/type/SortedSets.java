@@ -179,7 +179,7 @@ public record SortedSets(CommandRun run) {
   }
 
   private Optional<Bytes> firstExisting(List<Bytes> keys) {
-    return keys.stream().filter(key -> open(key).exists()).findFirst();
+    return run.firstExisting(keys, ValueType.SORTED_SET);
   }
 
   private List<ScoredMember> pop(Bytes key, SortedSetCommand.End end, long count) {

@@ -4,6 +4,7 @@ import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.DataCommand;
@@ -18,23 +19,70 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Commands on strings and their bits. */
+/** Commands on strings and their bits. It passes those on keys of any type to {@link AnyKeys}. */
 public record Strings(CommandRun run) {
   private static final String LCS_TYPE = "ERR The specified keys must contain string values";
   private static final String DELEX_TYPE = "ERR Key should be of string type if conditions are specified";
 
-  public RespValue read(Bytes key, Function<Bytes, RespValue> present, RespValue absent) {
+  public RespValue execute(DataCommand command) {
+    var keys = new AnyKeys(run);
+    return switch (command) {
+      case DataCommand.Get get -> read(get.key(), RespValue::bulk, RespValue.NIL);
+      case DataCommand.StrLen it -> read(it.key(), value -> RespValue.integer(value.size()), RespValue.ZERO);
+      case DataCommand.GetRange it -> read(it.key(), value -> RespValue.bulk(it.of(value)), RespValue.bulk(""));
+      case DataCommand.Digest it -> read(it.key(), value -> RespValue.bulk(Xxh3.hex(value)), RespValue.NIL);
+      case DataCommand.MGet get -> readAll(get.keys());
+      case DataCommand.Set set -> set(set.key(), set.value(), set.expiry());
+      case DataCommand.MSet set -> setAll(set.entries());
+      case DataCommand.Lcs lcs -> commonSubsequence(lcs);
+      case DataCommand.BitOp operation -> combine(operation);
+      case DataCommand.Del del -> keys.delete(del.keys());
+      case DataCommand.Exists exists -> keys.existing(exists.keys());
+      case DataCommand.Touch touch -> keys.existing(touch.keys());
+      case DataCommand.Ttl ttl -> keys.ttl(ttl);
+      case DataCommand.Type type -> keys.type(type.key());
+      case DataCommand.MemoryUsage usage -> keys.memory(usage.key());
+      case DataCommand.ObjectEncoding encoding -> keys.encoding(encoding.key());
+      case DataCommand.ByExistence query -> query.reply(run.read(run.key(query.key())).map(Root::value));
+      case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());
+      case DataCommand.OfValue query -> query.reply(run.readString(query.key()).map(Root::value));
+    };
+  }
+
+  public RespValue execute(StrongCommand command) {
+    var keys = new AnyKeys(run);
+    return switch (command) {
+      case StrongCommand.SetIf set -> setIf(set);
+      case StrongCommand.MSetNx set -> setAllIfAbsent(set.entries());
+      case StrongCommand.GetEx get -> readAndExpire(get);
+      case StrongCommand.Remove remove -> remove(remove);
+      case StrongCommand.Add add -> add(add);
+      case StrongCommand.AddDecimal add -> addDecimal(add);
+      case StrongCommand.Append append -> append(append);
+      case StrongCommand.SetRange range -> setRange(range);
+      case StrongCommand.SetBitFields fields -> setBits(fields);
+      case StrongCommand.Restore restore -> new Dumps(run).restore(restore);
+      case StrongCommand.Expire expire -> keys.expire(expire);
+      case StrongCommand.Persist persist -> keys.persist(persist.key());
+      case StrongCommand.Rename rename -> keys.rename(rename);
+      case StrongCommand.Copy copy -> keys.copy(copy);
+      case StrongCommand.Move move -> keys.move(move);
+      case StrongCommand.KvCas swap -> throw new IllegalArgumentException("KV.CAS needs the version of its key");
+    };
+  }
+
+  private RespValue read(Bytes key, Function<Bytes, RespValue> present, RespValue absent) {
     return run.readString(key).map(Root::value).map(present).orElse(absent);
   }
 
   /** A key of another type reads as nil. */
-  public RespValue readAll(List<Bytes> keys) {
+  private RespValue readAll(List<Bytes> keys) {
     return RespValue.array(keys.stream().map(key -> run.read(run.key(key))
         .filter(root -> root.type() == ValueType.STRING).map(root -> RespValue.bulk(run.counted(root.value())))
         .orElse(RespValue.NIL)).toList());
   }
 
-  public RespValue commonSubsequence(DataCommand.Lcs lcs) {
+  private RespValue commonSubsequence(DataCommand.Lcs lcs) {
     var roots = lcs.keys().stream().map(key -> run.read(run.key(key))).toList();
     CommandError.unless(roots.stream().flatMap(Optional::stream).allMatch(it -> it.type() == ValueType.STRING),
         LCS_TYPE);
@@ -47,7 +95,7 @@ public record Strings(CommandRun run) {
 
   // ---- writes of the whole value
 
-  public RespValue set(Bytes name, Bytes value, Expiry expiry) {
+  private RespValue set(Bytes name, Bytes value, Expiry expiry) {
     var key = run.key(name);
     var old = run.find(key);
     run.replace(key, old, Root.string(value, run.expiresAtMillis(expiry, expiryOf(old))));
@@ -62,12 +110,12 @@ public record Strings(CommandRun run) {
     return root.map(Root::expiresAtMillis).orElse(Root.NEVER);
   }
 
-  public RespValue setAll(List<DataCommand.Entry> entries) {
+  private RespValue setAll(List<DataCommand.Entry> entries) {
     entries.forEach(entry -> set(entry.key(), entry.value(), Expiry.NONE));
     return RespValue.OK;
   }
 
-  public RespValue setAllIfAbsent(List<DataCommand.Entry> entries) {
+  private RespValue setAllIfAbsent(List<DataCommand.Entry> entries) {
     if (entries.stream().anyMatch(entry -> run.find(run.key(entry.key())).isPresent())) {
       return RespValue.ZERO;
     }
@@ -75,7 +123,7 @@ public record Strings(CommandRun run) {
     return RespValue.ONE;
   }
 
-  public RespValue setIf(StrongCommand.SetIf set) {
+  private RespValue setIf(StrongCommand.SetIf set) {
     var old = set.returnsOld() ? run.readString(set.key()) : tested(set.key(), set.condition());
     boolean holds = set.condition().holds(old.map(Root::value));
     if (holds) {
@@ -97,7 +145,7 @@ public record Strings(CommandRun run) {
     };
   }
 
-  public RespValue remove(StrongCommand.Remove remove) {
+  private RespValue remove(StrongCommand.Remove remove) {
     boolean returnsOld = remove.form() == StrongCommand.Remove.Form.GETDEL;
     boolean reads = returnsOld || remove.condition().kind() != Condition.Kind.ALWAYS;
     var root = reads ? run.read(run.key(remove.key())) : run.find(run.key(remove.key()));
@@ -108,7 +156,7 @@ public record Strings(CommandRun run) {
     return returnsOld ? old.map(RespValue::bulk).orElse(RespValue.NIL) : RespValue.integer(isDeleted ? 1 : 0);
   }
 
-  public RespValue readAndExpire(StrongCommand.GetEx get) {
+  private RespValue readAndExpire(StrongCommand.GetEx get) {
     var root = run.readString(get.key());
     if (root.isEmpty()) {
       return RespValue.NIL;
@@ -118,7 +166,7 @@ public record Strings(CommandRun run) {
     return RespValue.bulk(root.get().value());
   }
 
-  public RespValue combine(DataCommand.BitOp operation) {
+  private RespValue combine(DataCommand.BitOp operation) {
     var sources = operation.sources().stream().map(key -> run.counted(valueOf(run.readString(key)))).toList();
     var result = Bits.combine(operation.operation(), sources);
     if (result.size() == 0) {
@@ -131,26 +179,26 @@ public record Strings(CommandRun run) {
 
   // ---- changes of the value, which keep its expiry
 
-  public RespValue add(StrongCommand.Add add) {
+  private RespValue add(StrongCommand.Add add) {
     var old = run.findString(add.key());
     long sum = Sums.integer(old.map(Root::value), add.by(), Errors.NOT_AN_INTEGER);
     change(add.key(), old, Bytes.of(Long.toString(sum)), "incrby");
     return RespValue.integer(sum);
   }
 
-  public RespValue addDecimal(StrongCommand.AddDecimal add) {
+  private RespValue addDecimal(StrongCommand.AddDecimal add) {
     var old = run.findString(add.key());
     var sum = Sums.decimal(old.map(Root::value), add.by(), Errors.NOT_A_FLOAT);
     change(add.key(), old, sum, "incrbyfloat");
     return RespValue.bulk(sum);
   }
 
-  public RespValue append(StrongCommand.Append append) {
+  private RespValue append(StrongCommand.Append append) {
     var old = run.findString(append.key());
     return overwrite(append.key(), old, valueOf(old).size(), append.value(), "append");
   }
 
-  public RespValue setRange(StrongCommand.SetRange range) {
+  private RespValue setRange(StrongCommand.SetRange range) {
     var old = run.findString(range.key());
     return range.value().size() == 0
         ? RespValue.integer(valueOf(old).size())
@@ -165,7 +213,7 @@ public record Strings(CommandRun run) {
     return RespValue.integer(value.length);
   }
 
-  public RespValue setBits(StrongCommand.SetBitFields fields) {
+  private RespValue setBits(StrongCommand.SetBitFields fields) {
     CommandError.unless(BitField.sizeAfter(fields.steps()) <= run.limits().maxValueBytes(), Errors.BIT_OFFSET);
     var old = run.findString(fields.key());
     var result = BitField.apply(valueOf(old), fields.steps());

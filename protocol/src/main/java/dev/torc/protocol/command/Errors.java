@@ -114,6 +114,8 @@ public final class Errors {
   public static final String NEGATIVE_SCRIPT_KEYS = "ERR Number of keys can't be negative";
   public static final String SCRIPT_FLUSH_OPTION = "ERR SCRIPT FLUSH only support SYNC|ASYNC option";
   public static final String SCRIPT_NOT_BUSY = "NOTBUSY No scripts in execution right now.";
+  public static final String TRANSACTION_TOO_LARGE = "ERR transaction too large, send it without MULTI "
+      + "(redis-py: transaction=False)";
   public static final String NO_SCRIPT = "NOSCRIPT No matching script. Please use EVAL.";
   public static final String SCRIPT_UNKNOWN_COMMAND = "ERR Unknown Redis command called from script";
   public static final String SCRIPT_ARITY = "ERR Wrong number of args calling Redis command from script";

@@ -11,6 +11,10 @@ public sealed interface KeyspaceCommand extends Command {
   /** How many databases clients can select. */
   int DATABASES = 16;
 
+  static boolean isDatabase(int number) {
+    return number >= 0 && number < DATABASES;
+  }
+
   @Override
   default Access access() {
     return Access.BARRIER;

@@ -1,6 +1,7 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Locale;
 
@@ -16,7 +17,12 @@ public sealed interface ServerCommand extends Command {
 
   record LastSave() implements ServerCommand {}
 
-  record Time() implements ServerCommand {}
+  record Time() implements ServerCommand {
+    public static RespValue reply(long unixMicros) {
+      return RespValue.array(RespValue.bulk(Long.toString(unixMicros / 1_000_000)),
+          RespValue.bulk(Long.toString(unixMicros % 1_000_000)));
+    }
+  }
 
   record ConfigGet(List<Glob> patterns) implements ServerCommand {}
 

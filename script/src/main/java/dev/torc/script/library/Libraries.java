@@ -98,7 +98,7 @@ public final class Libraries {
   }
 
   public static LuaTable list(List<Bytes> items, Memory memory) {
-    var table = new LuaTable(memory);
+    var table = new LuaTable(memory, items.size(), 0);
     for (int i = 0; i < items.size(); i++) {
       table.put(i + 1, LuaString.of(items.get(i).array(), memory));
     }

@@ -1,0 +1,55 @@
+package dev.torc.commands.program;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.ScriptException;
+import dev.torc.script.ScriptInput;
+import dev.torc.script.ScriptResult;
+import dev.torc.script.host.End;
+import dev.torc.script.host.ScriptHost;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The scripts and libraries of one request. They are found before anything runs, so no cache drops them meanwhile. */
+final class CalledCode {
+  private final ProgramHost host;
+  private final Map<String, Bytes> texts;
+  private final Map<String, Code> found = new TreeMap<>();
+
+  private interface Code {
+    ScriptResult run(String function, ScriptInput input, ScriptHost commands);
+  }
+
+  CalledCode(ProgramHost host, Map<String, Bytes> texts) {
+    this.host = host;
+    this.texts = texts;
+  }
+
+  boolean findsAll(List<Program> programs) {
+    for (var program : programs) {
+      for (var call : program.calls()) {
+        if (found.computeIfAbsent(call.sha1(), sha1 -> find(call).orElse(null)) == null) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private Optional<Code> find(Program.Call call) {
+    var text = Optional.ofNullable(texts.get(call.sha1()));
+    try {
+      return call.function().isEmpty()
+          ? host.script(call.sha1(), text).map(script -> (function, input, commands) -> script.run(input, commands))
+          : host.library(call.sha1(), text).map(library -> library::call);
+    } catch (ScriptException wrong) {
+      return Optional.of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
+    }
+  }
+
+  ScriptResult run(Program.Call call, ScriptInput input, ScriptHost commands) {
+    return found.get(call.sha1()).run(call.function(), input, commands);
+  }
+}

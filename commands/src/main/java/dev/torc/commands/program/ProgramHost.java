@@ -1,0 +1,38 @@
+package dev.torc.commands.program;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.FunctionLibrary;
+import dev.torc.script.Script;
+import java.util.List;
+import java.util.Optional;
+
+/** What programs need from the node that runs them, beside keys. A runner calls it on its own thread. */
+public interface ProgramHost {
+  /** A steady time, for the limits. */
+  long nanos();
+
+  /** Whether SCRIPT KILL has come since the request began. */
+  boolean isKilled();
+
+  /**
+   * @param text from the request, if it has one for this SHA-1
+   * @return empty if there is no text, and the node lacks the script
+   */
+  Optional<Script> script(String sha1, Optional<Bytes> text);
+
+  /** As {@link #script}. */
+  Optional<FunctionLibrary> library(String sha1, Optional<Bytes> text);
+
+  Optional<User> user(Bytes name);
+
+  /** The reply to INFO in a script. */
+  RespValue info(List<String> sections);
+
+  /** For {@code redis.log}. */
+  void log(int level, Bytes message);
+
+  /** A program has ended with an exception. It has written nothing, and its reply is an error. */
+  void onFault(Throwable fault);
+}

@@ -1,0 +1,24 @@
+package dev.torc.commands.program;
+
+import dev.torc.commands.run.CommandLimits;
+
+/**
+ * The limits of one program. A program that passes one writes nothing.
+ *
+ * @param command of each of its commands. Its reply, with its events and messages, may be as large as their reads
+ * @param scriptBytes the memory of a script
+ * @param scriptMillis the time of a script. The scripts of a transaction share it, and each step adds a millisecond
+ * @param commandsMillis the further time of the other commands of a transaction
+ */
+public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptBytes, long scriptMillis,
+    long commandsMillis) {
+  /** The keys and elements that a script or a transaction may write. */
+  public static final int MOST_RECORDS = 100_000;
+  /** What any program may write, unless a single value may be larger. */
+  public static final long MOST_WRITTEN_BYTES = 32 << 20;
+  private static final long BESIDE_VALUE_BYTES = 1 << 20;
+
+  long writtenBytes() {
+    return Math.max(MOST_WRITTEN_BYTES, command.maxValueBytes() + BESIDE_VALUE_BYTES);
+  }
+}

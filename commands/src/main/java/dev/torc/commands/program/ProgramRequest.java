@@ -1,0 +1,36 @@
+package dev.torc.commands.program;
+
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.EventClasses;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Consecutive programs of one connection. Its time and its seed stay the same if it runs again.
+ *
+ * @param timeMicros what TIME returns in the first program. Each further program is a microsecond later
+ * @param seed of all that is chosen at random
+ * @param events the classes that the result reports
+ * @param texts of scripts and libraries, by their SHA-1. Empty until an executor has lacked one
+ */
+public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
+    Map<String, Bytes> texts) {
+  public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs) {
+    this(timeMicros, seed, events, programs, Collections.emptyMap());
+  }
+
+  /** A request that removes what has expired of one key. */
+  public static ProgramRequest finding(KeyName key, EventClasses events) {
+    return new ProgramRequest(0, 0, events, List.of(Program.of(key.database(), new Program.Find(key.name()))));
+  }
+
+  public Bytes encoded() {
+    return ProgramCodec.write(this);
+  }
+
+  public static ProgramRequest decode(Bytes encoded) {
+    return ProgramCodec.readRequest(encoded);
+  }
+}

@@ -1,0 +1,35 @@
+package dev.torc.commands.program;
+
+import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.command.PubSubCommand;
+import java.util.List;
+
+/**
+ * What a program returns to its client's node, which sends the events and the messages after the commit.
+ *
+ * @param reply in RESP
+ * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch
+ *   has. The reply is then an error
+ * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
+ *   blocking command
+ * @param fingerprints of the keys of WATCH, in their order
+ */
+public record ProgramResult(Bytes reply, boolean isTooLarge, List<KeyspaceEvent> events, List<Message> messages,
+    List<Denied> denials, List<Long> fingerprints) {
+  /** @param step the place of the script in its transaction */
+  public record Message(int step, PubSubCommand.Publish publish) {}
+
+  /** What a script's user was not allowed to use, for ACL LOG. */
+  public record Denied(Denial.Subject subject, Bytes object) {}
+
+  public static Bytes encode(List<ProgramResult> results) {
+    return ProgramCodec.write(results);
+  }
+
+  /** The results of the first programs of a request, as {@link ProgramRunner} describes them. */
+  public static List<ProgramResult> decode(Bytes encoded) {
+    return ProgramCodec.readResults(encoded);
+  }
+}

@@ -1,0 +1,309 @@
+package dev.torc.commands.program;
+
+import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.commands.run.CommandInput;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.ErrorCode;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.KeyspaceCommand;
+import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.table.CommandParser;
+import dev.torc.protocol.resp.RespBuffer;
+import dev.torc.protocol.resp.RespEncoder;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.ScriptInput;
+import dev.torc.script.host.End;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * One run of one program. An error of a step leaves the other steps of a transaction alone, as in Redis. A script that
+ * does not return has done nothing. A program that passes a limit has done nothing at all.
+ */
+final class ProgramRun {
+  /** What an event, a message or a denial takes beside its texts. */
+  private static final int NOTE_BYTES = 64;
+  private static final long MICROS = 1_000_000;
+  private static final String NOTHING_WRITTEN = "; nothing was written";
+  private static final String TOO_LATE = "ERR the scripts of the transaction ran too long together and were stopped; "
+      + "none of its commands was applied";
+  private static final String OVERDUE = "ERR the commands of the script or transaction ran longer than request.timeout"
+      + NOTHING_WRITTEN;
+
+  /** What the programs of a request share. */
+  record Setting(ProgramLimits limits, CommandParser parser, ProgramHost host, CalledCode code, Keyspace keyspace,
+      EventClasses events, long nowMillis, long mostBytes) {}
+
+  /** Ends the program with its message as the reply. A script cannot catch it. */
+  private static final class Stopped extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private Stopped(String error) {
+      super(error, null, false, false);
+    }
+  }
+
+  private final Setting setting;
+  private final Program program;
+  private final Keyspace keyspace;
+  private final CommandInterpreter interpreter;
+  private final long timeMicros;
+  private final RandomGenerator random;
+  private final long firstBytes;
+  private final long firstRecords;
+  private final RespBuffer reply = new RespBuffer();
+  private final List<KeyspaceEvent> events = new ArrayList<>();
+  private final List<ProgramResult.Message> messages = new ArrayList<>();
+  private final List<ProgramResult.Denied> denials = new ArrayList<>();
+  private List<Long> fingerprints = List.of();
+  private long scriptsEndNanos;
+  private long resultBytes;
+  private int database;
+  private int step;
+  private boolean isTooLarge;
+
+  ProgramRun(Setting setting, Program program, long timeMicros, long seed, long startNanos) {
+    this.setting = setting;
+    this.program = program;
+    this.keyspace = setting.keyspace;
+    this.interpreter = new CommandInterpreter(setting.limits.command().within(setting.mostBytes));
+    this.timeMicros = timeMicros;
+    this.random = new SeededRandom(seed);
+    this.firstBytes = keyspace.writtenBytes();
+    this.firstRecords = keyspace.writtenRecords();
+    this.scriptsEndNanos = startNanos + MICROS * setting.limits.scriptMillis();
+    this.database = program.database();
+  }
+
+  /** Runs the program. */
+  ProgramResult result() {
+    int savepoint = keyspace.savepoint();
+    try {
+      run();
+    } catch (Unavailable miss) {
+      throw miss;
+    } catch (Stopped stopped) {
+      fail(savepoint, stopped.getMessage());
+    } catch (RuntimeException | StackOverflowError fault) {
+      setting.host.onFault(fault);
+      fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
+    }
+    return new ProgramResult(Bytes.of(reply.take()), isTooLarge, events, messages, denials, fingerprints);
+  }
+
+  /** The size of the reply, with the events and the messages. */
+  long resultBytes() {
+    return resultBytes;
+  }
+
+  private void fail(int savepoint, String error) {
+    keyspace.rollBack(savepoint);
+    events.clear();
+    messages.clear();
+    reply.clear();
+    RespEncoder.encode(RespValue.error(error), program.version(), reply);
+  }
+
+  private void run() {
+    switch (program.work()) {
+      case Program.Words words -> runAlone(setting.parser.parse(words.words()), false);
+      case Program.Retry retry -> runAlone(setting.parser.parse(retry.words()), true);
+      case Program.Step other -> answer(run(other));
+      case Program.Transaction transaction -> run(transaction);
+      case Program.Watch watch -> {
+        var watched = new WatchedKeys(keyspace, setting.nowMillis);
+        fingerprints = watch.keys().stream().map(name -> watched.fingerprint(new KeyName(database, name))).toList();
+        answer(RespValue.OK);
+      }
+      case Program.Find find -> {
+        var run = new CommandRun(keyspace, input(false), interpreter.limits());
+        boolean exists = run.find(run.key(find.key())).isPresent();
+        keep(run.events(), false);
+        answer(RespValue.integer(exists ? 1 : 0));
+      }
+    }
+  }
+
+  // ---- commands
+
+  /** Only the bytes of its writes are limited. DEL hides also a value that has not reached the executor yet. */
+  private void runAlone(Command command, boolean isRetry) {
+    if (!CommandInterpreter.executes(command)) {
+      answer(run(command, false));
+      return;
+    }
+    var executed = isRetry
+        ? interpreter.retry(command, keyspace, input(false))
+        : interpreter.execute(command, keyspace, input(false));
+    if (command instanceof DataCommand.Del del) {
+      del.keys().forEach(name -> keyspace.removeForGood(new KeyName(database, name)));
+    }
+    boolean writesTooMuch = keyspace.writtenBytes() - firstBytes > writtenLimit();
+    refuseIfRepeated(executed.isTooLarge() || writesTooMuch);
+    isTooLarge = executed.isTooLarge() || writesTooMuch;
+    if (writesTooMuch) {
+      throw new Stopped("ERR the command writes more than " + writtenLimit() + " bytes" + NOTHING_WRITTEN);
+    }
+    keep(executed.events(), BlockingCommand.waits(command));
+    answer(executed.reply());
+  }
+
+  /** Runs a command of a transaction or a script. */
+  RespValue run(Command command, boolean isInScript) {
+    if (CommandInterpreter.executes(command)) {
+      var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
+      refuseIfRepeated(executed.isTooLarge());
+      checkWrites();
+      keep(executed.events(), false);
+      return executed.reply();
+    }
+    return switch (command) {
+      case ConnectionCommand.Ping ping -> ping.message().map(RespValue::bulk).orElse(RespValue.PONG);
+      case ConnectionCommand.Echo echo -> RespValue.bulk(echo.message());
+      case ConnectionCommand.Select select when !KeyspaceCommand.isDatabase(select.database()) ->
+        RespValue.error(Errors.DB_INDEX);
+      case ConnectionCommand.Select select -> {
+        database = select.database();
+        yield RespValue.OK;
+      }
+      case ServerCommand.Time time -> ServerCommand.Time.reply(timeMicros);
+      case ServerCommand.Info info -> setting.host.info(info.sections());
+      case PubSubCommand.Publish publish -> publish(publish);
+      default -> RespValue.error(Errors.SCRIPT_NOT_ALLOWED);
+    };
+  }
+
+  private CommandInput input(boolean isInScript) {
+    return new CommandInput(database, setting.nowMillis, random, isInScript);
+  }
+
+  /** The message has no receivers yet. */
+  private RespValue publish(PubSubCommand.Publish publish) {
+    count(NOTE_BYTES + (long) publish.channel().size() + publish.message().size());
+    messages.add(new ProgramResult.Message(step, publish));
+    return RespValue.ZERO;
+  }
+
+  // ---- transactions and scripts
+
+  private void run(Program.Transaction transaction) {
+    if (!transaction.watched().stream().allMatch(new WatchedKeys(keyspace, setting.nowMillis)::isUnchanged)) {
+      answer(RespValue.NIL_ARRAY);
+      return;
+    }
+    var steps = transaction.steps();
+    scriptsEndNanos += MICROS * (steps.size() - 1L);
+    answer(new RespValue.Encoded(Bytes.of("*" + steps.size() + "\r\n")));
+    for (; step < steps.size(); step++) {
+      if (setting.host.nanos() - scriptsEndNanos > MICROS * setting.limits.commandsMillis()) {
+        throw new Stopped(OVERDUE);
+      }
+      answer(run(steps.get(step)));
+    }
+  }
+
+  private RespValue run(Program.Step next) {
+    return switch (next) {
+      case Program.Words words -> run(setting.parser.parse(words.words()), false);
+      case Program.Call call -> run(call);
+      case Program.Later later -> RespValue.NIL;
+    };
+  }
+
+  /** If the time is over, no step is applied, because the rest would depend on the speed of the node. */
+  private RespValue run(Program.Call call) {
+    var user = program.user().flatMap(setting.host::user);
+    if (user.isEmpty() && program.user().isPresent()) {
+      return ErrorCode.TRYAGAIN.error("the node that runs the script does not know the user " + program.user().get());
+    }
+    int savepoint = keyspace.savepoint();
+    int selected = database;
+    int firstEvent = events.size();
+    int firstMessage = messages.size();
+    var input = new ScriptInput(call.keys(), call.arguments(), random.nextInt(),
+        Math.min(setting.limits.scriptBytes(), setting.mostBytes));
+    var ended = setting.code.run(call, input, new RunningScript(this, setting, user, call.isReadOnly()));
+    database = selected;
+    refuseIfRepeated(ended.end() == End.MEMORY);
+    if (program.work() instanceof Program.Transaction && (ended.end() == End.TIME || isOver())) {
+      throw new Stopped(TOO_LATE);
+    }
+    if (ended.end() != End.RETURNED) {
+      keyspace.rollBack(savepoint);
+      events.subList(firstEvent, events.size()).clear();
+      messages.subList(firstMessage, messages.size()).clear();
+    }
+    return ended.reply();
+  }
+
+  /** Whether a script must end. */
+  boolean isOver() { return setting.host.nanos() - scriptsEndNanos > 0 || setting.host.isKilled(); }
+
+  /** A denial is reported also if its script fails. */
+  void onDenied(Denial.Subject subject, Bytes object) {
+    count(NOTE_BYTES + (long) object.size());
+    denials.add(new ProgramResult.Denied(subject, object));
+  }
+
+  // ---- the result and its limits
+
+  private void answer(RespValue value) {
+    int before = reply.size();
+    RespEncoder.encode(value, program.version(), reply);
+    count(reply.size() - before);
+  }
+
+  private void keep(List<KeyspaceEvent> emitted, boolean areAllWanted) {
+    for (int i = 0; i < emitted.size(); i++) {
+      var event = emitted.get(i);
+      if (areAllWanted || event.addsElements() || setting.events.sends(event.letter())) {
+        count(NOTE_BYTES + (long) event.key().name().size());
+        events.add(event);
+      }
+    }
+  }
+
+  private void count(long bytes) {
+    resultBytes += bytes;
+    if (resultBytes > interpreter.limits().maxReadBytes()) {
+      refuseIfRepeated(true);
+      throw new Stopped(interpreter.limits().error() + NOTHING_WRITTEN);
+    }
+  }
+
+  private long writtenLimit() {
+    return Math.min(setting.limits.writtenBytes(), setting.mostBytes);
+  }
+
+  private void checkWrites() {
+    boolean hasTooManyBytes = keyspace.writtenBytes() - firstBytes > writtenLimit();
+    refuseIfRepeated(hasTooManyBytes);
+    if (hasTooManyBytes || keyspace.writtenRecords() - firstRecords > ProgramLimits.MOST_RECORDS) {
+      throw new Stopped((program.work() instanceof Program.Transaction
+          ? Errors.TRANSACTION_TOO_LARGE
+          : "ERR the script writes too much") + "; allowed: " + ProgramLimits.MOST_RECORDS + " keys and elements, and "
+          + writtenLimit() + " bytes" + NOTHING_WRITTEN);
+    }
+  }
+
+  /** A limit that only holds for a repeated request is no fault of the program. */
+  private void refuseIfRepeated(boolean isOverLimit) {
+    if (isOverLimit && setting.mostBytes != ProgramRunner.ANY_BYTES) {
+      throw new Stopped(ErrorCode.TRYAGAIN.text("the node that ran the command gave no answer, and another node takes "
+          + "over only those that need up to " + setting.mostBytes + " bytes of memory" + NOTHING_WRITTEN));
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package dev.torc.commands.program;
+
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.table.CommandParser;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Runs the programs of a request, one after the other. It has no state, so any thread may use it.
+ *
+ * <p>
+ * It returns the results of the first programs, and the client's node sends the others as a new request. It stops after
+ * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command that
+ * is too large. If it lacks the text of a script, it runs nothing and returns no result.
+ */
+public final class ProgramRunner {
+  /** For {@code mostBytes}: only the limits of the node hold. */
+  public static final long ANY_BYTES = Long.MAX_VALUE;
+  private static final long ENOUGH_BYTES = 1 << 20;
+  private static final long ENOUGH_RECORDS = 10_000;
+  private static final long ENOUGH_NANOS = 50_000_000;
+
+  private final ProgramLimits limits;
+  private final CommandParser parser;
+
+  public ProgramRunner(ProgramLimits limits) {
+    this.limits = limits;
+    this.parser = new CommandParser(limits.maxKeyBytes());
+  }
+
+  /** The same for the encoded forms of the request and the results. */
+  public Bytes run(Bytes request, Keyspace keyspace, long nowMillis, long mostBytes, ProgramHost host) {
+    return ProgramResult.encode(run(ProgramRequest.decode(request), keyspace, nowMillis, mostBytes, host));
+  }
+
+  /**
+   * @param nowMillis the time by which keys expire
+   * @param mostBytes limits each kind of memory that a program uses. It is small if an executor that had the request has
+   *   stopped answering, because the request may have ended that node
+   * @throws Unavailable from the keyspace
+   */
+  public List<ProgramResult> run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
+      ProgramHost host) {
+    var code = new CalledCode(host, request.texts());
+    if (!code.findsAll(request.programs())) {
+      return List.of();
+    }
+    var setting = new ProgramRun.Setting(limits, parser, host, code, keyspace, request.events(), nowMillis, mostBytes);
+    var seeds = new SeededRandom(request.seed());
+    var results = new ArrayList<ProgramResult>(request.programs().size());
+    long firstBytes = keyspace.writtenBytes();
+    long firstRecords = keyspace.writtenRecords();
+    long startNanos = host.nanos();
+    long nanos = startNanos;
+    long replyBytes = 0;
+    for (var program : request.programs()) {
+      var run = new ProgramRun(setting, program, request.timeMicros() + results.size(), seeds.nextLong(), nanos);
+      results.add(run.result());
+      replyBytes += run.resultBytes();
+      nanos = host.nanos();
+      if (results.getLast().isTooLarge() || replyBytes > ENOUGH_BYTES || nanos - startNanos > ENOUGH_NANOS
+          || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES
+          || keyspace.writtenRecords() - firstRecords > ENOUGH_RECORDS) {
+        break;
+      }
+    }
+    return results;
+  }
+}
