@@ -5,8 +5,6 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.FrameAssembler;
-import dev.torc.cluster.wire.FrameQueue;
 import dev.torc.cluster.wire.GossipCodec;
 import dev.torc.cluster.wire.JoinRequest;
 import dev.torc.cluster.wire.MalformedException;
@@ -16,22 +14,14 @@ import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.admission.PeerCall.NoProofException;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.security.ClusterKey;
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
-import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,11 +73,9 @@ final class Inquiry {
     return latest;
   }
 
-  /** A node of the first format closes the connection if it is asked in a later one. */
   private Optional<Answer> ask(Address node) {
     try {
-      var state = state(node, Format.CURRENT);
-      return state.isPresent() ? state : state(node, Format.FIRST);
+      return state(node);
     } catch (IOException | MalformedException unreached) {
       LOG.debug("{} did not answer which members it knows: {}", node, unreached.toString());
       return Optional.empty();
@@ -95,8 +83,8 @@ final class Inquiry {
   }
 
   /** Empty if the node closed the connection. */
-  private Optional<Answer> state(Address node, int format) throws IOException {
-    var answer = call.ask(node, new StateRequest(config.cluster().name(), format).encode(), TIMEOUT_MILLIS);
+  private Optional<Answer> state(Address node) throws IOException {
+    var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS);
     if (answer.isEmpty() || !(GossipCodec.decode(answer.get()) instanceof GossipMessage.State state)) {
       return Optional.empty();
     }

@@ -78,7 +78,7 @@ public final class Coordinator {
   private Ring ring;
   private SharedSlots shared;
   private boolean trustsClock = true;
-  private int format = Format.FIRST;
+  private int format = Format.SECOND;
   private IntPredicate isCatchingUp = slot -> false;
 
   /**
@@ -131,7 +131,7 @@ public final class Coordinator {
     trustsClock = isTrusted;
   }
 
-  /** @param ofCluster the lowest format of all members; the first format until this is called */
+  /** @param ofCluster the lowest format of all members; format 2 until this is called */
   public void onFormat(int ofCluster) {
     format = ofCluster;
   }

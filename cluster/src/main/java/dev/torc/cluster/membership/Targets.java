@@ -36,7 +36,8 @@ final class Targets {
   }
 
   Contact contact(Member member) {
-    return new Contact(member.host(), member.peerPort(), Math.min(table.self().format(), member.format()));
+    return new Contact(member.host(), member.peerPort(),
+        Math.clamp(member.format(), Format.SECOND, table.self().format()));
   }
 
   void onMembers(List<NodeId> ids) {
@@ -81,6 +82,6 @@ final class Targets {
       return Optional.empty();
     }
     var seed = seeds.get(random.nextInt(seeds.size()));
-    return Optional.of(new Contact(seed.host(), seed.port(), Format.FIRST));
+    return Optional.of(new Contact(seed.host(), seed.port(), Format.SECOND));
   }
 }

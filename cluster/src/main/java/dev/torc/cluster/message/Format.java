@@ -7,16 +7,23 @@ import java.util.Collection;
  * ones. "Formats" in ARCHITECTURE.md describes how to add something.
  */
 public final class Format {
-  /** The format of commit ddc4c12. Its nodes refuse all other formats. */
+  /** The format of commit ddc4c12. Its stored data is read, but its nodes cannot share a cluster with this release. */
   public static final int FIRST = 1;
-  /** The format of commit 10506eaa. */
+  /** The format of commit 10506eaa, and the lowest one between nodes. */
   public static final int SECOND = 2;
   /** The format of this release. */
   public static final int CURRENT = 3;
 
+  /** Why a node of the first format is refused. */
+  public static final String TOO_OLD = "it has format 1, and this release shares a cluster only with formats 2 and 3."
+      + " Stop all nodes, upgrade them, and start them again";
+
   private Format() {}
 
-  /** The lowest format of all members, including those that are down. Every node can read it. */
+  /**
+   * The lowest format of all members, including those that are down. Every node can read it. An entry of format 1 is
+   * from the disk, and its member takes no part until it has a later format.
+   */
   public static int ofCluster(Collection<Member> members) {
     int lowest = CURRENT;
     for (Member member : members) {
@@ -24,6 +31,6 @@ public final class Format {
         lowest = Math.min(lowest, member.format());
       }
     }
-    return lowest;
+    return Math.max(SECOND, lowest);
   }
 }

@@ -20,10 +20,6 @@ import java.util.StringJoiner;
 public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write, OptionalInt replicas,
     Optional<Boolean> strong, Optional<EventClasses> events) {
   public static final int MAX_REPLICAS = 16;
-  /** The lowest format of the cluster that supports notifications. */
-  public static final int EVENTS_FORMAT = 2;
-  /** The lowest format of the cluster that supports counters that merge ({@link Conflict#COUNTER}). */
-  public static final int COUNTER_FORMAT = 2;
   /** Sets nothing. */
   public static final Policy NONE = new Policy(Optional.empty(), Optional.empty(), Optional.empty(),
       OptionalInt.empty(), Optional.empty());

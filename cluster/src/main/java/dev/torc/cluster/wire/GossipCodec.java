@@ -67,9 +67,18 @@ public final class GossipCodec {
     return sealed(write(new ByteWriter(256).inFormat(format).u8(format + VERSION_OF_FORMAT), message));
   }
 
-  /** The format of a datagram that {@link #decode} has read. */
+  /** The format for the answer to a datagram that {@link #decode} has read. */
   public static int format(byte[] datagram) {
-    return datagram[0] - VERSION_OF_FORMAT;
+    return Math.max(Format.SECOND, datagram[0] - VERSION_OF_FORMAT);
+  }
+
+  /**
+   * Whether the datagram is dropped for its format. Format 1 is read for two purposes: the members on the disk may have
+   * it, and a node of format 2 uses it in its first {@link Syn} to a seed.
+   */
+  public static boolean isTooOld(byte[] datagram, GossipMessage decoded) {
+    return datagram[0] - VERSION_OF_FORMAT == Format.FIRST
+        && !(decoded instanceof Syn syn && !syn.entries().isEmpty() && syn.entries().getFirst().format() > Format.FIRST);
   }
 
   static byte[] sealed(ByteWriter body) {
@@ -100,18 +109,14 @@ public final class GossipCodec {
   }
 
   private static ByteWriter write(ByteWriter out, Beat beat) {
-    write(epoch(out.text(beat.cluster()).i64(beat.wallMillis()).i64(beat.policies()), beat.epoch()), beat.sender());
+    write(out.text(beat.cluster()).i64(beat.wallMillis()).i64(beat.policies()).varint(beat.epoch()), beat.sender());
     return digests(entries(suspicions(out, beat.suspicions()), beat.entries()), beat.digests());
   }
 
   private static ByteWriter write(ByteWriter out, Syn syn) {
     out.text(syn.cluster()).i64(syn.wallMillis()).varint(syn.known()).i64(syn.view()).i64(syn.policies());
-    epoch(out, syn.epoch());
+    out.varint(syn.epoch());
     return digests(entries(out, syn.entries()), syn.digests());
-  }
-
-  private static ByteWriter epoch(ByteWriter out, long epoch) {
-    return out.format() >= 2 ? out.varint(epoch) : out;
   }
 
   private static long epoch(ByteReader in) {
@@ -120,15 +125,13 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, State state) {
     suspicions(entries(out.text(state.cluster()), state.entries()), state.suspicions());
-    if (out.format() >= 2) {
-      out.bool(state.topology().isPresent());
-      state.topology().ifPresent(topology -> TopologyCodec.write(topology, out));
-    }
+    out.bool(state.topology().isPresent());
+    state.topology().ifPresent(topology -> TopologyCodec.write(topology, out));
     return out;
   }
 
   private static Optional<Topology> topology(ByteReader in) {
-    return in.format() >= 2 && in.bool() ? Optional.of(TopologyCodec.read(in)) : Optional.empty();
+    return in.bool() ? Optional.of(TopologyCodec.read(in)) : Optional.empty();
   }
 
   private static ByteWriter write(ByteWriter out, Ack ack) {
@@ -278,12 +281,10 @@ public final class GossipCodec {
         .text(member.dataCenter());
     out.u8(member.weight()).u8(member.state().ordinal()).i64(member.founders()).varint(member.position() + 1);
     out.varint(member.load().keys()).varint(member.load().diskBytes()).varint(member.load().startedAtMillis());
-    if (out.format() >= 2) {
-      var room = member.load().room();
-      out.u8(member.form()).u16(member.ports().cluster()).u16(member.ports().tls()).varint(room.usableBytes())
-          .varint(room.daysLeft())
-          .varint(room.busyPercent()).u8(member.service().ordinal());
-    }
+    var room = member.load().room();
+    out.u8(member.form()).u16(member.ports().cluster()).u16(member.ports().tls()).varint(room.usableBytes())
+        .varint(room.daysLeft())
+        .varint(room.busyPercent()).u8(member.service().ordinal());
     if (out.format() >= 3) {
       var access = member.access();
       out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())

@@ -97,9 +97,7 @@ public final class HintCodec {
         tally.owners().forEach(owed -> out.i64(owed.owner().value()).varint(owed.hints()).varint(owed.bytes()));
         out.varint(tally.missed().size());
         tally.missed().forEach(missed -> out.i64(missed.owner().value()).i64(missed.lastMillis()));
-        if (out.format() >= 2) {
-          out.varint(tally.strays());
-        }
+        out.varint(tally.strays());
       }
       case HintAnswer.Listed own -> throw ownStores();
     }
@@ -117,7 +115,7 @@ public final class HintCodec {
     for (int i = 0; i < missing; i++) {
       missed.add(new HintAnswer.Missed(new NodeId(in.i64()), in.i64()));
     }
-    return new HintAnswer.Tally(owners, oldest, missed, in.format() >= 2 ? in.intVarint() : 0);
+    return new HintAnswer.Tally(owners, oldest, missed, in.intVarint());
   }
 
   private static List<NodeId> readOwners(ByteReader in) {

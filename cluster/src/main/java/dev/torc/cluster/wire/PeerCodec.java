@@ -33,11 +33,8 @@ public final class PeerCodec {
   private static final int FORWARD = 3;
   private static final int FORWARDED = 4;
   private static final int TOGETHER = 5;
-  /** From format 2 on. */
   private static final int OF_TOPOLOGY = 6;
-  /** From format 2 on. */
   private static final int SPREAD = 7;
-  /** From format 2 on. */
   private static final int NOTICE = 8;
   /** The size of a kind, an id and a clock. */
   private static final int HEAD_BYTES = 17;
@@ -48,19 +45,14 @@ public final class PeerCodec {
   private static final int UNCERTAIN = 3;
   private static final int FOUND = 4;
   private static final int CHANGED = 5;
-  /** From format 2 on. */
   private static final int OFFERED = 6;
 
   private static final int WRITE = 1;
   private static final int PROPOSE = 2;
   private static final int STRONG_ALL = 3;
-  /** From format 2 on. */
   private static final int TRANSACTION = 4;
-  /** From format 2 on. */
   private static final int WRITE_ELEMENTS = 5;
-  /** From format 2 on. */
   private static final int OFFER = 6;
-  /** From format 2 on. */
   private static final int PLAIN_WRITE = 7;
 
   private static final int SMALL_BYTES = 128;
@@ -179,8 +171,7 @@ public final class PeerCodec {
 
   private static void write(Request.ToReplica request, ByteWriter out) {
     switch (request) {
-      case Request.Write write when write.isPlain() && out.format() > Format.FIRST ->
-        write(write, out.u8(PLAIN_WRITE));
+      case Request.Write write when write.isPlain() -> write(write, out.u8(PLAIN_WRITE));
       case Request.Write write when write.elements().isEmpty() -> write(write, out.u8(WRITE));
       case Request.Write write -> {
         write(write, out.u8(WRITE_ELEMENTS));

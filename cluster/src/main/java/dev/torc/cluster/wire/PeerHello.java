@@ -8,9 +8,6 @@ import dev.torc.cluster.ring.NodeId;
  * {@link Format}. The other node answers with the lower format of both, which the connection then uses. To refuse, it
  * answers with an empty frame and closes the connection.
  *
- * <p>
- * A node of format 1 refuses a hello of any other format. Then the connecting node tries again with format 1.
- *
  * @param cluster the name of the cluster; nodes of other clusters are refused
  */
 public record PeerHello(String cluster, NodeId node, int format) {
@@ -42,8 +39,8 @@ public record PeerHello(String cluster, NodeId node, int format) {
       throw new MalformedException("not a node of Torc");
     }
     int format = in.u16();
-    if (format < Format.FIRST) {
-      throw new MalformedException("speaks format " + format);
+    if (format < Format.SECOND) {
+      throw new MalformedException(format == Format.FIRST ? Format.TOO_OLD : "speaks format " + format);
     }
     var hello = new PeerHello(in.text(), new NodeId(in.i64()), format);
     if (format <= Format.CURRENT) {

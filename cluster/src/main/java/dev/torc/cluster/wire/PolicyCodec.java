@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 
 /**
  * The binary form of policies. On disk: a version byte, a count and the entries. In gossip: only the entries.
@@ -24,8 +23,7 @@ import java.util.stream.Stream;
  *         events: from format 2 on, unless the policy is removed. "-" if the policy does not set them
  * </pre>
  *
- * On disk, version 1 has format 1, and version 2 has format 2. Only policies with events, with the level EACH_QUORUM or
- * with counters need version 2.
+ * The version byte is 2. A file of version 1 has no events and no counters.
  */
 public final class PolicyCodec {
   static final int MIN_ENTRY_BYTES = 18;
@@ -43,25 +41,16 @@ public final class PolicyCodec {
   private PolicyCodec() {}
 
   public static byte[] encode(PolicyTable table) {
-    boolean isOld = table.said().stream().allMatch(entry -> isOfFirstFormat(entry.policy().orElseThrow()));
-    int version = isOld ? Format.FIRST : Policy.EVENTS_FORMAT;
-    var out = new ByteWriter(64 * table.entries().size()).inFormat(version).u8(version)
-        .varint(table.entries().size());
+    var out = new ByteWriter(64 * table.entries().size()).u8(Format.SECOND).varint(table.entries().size());
     table.entries().forEach(entry -> write(out, entry));
     return out.toArray();
-  }
-
-  private static boolean isOfFirstFormat(Policy policy) {
-    return policy.events().isEmpty() && !policy.conflict().equals(Optional.of(Conflict.COUNTER))
-        && Stream.of(policy.read(), policy.write()).flatMap(Optional::stream)
-            .noneMatch(Level.EachQuorum.class::isInstance);
   }
 
   /** @throws MalformedException if {@link #encode} has not written these bytes */
   public static PolicyTable decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     int version = in.u8();
-    if (version != Format.FIRST && version != Policy.EVENTS_FORMAT) {
+    if (version != Format.FIRST && version != Format.SECOND) {
       throw new MalformedException("policies of version " + version);
     }
     in.inFormat(version);
@@ -81,9 +70,9 @@ public final class PolicyCodec {
     return table;
   }
 
-  /** The size of one entry in a message, in any format. */
+  /** The size of one entry in a message. */
   public static int sizeBytes(PolicyEntry entry) {
-    var out = new ByteWriter(64).inFormat(Format.CURRENT);
+    var out = new ByteWriter(64);
     write(out, entry);
     return out.size();
   }
@@ -95,34 +84,27 @@ public final class PolicyCodec {
       return;
     }
     var policy = entry.policy().get();
-    out.u8(STANDS | conflict(policy.conflict(), out)
+    out.u8(STANDS | conflict(policy.conflict())
         | flag(policy.strong(), MODE, STRONG)
         | (policy.read().isPresent() ? READ : 0) | (policy.write().isPresent() ? WRITE : 0)
         | (policy.replicas().isPresent() ? REPLICAS : 0));
-    policy.read().ifPresent(level -> out.text(known(level, out)));
-    policy.write().ifPresent(level -> out.text(known(level, out)));
+    policy.read().ifPresent(level -> out.text(level.toString()));
+    policy.write().ifPresent(level -> out.text(level.toString()));
     policy.replicas().ifPresent(out::u8);
-    if (out.format() >= Policy.EVENTS_FORMAT) {
-      out.text(policy.events().map(EventClasses::letters).orElse(NO_EVENTS));
-    }
+    out.text(policy.events().map(EventClasses::letters).orElse(NO_EVENTS));
   }
 
-  /** A node of the first format gets the nearest level that it has. */
-  private static String known(Level level, ByteWriter out) {
-    return (level instanceof Level.EachQuorum && out.format() == Format.FIRST ? Level.ALL : level).toString();
-  }
-
-  /** From format 2 on, LATEST without CONFLICT stands for a counter. A node of the first format keeps siblings. */
-  private static int conflict(Optional<Conflict> conflict, ByteWriter out) {
+  /** From format 2 on, LATEST without CONFLICT stands for a counter. */
+  private static int conflict(Optional<Conflict> conflict) {
     return conflict.isEmpty() ? 0 : switch (conflict.get()) {
       case SIBLINGS -> CONFLICT;
       case LATEST -> CONFLICT | LATEST;
-      case COUNTER -> out.format() >= Policy.COUNTER_FORMAT ? LATEST : CONFLICT;
+      case COUNTER -> LATEST;
     };
   }
 
   private static Optional<Conflict> conflict(ByteReader in, int said) {
-    return (said & (CONFLICT | LATEST)) == LATEST && in.format() >= Policy.COUNTER_FORMAT
+    return (said & (CONFLICT | LATEST)) == LATEST && in.format() >= Format.SECOND
         ? Optional.of(Conflict.COUNTER)
         : flag(said, CONFLICT, LATEST).map(isLatest -> isLatest ? Conflict.LATEST : Conflict.SIBLINGS);
   }
@@ -153,7 +135,7 @@ public final class PolicyCodec {
   }
 
   private static Optional<EventClasses> events(ByteReader in) {
-    var letters = in.format() >= Policy.EVENTS_FORMAT ? in.text() : NO_EVENTS;
+    var letters = in.format() >= Format.SECOND ? in.text() : NO_EVENTS;
     return letters.equals(NO_EVENTS)
         ? Optional.empty()
         : Optional.of(EventClasses.parse(letters).filter(read -> read.letters().equals(letters))

@@ -8,7 +8,6 @@ import dev.torc.cluster.storage.ReapStep;
 final class ReapCodec {
   private static final int INSPECT = 1;
   private static final int REAP = 2;
-  /** From format 2 on, as is the next one. */
   private static final int REVIEW = 3;
   private static final int SETTLE = 4;
 

@@ -13,7 +13,6 @@ final class SlotCodec {
   private static final int ACCEPTORS = 2;
   private static final int RAISE = 3;
   private static final int RAISE_AT_LEAST = 13;
-  /** From format 2 on. */
   private static final int IS_READY = 14;
 
   private SlotCodec() {}

@@ -7,14 +7,13 @@ import dev.torc.cluster.message.Format;
  * the connection is closed.
  *
  * @param cluster the cluster's name; a node of another cluster closes the connection without an answer
- * @param format the format of the answer; a node of format 1 refuses a request that names another one
+ * @param format the format of the answer
  */
 public record StateRequest(String cluster, int format) {
   private static final int MAGIC = 0x544f5247;
 
   public byte[] encode() {
-    var out = new ByteWriter(64).i32(MAGIC).text(cluster);
-    return (format == Format.FIRST ? out : out.u16(format)).toArray();
+    return new ByteWriter(64).i32(MAGIC).text(cluster).u16(format).toArray();
   }
 
   /** Whether the bytes begin like such a request. The rest may be malformed. */
@@ -31,8 +30,8 @@ public record StateRequest(String cluster, int format) {
     String cluster = in.text();
     int format = in.remaining() == 0 ? Format.FIRST : in.u16();
     in.end();
-    if (format < Format.FIRST) {
-      throw new MalformedException("an answer in format " + format);
+    if (format < Format.SECOND) {
+      throw new MalformedException(Format.TOO_OLD);
     }
     return new StateRequest(cluster, format);
   }

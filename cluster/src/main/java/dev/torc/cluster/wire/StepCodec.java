@@ -43,9 +43,7 @@ final class StepCodec {
   private static final int TREE = 10;
 
   private static final int ON_SLOT = 21;
-  /** From format 2 on. A cluster of format 1 stays in the first epoch. */
   private static final int AT_EPOCH = 22;
-  /** From format 2 on, as are the next ones. */
   private static final int SCAN_IN = 23;
   private static final int COUNT_IN = 24;
   private static final int FETCH_WITH_LOCKS = 25;
@@ -68,7 +66,6 @@ final class StepCodec {
   private static final int FROM_TREE = 11;
   private static final int CATCHING_UP = 21;
   private static final int OF_SLOT = 22;
-  /** From format 2 on, as are the next ones. */
   private static final int MOVED = 23;
   private static final int HELD_UNSETTLED = 24;
   private static final int HELD_PAGE = 25;
@@ -78,9 +75,8 @@ final class StepCodec {
   private static final int SEEN = 28;
 
   private static final int LIVE = 1;
-  /** From format 2 on. */
   private static final int UNSEEN = 2;
-  /** From format 2 on: the record with the counts follows. */
+  /** The record with the counts follows. */
   private static final int WITH_COUNTS = 4;
 
   private StepCodec() {}
@@ -152,9 +148,8 @@ final class StepCodec {
     };
   }
 
-  /** In a cluster of format 1 all keys are in database 0. */
   private static ByteWriter writeKind(int inFirst, int inOthers, int database, ByteWriter out) {
-    return database == 0 || out.format() == 1 ? out.u8(inFirst) : out.u8(inOthers).u8(database + 1);
+    return database == 0 ? out.u8(inFirst) : out.u8(inOthers).u8(database + 1);
   }
 
   private static int readDatabase(ByteReader in) {

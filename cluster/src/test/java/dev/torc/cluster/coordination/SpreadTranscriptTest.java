@@ -107,14 +107,4 @@ class SpreadTranscriptTest extends Transcript {
     says(stores(0, merged()), answer(70));
     nothingIsOpen();
   }
-
-  /** Nodes of the first format do not know the message. */
-  @Test
-  void inTheFirstFormatEachReplicaGetsACopy() {
-    coordinator.onFormat(Format.FIRST);
-    ask(write("v", Level.ALL));
-    var others = TWO_CENTERS.preferenceList(KEY.slot()).nodes().stream().filter(node -> !node.equals(SELF)).toList();
-    says(stores(1, stored(MINE)), send(others.get(0), 2, HLC, merge(MINE)), send(others.get(1), 3, HLC, merge(MINE)),
-        send(others.get(2), 4, HLC, merge(MINE)), send(others.get(3), 5, HLC, merge(MINE)));
-  }
 }

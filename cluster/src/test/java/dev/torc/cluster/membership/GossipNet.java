@@ -127,7 +127,7 @@ final class GossipNet {
 
     Member entry() {
       return Member.founding(id, "node-" + address.host(), generation, address.host(), 7_001, address.port(), "zone",
-          "dc", 1).inLife(life).inFormat(format).withPorts(new Member.ClientPorts(format < 2 ? 0 : CLUSTER_PORT, 0));
+          "dc", 1).inLife(life).inFormat(format).withPorts(new Member.ClientPorts(CLUSTER_PORT, 0));
     }
 
     void start() {

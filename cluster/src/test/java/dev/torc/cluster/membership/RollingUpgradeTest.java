@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of two releases in one cluster. {@link GossipNet} checks that no node gets a datagram of a format that it does
@@ -14,9 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RollingUpgradeTest {
 
-  @ParameterizedTest
-  @ValueSource(ints = {Format.FIRST, Format.SECOND})
-  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields(int former) {
+  @Test
+  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
+    int former = Format.SECOND;
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipConfig.of("c", 5));
       net.loss = seed % 4 * 0.1;
@@ -45,13 +43,13 @@ class RollingUpgradeTest {
     var net = GossipNet.formed(1, 3, 120_000);
     var down = net.nodes.get(2);
     down.kill();
-    down.format = Format.FIRST;
+    down.format = Format.SECOND;
     down.start();
     net.run(5_000);
     down.kill();
     net.run(30_000);
     assertThat(net.nodes.get(0).gossiper.alive(down.id)).isFalse();
-    assertThat(format(net.nodes.get(0))).isEqualTo(Format.FIRST);
+    assertThat(format(net.nodes.get(0))).isEqualTo(Format.SECOND);
   }
 
   private static int format(GossipNet.Node node) {

@@ -22,14 +22,22 @@ class FormatOneTest {
   private static final Member MEMBER = Member.founding(new NodeId(7), "n7", 3, "host", 7_001, 17_001, "z", "dc", 1)
       .inLife(5).withPorts(new Member.ClientPorts(7_501, 7_502));
 
+  /** The file of members has the form of gossip. */
   @Test
-  void messagesBetweenNodesAreReadAndWrittenAsTheFirstFormatHasThem() throws IOException {
-    assertSame("peer", 165, bytes -> PeerCodec.encode(PeerCodec.decode(bytes, Format.FIRST), Format.FIRST));
+  void gossipIsReadButDroppedUnlessItIsTheFirstMessageOfALaterRelease() throws IOException {
+    assertThat(samples("gossip")).hasSize(54).allSatisfy(bytes -> {
+      if (!(GossipCodec.decode(bytes) instanceof GossipMessage.Syn)) {
+        assertThat(GossipCodec.isTooOld(bytes, GossipCodec.decode(bytes))).isTrue();
+      }
+    });
+    byte[] first = samples("gossip").getFirst();
+    assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.FIRST)))).isTrue();
+    assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.SECOND)))).isFalse();
+    assertThat(GossipCodec.format(first)).isEqualTo(Format.SECOND);
   }
 
-  @Test
-  void gossipIsReadAndWrittenAsTheFirstFormatHasIt() throws IOException {
-    assertSame("gossip", 54, bytes -> GossipCodec.encode(GossipCodec.decode(bytes), Format.FIRST));
+  private static GossipMessage synOf(Member sender) {
+    return new GossipMessage.Syn("c", 0, 1, 0, 0, 0, List.of(sender), List.of());
   }
 
   @Test
@@ -38,18 +46,16 @@ class FormatOneTest {
   }
 
   @Test
-  void theFirstFramesOfConnectionsAreThoseOfTheFirstFormat() throws IOException {
-    assertSame("hello", 1, bytes -> PeerHello.decode(bytes).atMost(Format.FIRST).encode());
-    assertSame("state-request", 1, bytes -> StateRequest.decode(bytes).encode());
-    assertThat(PeerHello.decode(samples("hello").getFirst()).format()).isEqualTo(Format.FIRST);
+  void theFirstFramesOfConnectionsAreRefused() {
+    assertThatThrownBy(() -> PeerHello.decode(samples("hello").getFirst())).hasMessage(Format.TOO_OLD);
+    assertThatThrownBy(() -> StateRequest.decode(samples("state-request").getFirst())).hasMessage(Format.TOO_OLD);
   }
 
   @Test
-  void anEntryKeepsItsMembersFormatOnItsWayThroughTheFirstFormatButLosesTheNewFields() {
-    var passedOn = entry(GossipCodec.decode(GossipCodec.encode(new Ack2("c", List.of(MEMBER)), Format.FIRST)));
+  void anEntryKeepsItsMembersFormatOnItsWayThroughAnEarlierFormatButLosesTheNewFields() {
+    var passedOn = entry(GossipCodec.decode(GossipCodec.encode(new Ack2("c", List.of(MEMBER)), Format.SECOND)));
     assertThat(passedOn.format()).isEqualTo(Format.CURRENT);
     assertThat(passedOn.isWhole()).isFalse();
-    assertThat(passedOn.ports()).isEqualTo(Member.ClientPorts.NONE);
     assertThat(passedOn.joinedWith(MEMBER)).isEqualTo(MEMBER);
     assertThat(MEMBER.joinedWith(passedOn)).isEqualTo(MEMBER);
     assertThat(entry(GossipCodec.decode(GossipCodec.encode(new Ack2("c", List.of(passedOn)))))).isEqualTo(passedOn);
@@ -59,7 +65,7 @@ class FormatOneTest {
   void membersOfTheFirstFormatNameNone() throws IOException {
     assertThat(MEMBER.inFormat(Format.FIRST).revised().revised().format()).isEqualTo(Format.FIRST);
     assertThat(MEMBER.revised().inLife(99).format()).isEqualTo(Format.CURRENT);
-    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.FIRST);
+    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.SECOND);
     assertThat(Format.ofCluster(List.of(MEMBER, MEMBER))).isEqualTo(Format.CURRENT);
   }
 

@@ -15,8 +15,8 @@ class PeerHelloTest {
   @Test
   void whatIsWrittenIsRead() {
     assertThat(PeerHello.decode(HELLO.encode())).isEqualTo(HELLO);
-    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), 1).encode()))
-        .isEqualTo(new PeerHello("", new NodeId(-1), 1));
+    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), 2).encode()))
+        .isEqualTo(new PeerHello("", new NodeId(-1), 2));
   }
 
   @Test
@@ -31,7 +31,12 @@ class PeerHelloTest {
     bytes[5] = 9;
     assertThat(PeerHello.decode(bytes)).isEqualTo(new PeerHello(HELLO.cluster(), HELLO.node(), 9));
     assertThat(HELLO.atMost(9)).isEqualTo(HELLO);
-    assertThat(HELLO.atMost(1).format()).isOne();
+    assertThat(HELLO.atMost(2).format()).isEqualTo(2);
+  }
+
+  @Test
+  void aNodeOfTheFirstFormatIsRefusedWithTheWayToUpgrade() {
+    assertThatThrownBy(() -> PeerHello.decode(HELLO.atMost(Format.FIRST).encode())).hasMessage(Format.TOO_OLD);
   }
 
   @Test

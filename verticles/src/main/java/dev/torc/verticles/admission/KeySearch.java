@@ -23,7 +23,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -156,9 +155,8 @@ public final class KeySearch {
     }
   }
 
-  /** All releases read a request of the first format. */
   private byte[] stateRequest() {
-    return new StateRequest(config.cluster().name(), Format.FIRST).encode();
+    return new StateRequest(config.cluster().name(), Format.SECOND).encode();
   }
 
   private Found withoutDemand(Address node, byte[] answer) {

@@ -34,7 +34,6 @@ import java.util.function.Supplier;
  */
 public record ClusterView(Member self, List<Member> members, Ring ring, List<NodeId> alive, boolean trustsClock,
     PolicyTable policies, HealthReport health, Supplier<Balance> balances, UserTable users, SlotMap slots) {
-
   public ClusterView(Member self, List<Member> members, Ring ring, List<NodeId> alive, boolean trustsClock,
       PolicyTable policies, HealthReport health) {
     this(self, members, ring, alive, trustsClock, policies, health, () -> Balance.NONE, UserTable.OPEN);
@@ -46,8 +45,6 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
         SlotMap.of(ring, ring.dataCenter(self.id()), coordinating(self, members, alive, trustsClock, health),
             standing(Standing.SUSPECT, members, alive, health)));
   }
-
-  private static final int TOPOLOGY_FORMAT = 2;
 
   /** The state of a member, as this node sees it. */
   public enum Standing {
@@ -70,17 +67,11 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
 
   /** Why there is no topology to change. */
   public String whyUnchangeable() {
-    return whyUnchangeable(isFormed(), format());
+    return whyUnchangeable(isFormed());
   }
 
-  /** @param format of the cluster */
-  static String whyUnchangeable(boolean isFormed, int format) {
-    if (!isFormed) {
-      return "the cluster is forming";
-    }
-    return format < TOPOLOGY_FORMAT
-        ? "all nodes need format " + TOPOLOGY_FORMAT + ", and a node has an older release"
-        : "the nodes are about to agree on the first topology; try again";
+  static String whyUnchangeable(boolean isFormed) {
+    return isFormed ? "the nodes are about to agree on the first topology; try again" : "the cluster is forming";
   }
 
   /** The number of the topology. A change of the users alone has one, too. */

@@ -1,6 +1,8 @@
 package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.Contact;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.security.ClusterKey;
@@ -13,7 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
 import java.security.SecureRandom;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,6 +72,13 @@ final class Datagrams {
       refusals.warn("datagrams", "ignored a datagram from " + packet.sender() + ": " + why.getMessage());
     } else {
       LOG.debug("ignored a datagram from {}: {}", packet.sender(), why.getMessage());
+    }
+  }
+
+  /** Only the first message of an exchange names the format of its sender. */
+  void onTooOld(DatagramPacket packet, GossipMessage message) {
+    if (message instanceof GossipMessage.Syn) {
+      refusals.warn("format", "refused the node at " + packet.sender() + ": " + Format.TOO_OLD);
     }
   }
 }

@@ -114,6 +114,10 @@ public final class GossipVerticle extends VerticleBase {
     try {
       var datagram = datagrams.read(packet);
       var message = GossipCodec.decode(datagram);
+      if (GossipCodec.isTooOld(datagram, message)) {
+        datagrams.onTooOld(packet, message);
+        return;
+      }
       var from = new Contact(packet.sender().host(), packet.sender().port(), GossipCodec.format(datagram));
       doing.perform(gossiper.onGossip(message, from, SystemClock.now()));
     } catch (MalformedException garbage) {

@@ -23,8 +23,6 @@ import org.slf4j.LoggerFactory;
 public final class SharedView {
   private static final Logger LOG = LoggerFactory.getLogger(SharedView.class);
 
-  private static final int NOTICES_FORMAT = 2;
-
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private final ClusterKey key;
   private volatile ClusterView current;
@@ -122,14 +120,13 @@ public final class SharedView {
   }
 
   /**
-   * Posts a notice to all other members that are up. A member of format 1 does not know notices, and would close the
-   * connection.
+   * Posts a notice to all other members that are up.
    *
    * @return the number of members
    */
   public int postToAll(PeerMessage.Notice notice) {
     var others = current.members().stream().filter(it -> !it.id().equals(current.self().id())
-        && current.isAlive(it.id()) && it.format() >= NOTICES_FORMAT).toList();
+        && current.isAlive(it.id())).toList();
     others.forEach(member -> post(member.id(), notice));
     return others.size();
   }

@@ -2,7 +2,6 @@ package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.GossipEffect;
 import dev.torc.cluster.membership.Gossiper;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
@@ -25,7 +24,6 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.time.SystemClock;
 import java.security.SecureRandom;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * This node's part in the topology: it votes, follows what was chosen, and moves slots when its turn comes. It begins
- * when the cluster has formed with format 2. Until then, the ring follows from the members.
+ * when the cluster has formed. Until then, the ring follows from the members.
  */
 public final class Topologies {
   private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
@@ -141,7 +139,7 @@ public final class Topologies {
 
   private void begin(Moment now) {
     var ring = publication.ring();
-    boolean isKnown = saved.topology().isPresent() || !ring.isEmpty() && Format.ofCluster(gossiper.members()) >= 2;
+    boolean isKnown = saved.topology().isPresent() || !ring.isEmpty();
     if (!gossiper.formed() || !isKnown) {
       return;
     }
@@ -205,7 +203,7 @@ public final class Topologies {
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
     if (agreement == null) {
       result.accept(new TopologyRequest.Result.Refused("the topology cannot change yet: "
-          + ClusterView.whyUnchangeable(gossiper.formed(), Format.ofCluster(gossiper.members()))));
+          + ClusterView.whyUnchangeable(gossiper.formed())));
       return;
     }
     var precautions = new Precautions(gossiper::alive, this::name);

@@ -1,7 +1,6 @@
 package dev.torc.verticles.peer;
 
 import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.wire.ByteWriter;
@@ -42,7 +41,7 @@ final class PeerLink {
   /** The handshake for the cluster key on this connection; null before it begins. */
   private Handshake.Caller proof;
   private boolean isProved;
-  /** The format that this node offers in its next hello, and then the one that both nodes have agreed on. */
+  /** The format that both nodes have agreed on. */
   private int format;
   /** Whether the next attempt uses TLS. */
   private boolean isSecure;
@@ -67,7 +66,6 @@ final class PeerLink {
     this.vertx = vertx;
     this.client = client;
     this.hello = hello;
-    this.format = hello.format();
     this.settings = settings;
     this.key = key;
     this.memory = memory;
@@ -91,11 +89,7 @@ final class PeerLink {
     peer = member;
     if ((isBack || isRestarted) && !ready && !closed) {
       pauseMillis = settings.reconnectMinMillis();
-      format = hello.format();
       reconnect();
-    } else if (ready && format < Math.min(hello.format(), member.format())) {
-      // The peer was upgraded between its refusal and this node's next hello.
-      socket.close();
     }
   }
 
@@ -152,7 +146,6 @@ final class PeerLink {
     HostNames.of(vertx).connect(client, peer.peerPort(), peer.host())
         .onComplete(connected -> onConnected(connected, mine), failure -> {
           if (mine == attempt) {
-            format = hello.format();
             retry();
           }
         });
@@ -175,7 +168,7 @@ final class PeerLink {
     if (key.isDemanded()) {
       prove();
     } else {
-      socket.send(hello.atMost(format).encode());
+      socket.send(hello.encode());
     }
     var greeted = socket;
     vertx.setTimer(PeerServer.HELLO_MILLIS, timer -> {
@@ -224,7 +217,6 @@ final class PeerLink {
     isProved = true;
     socket.send(session.get().confirmation());
     if (!ready) {
-      format = hello.format();
       socket.send(hello.encode());
     }
     return true;
@@ -239,7 +231,8 @@ final class PeerLink {
       return;
     }
     if (message.length == 0) {
-      onRefusal();
+      turnAway(peer.name() + " at " + address()
+          + " refuses this node: it has another cluster or format 1, or this node has left");
       return;
     }
     var greeting = PeerHello.decode(message);
@@ -249,22 +242,11 @@ final class PeerLink {
       reconnect();
     } else {
       socket.takeLargeMessages();
-      format = Math.min(format, greeting.format());
+      format = Math.min(hello.format(), greeting.format());
       ready = true;
       warned = false;
       pauseMillis = settings.reconnectMinMillis();
       onChange.run();
-    }
-  }
-
-  /** A node of the first format refuses each hello of a later one. It then gets a hello in its own format at once. */
-  private void onRefusal() {
-    if (format == Format.FIRST || isProved) {
-      turnAway(peer.name() + " at " + address()
-          + " refuses this node: it has another cluster or version, or this node has left");
-    } else {
-      format = Format.FIRST;
-      reconnect();
     }
   }
 
@@ -284,7 +266,6 @@ final class PeerLink {
   private void onClosed() {
     boolean was = ready;
     ready = false;
-    format = hello.format();
     socket = null;
     if (was) {
       onChange.run();

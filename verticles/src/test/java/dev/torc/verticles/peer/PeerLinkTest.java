@@ -224,27 +224,6 @@ class PeerLinkTest {
             + " refuses this node: it has another cluster or version, or this node has left");
   }
 
-  /** A node of the first format refuses the hello, and then accepts one in its own format. */
-  @Test
-  void aPeerThatRefusesTheHelloIsOfferedTheFirstFormatAtOnceAndAfterItsRestartTheCurrentOneAgain() throws Exception {
-    try (var node = new LinkFixture(server.getLocalPort(), LONG, 60_000)) {
-      try (var peer = new RawPeer(server.accept())) {
-        assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Format.CURRENT);
-        peer.send(new byte[0]);
-      }
-      try (var peer = new RawPeer(server.accept())) {
-        assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Format.FIRST);
-        peer.send(new PeerHello("torc", RawPeer.ID, Format.FIRST).encode());
-        node.awaitReady(1);
-      }
-      node.awaitReady(0);
-      node.loseAndHearPeer();
-      try (var peer = new RawPeer(server.accept())) {
-        assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Format.CURRENT);
-      }
-    }
-  }
-
   @Test
   void anotherNodeAtThePeersAddressIsNotTakenForIt() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = new RawPeer(server.accept())) {

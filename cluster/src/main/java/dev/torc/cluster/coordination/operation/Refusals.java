@@ -1,6 +1,5 @@
 package dev.torc.cluster.coordination.operation;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Terms;
@@ -49,10 +48,6 @@ public final class Refusals {
     if (terms.level() instanceof Level.Count asked && asked.count() > replicas) {
       return Optional.of(new Outcome.Refused(Reason.BAD_LEVEL,
           (reads ? "R " : "W ") + asked.count() + " is more than the key's " + replicas + " replicas"));
-    }
-    if (terms.level() instanceof Level.EachQuorum && context.format() == Format.FIRST) {
-      return Optional.of(new Outcome.Refused(Reason.BAD_LEVEL,
-          "each_quorum is not possible yet: a node of the cluster has an older release"));
     }
     return reads && terms.level() instanceof Level.Any
         ? Optional

@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Fallbacks;
 import dev.torc.cluster.coordination.operation.Quorum;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
@@ -113,7 +112,7 @@ final class WriteReplication {
    */
   private void send(int self, EventContext context) {
     var merge = new StoreStep.Merge(key, record);
-    boolean hasLinks = context.ring().hasDataCenters() && context.format() > Format.FIRST;
+    boolean hasLinks = context.ring().hasDataCenters();
     var here = hasLinks ? context.ring().dataCenter(context.self()) : "";
     var far = hasLinks ? new ArrayList<NodeId>() : List.<NodeId>of();
     for (int i = 0; i < replicas.size(); i++) {

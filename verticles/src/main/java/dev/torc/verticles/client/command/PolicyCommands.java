@@ -13,7 +13,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand;
-import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;
@@ -65,10 +64,6 @@ final class PolicyCommands {
           + " bytes, not " + set.prefix().size()));
       return;
     }
-    if (set.conflict().filter(Conflict.COUNTER::equals).isPresent() && shell.format() < Policy.COUNTER_FORMAT) {
-      reply.accept(OutcomeReplies.needsFormat("counters that merge", Policy.COUNTER_FORMAT));
-      return;
-    }
     Policy given;
     try {
       given = new Policy(set.conflict(), set.read(), set.write(), set.replicas(), set.strong());
@@ -92,8 +87,6 @@ final class PolicyCommands {
   void setEvents(EventClasses events, Consumer<RespValue> reply) {
     if (events.equals(policies().events())) {
       reply.accept(RespValue.OK);
-    } else if (shell.format() < Policy.EVENTS_FORMAT) {
-      reply.accept(OutcomeReplies.needsFormat("notifications", Policy.EVENTS_FORMAT));
     } else {
       var given = Policy.of(events);
       change(new PolicyChange(Bytes.EMPTY, Optional.of(given)),

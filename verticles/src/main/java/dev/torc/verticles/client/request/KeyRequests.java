@@ -9,7 +9,6 @@ import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.RecentWrites;
@@ -149,7 +148,7 @@ public final class KeyRequests {
   /** INCRBY. It is strong unless the policy of the key says that increments merge. */
   public Request add(Bytes key, long number, ConnectionTerms by) {
     var terms = levels.write(key, by);
-    boolean merges = levels.counts(key) && format() >= Policy.COUNTER_FORMAT;
+    boolean merges = levels.counts(key);
     return merges && !(terms.level() instanceof Level.Strong)
         ? new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, terms, by.line())
         : strong(key, new Change.Add(number, merges), by);

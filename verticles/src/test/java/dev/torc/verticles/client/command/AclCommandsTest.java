@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -168,13 +167,8 @@ class AclCommandsTest extends SharedNode {
   @Test
   void usersCannotChangeBeforeThereIsATopology(@TempDir Path data) {
     try (var fixture = new StateFixture(data)) {
-      var young = fixture.state.view();
-      var members = young.members().stream().map(it -> it.id().equals(StateFixture.N3) ? it.inFormat(1) : it).toList();
-      var mixed = new ClusterView(young.self(), members, young.ring(), young.alive(), true, young.policies(),
-          young.health());
-      assertThat(Stream.of(young, mixed).map(view -> refusal(view, fixture))).containsExactly(
-          "ERR the users cannot change yet: the nodes are about to agree on the first topology; try again",
-          "ERR the users cannot change yet: all nodes need format 2, and a node has an older release");
+      assertThat(refusal(fixture.state.view(), fixture))
+          .isEqualTo("ERR the users cannot change yet: the nodes are about to agree on the first topology; try again");
     }
   }
 

@@ -131,15 +131,11 @@ class ClusterRepliesTest {
     assertThat(items(replies.shards(PLAIN)).getFirst().toString()).contains("9001").doesNotContain("7001");
   }
 
-  /** A node of format 1 sends cluster clients to the client ports, and they add up the answers. */
   @Test
-  void theClientPortAnswersForTheClusterOnceAllNodesAreUpgraded() {
+  void theClientPortAnswersForTheClusterAndTheClusterPortForTheNode() {
     var own = view.slots().ranges(new NodeId(1));
     assertThat(KeyspaceScope.CLUSTER.slots(view)).isEqualTo(SlotRange.ALL);
     assertThat(KeyspaceScope.NODE.slots(view)).isEqualTo(own).isNotEqualTo(SlotRange.ALL);
-    view = view(List.of(member(1, 7001), member(2, 7002).inFormat(1), member(3, 7003)));
-    assertThat(KeyspaceScope.CLUSTER.slots(view)).isEqualTo(own);
-    assertThat(KeyspaceScope.NODE.slots(view)).isEqualTo(own);
   }
 
   @Test
