@@ -1,5 +1,6 @@
 package dev.torc.cluster.reaping;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -28,9 +29,10 @@ final class KeptCopies {
     this.known = known;
   }
 
-  /** Whether all members can be reached. */
+  /** Whether all members can be reached, and have this format. The former release reaps by other steps. */
   static boolean canAsk(TaskContext context) {
-    return context.ring().members().stream().allMatch(member -> context.isLive(member.id()));
+    return context.format() >= Format.CURRENT
+        && context.ring().members().stream().allMatch(member -> context.isLive(member.id()));
   }
 
   void ask(TaskContext context) {

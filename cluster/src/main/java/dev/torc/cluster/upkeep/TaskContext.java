@@ -1,6 +1,7 @@
 package dev.torc.cluster.upkeep;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -16,6 +17,11 @@ public interface TaskContext {
 
   /** Empty before the cluster has formed. */
   Ring ring();
+
+  /** The {@link Format} of the cluster. A step of a later format is not used, because some member would refuse it. */
+  default int format() {
+    return Format.CURRENT;
+  }
 
   /** Whether a request to the node would be sent now. Always true for this node itself. */
   boolean isLive(NodeId node);

@@ -2,6 +2,7 @@ package dev.torc.cluster.upkeep;
 
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -42,6 +43,7 @@ public final class Upkeep {
   private final DeadlineQueue deadlines = new DeadlineQueue();
   private final TreeSet<NodeId> live = new TreeSet<>();
   private Ring ring = Ring.empty();
+  private int format = Format.CURRENT;
   private long nextId;
 
   /** @param clock the clock of this node's coordinator; its readings go with the messages */
@@ -65,6 +67,11 @@ public final class Upkeep {
     var event = new Event(now);
     tasks.forEach(task -> task.onRing(event));
     return event.bundled();
+  }
+
+  /** @param ofCluster the lowest format of all members */
+  public void onFormat(int ofCluster) {
+    format = ofCluster;
   }
 
   public List<Effect> onPeerUp(NodeId peer, Moment now) {
@@ -175,6 +182,11 @@ public final class Upkeep {
     @Override
     public Ring ring() {
       return ring;
+    }
+
+    @Override
+    public int format() {
+      return format;
     }
 
     @Override

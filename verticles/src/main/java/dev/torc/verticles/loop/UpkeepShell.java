@@ -50,6 +50,7 @@ public final class UpkeepShell {
   }
 
   public void onTick() {
+    upkeep.onFormat(coordinator.format());
     perform(upkeep.onTick(SystemClock.now()));
   }
 
