@@ -74,7 +74,7 @@ final class FoundLocks {
   static FoundLocks of(Request.Read read, PreferenceList replicas, EventContext context) {
     boolean isMajority = !read.level().isLocal()
         && read.level().required(replicas.owners()) >= Level.QUORUM.required(replicas.owners());
-    boolean mayMatter = isMajority && !read.bound().isUnderLock() && context.format() >= Unsettled.FORMAT;
+    boolean mayMatter = isMajority && !read.bound().isUnderLock() && context.format() > Unsettled.FORMAT;
     return new FoundLocks(read, mayMatter ? FIRST : IGNORES_LOCKS, 0, false, List.of());
   }
 
