@@ -11,7 +11,7 @@ import java.util.TreeMap;
  */
 public final class FrameAssembler {
   private static final byte[] NOTHING = new byte[0];
-  private static final int MAX_STREAMS = 1024;
+  static final int MAX_STREAMS = 1024;
   private final int maxFrameBytes;
   private final long limitBytes;
   private final TreeMap<Integer, ByteWriter> streams = new TreeMap<>();

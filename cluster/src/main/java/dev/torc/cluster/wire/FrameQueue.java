@@ -10,6 +10,10 @@ import java.util.Deque;
  * MB does not delay other requests. The queue is limited: a message over the limit is refused, and the caller reports
  * it.
  *
+ * <p>
+ * Large messages take turns. The receiver limits its unfinished messages, and closes the connection beyond that. So a
+ * large message begins only when it fits into that limit beside those that have begun.
+ *
  * <pre>
  * frame = length of the rest (4) kind (1) [stream (4)] bytes
  *         kind: 0 a whole message, 1 a chunk, 2 the last chunk
@@ -22,13 +26,23 @@ public final class FrameQueue {
 
   private final int chunkBytes;
   private final long limitBytes;
+  private final long unfinishedLimitBytes;
   private final ByteWriter small = new ByteWriter(4096);
-  private final Deque<Stream> large = new ArrayDeque<>();
-  private long waitingBytes;
+  private final Deque<Stream> begun = new ArrayDeque<>();
+  private final Deque<Stream> notBegun = new ArrayDeque<>();
+  private long begunBytes;
+  private long largeBytes;
+  private long smallBytes;
   private int nextStream;
 
   /** @param limitBytes for all waiting messages together */
   public FrameQueue(int chunkBytes, long limitBytes) {
+    this(chunkBytes, limitBytes, limitBytes);
+  }
+
+  /** @param unfinishedLimitBytes the limit of the receiver's {@link FrameAssembler} */
+  public FrameQueue(int chunkBytes, long limitBytes, long unfinishedLimitBytes) {
+    this.unfinishedLimitBytes = unfinishedLimitBytes;
     this.chunkBytes = chunkBytes;
     this.limitBytes = limitBytes;
   }
@@ -46,22 +60,32 @@ public final class FrameQueue {
   /** The same. A small message is copied directly from the writer's buffer. */
   public boolean offer(ByteWriter message) {
     int length = message.size();
-    if (waitingBytes + length > limitBytes) {
+    if (!hasRoomFor(length)) {
       return false;
     }
-    waitingBytes += length;
     if (length <= chunkBytes) {
+      smallBytes += length;
       small.i32(length + 1).u8(WHOLE).raw(message.buffer(), 0, length);
     } else {
-      large.add(new Stream(nextStream++, message.toArray()));
+      largeBytes += length;
+      notBegun.add(new Stream(nextStream++, message.toArray()));
     }
     return true;
   }
 
-  public boolean isEmpty() { return small.size() == 0 && large.isEmpty(); }
+  public boolean hasRoomFor(int messageBytes) {
+    return waitingBytes() + messageBytes <= limitBytes;
+  }
+
+  public boolean isEmpty() { return small.size() == 0 && largeBytes == 0; }
 
   public long waitingBytes() {
-    return waitingBytes;
+    return smallBytes + largeBytes;
+  }
+
+  /** The part of {@link #waitingBytes} in messages of several chunks. */
+  public long largeBytes() {
+    return largeBytes;
   }
 
   /** The bytes to send next: all small messages, and one chunk of the next large one. Empty if there is no message. */
@@ -73,22 +97,31 @@ public final class FrameQueue {
 
   /** The same without a copy. */
   public void next(Outlet outlet) {
-    if (!large.isEmpty()) {
-      var stream = large.poll();
+    beginWhatFits();
+    if (!begun.isEmpty()) {
+      var stream = begun.poll();
       int length = Math.min(chunkBytes, stream.message.length - stream.sent);
       boolean last = stream.sent + length == stream.message.length;
       small.i32(length + 5).u8(last ? LAST_CHUNK : CHUNK).i32(stream.id).raw(stream.message, stream.sent, length);
       stream.sent += length;
-      if (!last) {
-        large.add(stream);
+      if (last) {
+        begunBytes -= stream.message.length;
+        largeBytes -= stream.message.length;
+      } else {
+        begun.add(stream);
       }
     }
-    waitingBytes = 0;
-    for (var stream : large) {
-      waitingBytes += stream.message.length;
-    }
+    smallBytes = 0;
     outlet.take(small.buffer(), small.size());
     small.clear();
+  }
+
+  private void beginWhatFits() {
+    while (!notBegun.isEmpty() && begun.size() < FrameAssembler.MAX_STREAMS
+        && (begun.isEmpty() || begunBytes + notBegun.peek().message.length <= unfinishedLimitBytes)) {
+      begunBytes += notBegun.peek().message.length;
+      begun.add(notBegun.poll());
+    }
   }
 
   private static final class Stream {

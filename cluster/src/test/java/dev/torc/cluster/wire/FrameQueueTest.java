@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class FrameQueueTest {
@@ -50,6 +51,22 @@ class FrameQueueTest {
     queue.offer(message(3, 3 * CHUNK));
     assertThat(arrived(drained(queue))).containsExactly(message(2, 2 * CHUNK), message(3, 3 * CHUNK),
         message(1, 10 * CHUNK));
+  }
+
+  @Test
+  void unfinishedMessagesStayWithinTheLimitOfTheReceiver() {
+    var sender = new FrameQueue(CHUNK, 10_000, 1_000);
+    var offered = IntStream.range(0, 10).mapToObj(seed -> message(seed, 400)).toList();
+    offered.forEach(sender::offer);
+    assertThat(arrived(drained(sender))).containsExactlyInAnyOrderElementsOf(offered);
+  }
+
+  @Test
+  void noMoreMessagesBeginThanTheReceiverAssembles() {
+    int count = FrameAssembler.MAX_STREAMS + 1;
+    var sender = new FrameQueue(CHUNK, 1 << 20);
+    IntStream.range(0, count).forEach(seed -> sender.offer(message(seed, 2 * CHUNK)));
+    assertThat(new FrameAssembler(MAX_FRAME, 1 << 20).feed(drained(sender))).hasSize(count);
   }
 
   @Test
