@@ -440,6 +440,11 @@ public final class Coordinator {
     return open.find(operation) != null;
   }
 
+  /** Whether an outcome that is still due may depend on the answer to the message with this id. */
+  public boolean isAwaited(long id) {
+    return open.isAwaited(id);
+  }
+
   /** How many answers are expected, for this node's operations and for peers. */
   public int openCalls() {
     return open.calls();
@@ -539,6 +544,7 @@ public final class Coordinator {
 
     @Override
     public void reply(Coordination operation, Outcome outcome) {
+      operation.onReplied();
       reply(operation.target(), outcome);
     }
 

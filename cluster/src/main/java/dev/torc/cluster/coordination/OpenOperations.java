@@ -143,6 +143,10 @@ final class OpenOperations {
     return call;
   }
 
+  boolean isAwaited(long id) {
+    return calls.find(id) instanceof Call.OfOperation ours && ours.operation().isAwaited();
+  }
+
   /** The receiver of an answer that will not come; null if there is none. */
   Call.OfOperation lost(long id, Moment now) {
     if (calls.find(id) instanceof Call.OfOperation ours) {

@@ -33,6 +33,16 @@ class WriteTranscriptTest extends Transcript {
   }
 
   @Test
+  void aCopyIsAwaitedOnlyUntilTheWriteIsAnswered() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    assertThat(coordinator.isAwaited(FIRST + 3)).isTrue();
+    answers(2, merged());
+    assertThat(coordinator.isAwaited(FIRST + 3)).isFalse();
+    assertThat(coordinator.open()).isOne();
+  }
+
+  @Test
   void aSecondAckFromOneReplicaDoesNotCount() {
     ask(write("v", Level.ALL));
     stores(1, stored(MINE));

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param port TCP for replication, UDP for gossip
  * @param source the address from which the node connects to peers; if empty, the system chooses it
  * @param queueLimitBytes large messages that wait for all peers together, and all messages that wait for one; above
- *   this, more are refused
+ *   this, more are held or refused
  * @param chunkBytes longer messages are sent in pieces of this size
  * @param frameLimitBytes the largest message that is accepted, once its pieces are joined
  * @param inputLimitBytes incomplete messages of all peers together; above this, their connections wait for each other

@@ -154,8 +154,13 @@ public final class ByteBudget {
      * Raises the share to so many bytes, if it is smaller. If they do not fit, it returns false and changes nothing.
      */
     public boolean raiseNow(long bytes) {
+      return raiseNow(bytes, false);
+    }
+
+    /** @param overdraw whether the share may be the one that exceeds the limit */
+    public boolean raiseNow(long bytes, boolean overdraw) {
       synchronized (ByteBudget.this) {
-        return bytes <= held || isClosed || take(this, bytes, false);
+        return bytes <= held || isClosed || take(this, bytes, overdraw);
       }
     }
 

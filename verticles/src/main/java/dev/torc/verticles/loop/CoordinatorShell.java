@@ -36,6 +36,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
   private final LongPredicate isOpen;
+  private final LongPredicate isAwaited;
   private final Context context;
   private Programs programs;
   private ProgramValues made = new ProgramValues(new ByteBudget(Long.MAX_VALUE));
@@ -51,6 +52,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       ValueSizes sizes, Consumer<Effect.Event> announce) {
     this.coordinator = coordinator;
     this.isOpen = coordinator::isOpen;
+    this.isAwaited = coordinator::isAwaited;
     this.turn = turn;
     this.announce = announce;
     this.context = context;
@@ -146,6 +148,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   public void onTick() {
     perform(() -> coordinator.onTick(SystemClock.now()));
+    peers.sendHeld();
   }
 
   public int open() {
@@ -185,7 +188,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       switch (effects.get(i)) {
         case Effect.Store store -> stores.add(store);
         case Effect.Reply reply -> waiting.end((int) reply.request(), reply.outcome());
-        case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
+        case Effect.Send send -> peers.send(send.to(), send.message(), undelivered, isAwaited);
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> request(begin.request(), nobodyWaits -> {});

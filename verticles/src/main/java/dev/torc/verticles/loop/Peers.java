@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /** Sends the messages of a coordinator to other nodes. */
 public interface Peers {
@@ -16,15 +17,35 @@ public interface Peers {
    * @param undelivered called with the id of each part that is certainly not sent
    */
   default void send(NodeId to, PeerMessage message, LongConsumer undelivered) {
-    if (send(to, message)) {
-      return;
-    }
+    send(to, message, undelivered, id -> false);
+  }
+
+  /** @param isAwaited whether a large part with this id waits for room, instead of being undelivered */
+  default void send(NodeId to, PeerMessage message, LongConsumer undelivered, LongPredicate isAwaited) {
     switch (message) {
-      case PeerMessage.Single single -> undelivered.accept(single.id());
-      case PeerMessage.Notice other -> throw new IllegalArgumentException("it has no parts");
-      case PeerMessage.Together together -> together.parts().forEach(part -> send(to, part, undelivered));
+      case PeerMessage.Single single -> sendOrHold(to, single, undelivered, isAwaited);
+      case PeerMessage.Notice notice -> {
+        if (!send(to, notice)) {
+          throw new IllegalArgumentException("it has no parts");
+        }
+      }
+      case PeerMessage.Together together -> {
+        if (!send(to, together)) {
+          together.parts().forEach(part -> sendOrHold(to, part, undelivered, isAwaited));
+        }
+      }
     }
   }
+
+  /** The same for one part. By default nothing waits. */
+  default void sendOrHold(NodeId to, PeerMessage.Single part, LongConsumer undelivered, LongPredicate isAwaited) {
+    if (!send(to, part)) {
+      undelivered.accept(part.id());
+    }
+  }
+
+  /** Sends the parts that have room by now, and gives up those that are no longer awaited. Called at each tick. */
+  default void sendHeld() {}
 
   /** Answers on the connection on which a request came. If that has ended, the answer is dropped. */
   void answer(long origin, PeerMessage message);

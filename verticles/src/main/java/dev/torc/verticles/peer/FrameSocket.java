@@ -57,7 +57,7 @@ final class FrameSocket {
     this.unfinished = memory.fromPeers().share(() -> context.runOnContext(nothing -> socket.resume()));
     this.chunkBytes = settings.chunkBytes();
     socket.closeHandler(nothing -> onClosed());
-    this.outgoing = new FrameQueue(settings.chunkBytes(), settings.queueLimitBytes());
+    this.outgoing = new FrameQueue(settings.chunkBytes(), settings.queueLimitBytes(), settings.frameLimitBytes());
     this.incoming = new FrameAssembler(settings.chunkBytes() + FRAME_ROOM, settings.frameLimitBytes());
     socket.setWriteQueueMaxSize(4 * settings.chunkBytes());
     socket.handler(this::onData);
@@ -102,11 +102,12 @@ final class FrameSocket {
 
   /**
    * A large message needs room in the memory for all peers, and so does a backlog of small ones. Without room it is
-   * refused at once. A backlog takes no more than it leaves free, so that slow peers leave room for the others.
+   * refused at once. A backlog takes no more than it leaves free, so that slow peers leave room for the others. Large
+   * messages are no part of the backlog, because small ones pass them.
    */
   private boolean hasRoomFor(ByteWriter message) {
     if (message.size() <= chunkBytes) {
-      long backlog = outgoing.waitingBytes() + message.size();
+      long backlog = outgoing.waitingBytes() - outgoing.largeBytes() + message.size();
       if (backlog <= UNCOUNTED_BYTES) {
         return true;
       }
@@ -117,6 +118,18 @@ final class FrameSocket {
     boolean room = largeOut.raiseNow(outgoing.waitingBytes() + message.size());
     holdsOut |= room;
     return room;
+  }
+
+  /**
+   * Reserves the room for a large request, which the caller must send at once. The requests of a connection take no
+   * more than they leave free. Its first one may exceed the limit, on one connection at a time. So a peer that reads
+   * nothing does not hold up the requests to the others.
+   */
+  boolean reserve(int requestBytes) {
+    long bytes = outgoing.waitingBytes() + requestBytes;
+    boolean isFirst = outgoing.largeBytes() == 0;
+    boolean leavesRoom = bytes <= toPeers.limitBytes() - toPeers.heldBytes() - requestBytes;
+    return !ended && outgoing.hasRoomFor(requestBytes) && (isFirst || leavesRoom) && largeOut.raiseNow(bytes, isFirst);
   }
 
   void close() {

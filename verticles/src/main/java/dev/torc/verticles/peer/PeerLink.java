@@ -18,11 +18,24 @@ import dev.torc.verticles.security.Handshake;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One event loop's connection to one peer. When it breaks, it is opened again, with growing pauses. */
+/**
+ * One event loop's connection to one peer. When it breaks, it is opened again, with growing pauses.
+ *
+ * <p>
+ * A write is answered after W acknowledgements, while its copies for slower replicas are still queued. So the limit for
+ * the commands of clients does not keep the queue from filling. A large request without room is held, as long as an
+ * outcome depends on it. It is not encoded meanwhile, and its value counts in the memory of the client's command. After
+ * the outcome it is undelivered, and the replica gets a hint.
+ */
 final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
 
@@ -36,6 +49,7 @@ final class PeerLink {
   private final LoopTurn turn;
   private final Written written;
   private final Runnable onChange;
+  private final Deque<Held> held = new ArrayDeque<>();
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
@@ -51,6 +65,9 @@ final class PeerLink {
   private long pauseMillis;
   private long retryTimer = -1;
   private long attempt;
+
+  /** A large request that waits for room in the queue. */
+  private record Held(PeerMessage.Single request, int bytes, LongConsumer undelivered, LongPredicate isAwaited) {}
 
   /** Encodes a message in a format. */
   interface Written {
@@ -116,6 +133,7 @@ final class PeerLink {
    * lasted. A new connection is open within the pauses of {@link #retry}.
    */
   void onDown() {
+    held.clear();
     if (socket != null) {
       socket.close();
     }
@@ -133,7 +151,43 @@ final class PeerLink {
   boolean isReady() { return ready; }
 
   boolean send(PeerMessage message) {
-    return ready && socket.send(written.of(message, format));
+    return ready && send(written.of(message, format));
+  }
+
+  /** A large request does not pass those that are held. */
+  private boolean send(ByteWriter request) {
+    return (!isLarge(request) || held.isEmpty() && socket.reserve(request.size())) && socket.send(request);
+  }
+
+  private boolean isLarge(ByteWriter request) {
+    return request.size() > settings.chunkBytes();
+  }
+
+  /** False if the request is neither sent nor held. */
+  boolean sendOrHold(PeerMessage.Single request, LongConsumer undelivered, LongPredicate isAwaited) {
+    if (!ready) {
+      return false;
+    }
+    var bytes = written.of(request, format);
+    if (send(bytes)) {
+      return true;
+    }
+    return isLarge(bytes) && bytes.size() <= settings.queueLimitBytes() && isAwaited.test(request.id())
+        && held.add(new Held(request, bytes.size(), undelivered, isAwaited));
+  }
+
+  /** Sends held requests in their order while there is room. Of the others, only the awaited ones stay. */
+  void sendHeld() {
+    if (held.isEmpty()) {
+      return;
+    }
+    while (!held.isEmpty() && socket.reserve(held.peek().bytes)
+        && socket.send(written.of(held.peek().request, format))) {
+      held.remove();
+    }
+    var givenUp = new ArrayList<Held>();
+    held.removeIf(it -> !it.isAwaited.test(it.request.id()) && givenUp.add(it));
+    givenUp.forEach(it -> it.undelivered.accept(it.request.id()));
   }
 
   long waitingBytes() {
@@ -283,6 +337,7 @@ final class PeerLink {
 
   private void onClosed() {
     boolean was = ready;
+    held.clear();
     ready = false;
     format = hello.format();
     socket = null;

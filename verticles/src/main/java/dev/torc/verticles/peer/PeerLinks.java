@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 
 /**
  * One event loop's links to all other nodes, and the connections on which their requests come. For the coordinator of
@@ -178,6 +180,21 @@ public final class PeerLinks implements Peers {
   public boolean send(NodeId to, PeerMessage message) {
     var link = links.get(to);
     return link != null && link.send(message);
+  }
+
+  @Override
+  public void sendOrHold(NodeId to, PeerMessage.Single part, LongConsumer undelivered, LongPredicate isAwaited) {
+    var link = links.get(to);
+    if (link == null || !link.sendOrHold(part, undelivered, isAwaited)) {
+      undelivered.accept(part.id());
+    }
+  }
+
+  @Override
+  public void sendHeld() {
+    for (var link : links.values()) {
+      link.sendHeld();
+    }
   }
 
   @Override

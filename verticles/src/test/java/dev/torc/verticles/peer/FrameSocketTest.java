@@ -11,12 +11,15 @@ import dev.torc.verticles.loop.ValueSizes;
 import dev.torc.verticles.security.PeerTls;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class FrameSocketTest {
   private static final long LIMIT_BYTES = 16 << 20;
@@ -35,36 +38,62 @@ class FrameSocketTest {
 
   @Test
   void theBacklogsOfManyConnectionsShareOneLimitAndEachLeavesRoom() {
+    var backlogs = withConnections(3, all -> all.stream().map(FrameSocketTest::backlog).toList());
+    assertThat(backlogs.stream().mapToLong(bytes -> bytes).sum()).isLessThanOrEqualTo(LIMIT_BYTES);
+    assertThat(backlogs).allMatch(bytes -> bytes > 1 << 20);
+  }
+
+  @Test
+  void aSmallMessageIsTakenBehindLargeOnes() {
+    assertThat(withConnections(1, all -> {
+      var frames = all.getFirst();
+      return List.of(frames.send(new byte[12 << 20]), frames.send(new byte[100]));
+    })).containsOnly(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1 << 20, 4 << 20, 10 << 20})
+  void aPeerThatReadsNothingLeavesRoomForALargeRequestToAnother(int bytes) {
+    assertThat(withConnections(2, all -> {
+      while (all.getFirst().reserve(bytes)) {
+        all.getFirst().send(new byte[bytes]);
+      }
+      return List.of(all.getLast().reserve(bytes), all.getLast().send(new byte[bytes]),
+          all.getFirst().waitingBytes() <= Math.max(bytes, LIMIT_BYTES / 2));
+    })).containsOnly(true);
+  }
+
+  @Test
+  void onlyOneConnectionExceedsTheLimit() {
+    assertThat(withConnections(3, all -> all.stream().map(frames -> frames.reserve(10 << 20)).toList()))
+        .containsExactly(true, true, false);
+  }
+
+  /** Runs the task with connections that share one limit. Nothing is written, because the turn does not end. */
+  private static <T> List<T> withConnections(int count, Function<List<FrameSocket>, List<T>> task) {
+    var memory = new NodeMemory(new ByteBudget(0), new ByteBudget(0), new ByteBudget(0), new ByteBudget(LIMIT_BYTES),
+        new ValueSizes(0));
+    var settings = new PeerSettings(2, Optional.empty(), LIMIT_BYTES, RawPeer.CHUNK, 64 << 20, 8 << 20, 10, 20,
+        PeerTls.NONE);
     var vertx = Vertx.vertx();
     try {
       var context = vertx.getOrCreateContext();
-      var waiting = new CompletableFuture<List<Long>>();
-      context.runOnContext(nothing -> waiting.complete(backlogs(context)));
-      var backlogs = waiting.orTimeout(60, TimeUnit.SECONDS).join();
-      assertThat(backlogs.stream().mapToLong(bytes -> bytes).sum()).isLessThanOrEqualTo(LIMIT_BYTES);
-      assertThat(backlogs).allMatch(bytes -> bytes > 1 << 20);
+      return CompletableFuture.supplyAsync(() -> task.apply(Stream.generate(() -> new FrameSocket(
+          new UnwritableSocket().socket(), new LoopTurn(context), settings, memory, context, message -> {}))
+          .limit(count).toList()), work -> context.runOnContext(nothing -> work.run()))
+          .orTimeout(60, TimeUnit.SECONDS).join();
     } finally {
       vertx.close().toCompletionStage().toCompletableFuture().join();
     }
   }
 
-  /** Three connections take small messages until they refuse one. None is written, because the turn does not end. */
-  private static List<Long> backlogs(Context context) {
-    var memory = new NodeMemory(new ByteBudget(0), new ByteBudget(0), new ByteBudget(0), new ByteBudget(LIMIT_BYTES),
-        new ValueSizes(0));
-    var settings = new PeerSettings(2, Optional.empty(), LIMIT_BYTES, RawPeer.CHUNK, 64 << 20, 8 << 20, 10, 20,
-        PeerTls.NONE);
-    var backlogs = new ArrayList<Long>();
-    for (int i = 0; i < 3; i++) {
-      var frames = new FrameSocket(new UnwritableSocket().socket(), new LoopTurn(context), settings, memory, context,
-          message -> {});
-      boolean isTaken = true;
-      while (isTaken) {
-        isTaken = frames.send(new byte[1_000]);
-      }
-      backlogs.add(frames.waitingBytes());
+  /** The connection takes small messages until it refuses one. */
+  private static long backlog(FrameSocket frames) {
+    boolean isTaken = true;
+    while (isTaken) {
+      isTaken = frames.send(new byte[1_000]);
     }
-    return backlogs;
+    return frames.waitingBytes();
   }
 
   private static List<Boolean> beforeAndAfterAWrite(Context context) {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** An event loop whose coordinator holds no keys. All keys belong to one peer, which the test plays. */
@@ -151,6 +152,11 @@ final class LinkFixture implements AutoCloseable {
         throw new IllegalStateException("waited in vain for " + what);
       }
     }
+  }
+
+  /** Runs the task within one turn of the loop. */
+  <T> T onLinks(Function<PeerLinks, T> task) {
+    return onLoop(() -> task.apply(links));
   }
 
   int ready() {

@@ -24,6 +24,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -108,6 +109,51 @@ class PeerLinkTest {
       assertRefused(LinkFixture.await(node.request(write(2 << 20))), Outcome.Reason.WRITE_LEVEL);
       assertThat(node.request(read())).isNotDone();
       assertThat(peer.receive()).isInstanceOf(PeerMessage.Perform.class);
+    }
+  }
+
+  /** All begin in one turn, so nothing leaves the queue between them. */
+  @Test
+  void largeRequestsWaitForRoomInTheQueue() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var outcomes = node.requestAll(Collections.nCopies(8, write(400 << 10)).toArray(Request[]::new));
+      assertThat(outcomes).noneMatch(outcome -> outcome.isDone());
+      assertThat(outcomes.stream().map(outcome -> peer.receiveSingle().id()).toList()).isSorted()
+          .doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void aHeldRequestIsUndeliveredOnceNoOutcomeDependsOnIt() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var steps = node.onLinks(links -> {
+        var undelivered = new ArrayList<Long>();
+        var awaited = new HashSet<>(List.of(1L, 2L, 3L));
+        for (long id = 1; id <= 4; id++) {
+          links.send(RawPeer.ID, new PeerMessage.Forward(id, 0, 0, write(600 << 10)), undelivered::add,
+              awaited::contains);
+        }
+        var atOnce = List.copyOf(undelivered);
+        awaited.remove(2L);
+        links.sendHeld();
+        return List.of(atOnce, List.copyOf(undelivered));
+      });
+      assertThat(steps).containsExactly(List.of(4L), List.of(4L, 2L));
+      assertThat(List.of(peer.receiveSingle().id(), peer.receiveSingle().id())).containsExactly(1L, 3L);
+    }
+  }
+
+  @Test
+  void aHeldRequestEndsWhenItsLinkBreaks() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var outcomes = node.requestAll(Collections.nCopies(64, write(400 << 10)).toArray(Request[]::new));
+      peer.hangUp();
+      assertThat(outcomes).allSatisfy(
+          outcome -> assertThat(LinkFixture.await(outcome)).isInstanceOf(Outcome.Uncertain.class));
+      try (var again = connected(node)) {
+        node.request(read());
+        assertThat(again.receive()).isInstanceOf(PeerMessage.Perform.class);
+      }
     }
   }
 
@@ -285,7 +331,7 @@ class PeerLinkTest {
     return new Request.Read(Key.of(Bytes.of(key)), Level.QUORUM);
   }
 
-  private static Request write(int sizeBytes) {
+  private static Request.Write write(int sizeBytes) {
     return Request.Write.blind(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.QUORUM);
   }
 }

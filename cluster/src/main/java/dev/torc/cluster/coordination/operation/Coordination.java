@@ -36,6 +36,7 @@ public abstract class Coordination {
   private long endsAtMillis;
   /** The epoch by which the receivers of the next requests are chosen. */
   private long epoch;
+  private boolean hasReplied;
 
   public Coordination(ReplyTarget target) {
     this(target, 0);
@@ -146,6 +147,15 @@ public abstract class Coordination {
 
   public final ReplyTarget target() {
     return target;
+  }
+
+  /** Whether a client, a peer or another operation waits for the outcome. An operation can stay open after that. */
+  public final boolean isAwaited() {
+    return !hasReplied && !(target instanceof ReplyTarget.None);
+  }
+
+  public final void onReplied() {
+    hasReplied = true;
   }
 
   public final long id() {
