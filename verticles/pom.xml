@@ -109,12 +109,6 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <!-- ArchitectureTest reads all modules. -->
-      <groupId>dev.torc</groupId>
-      <artifactId>torc-commands</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>

@@ -1,5 +1,6 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.ledger.KeyLocks;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -48,6 +50,7 @@ public final class RocksEngine implements AutoCloseable {
   private final LateAnswers late;
   private final ExpiredKeys expired = new ExpiredKeys();
   private final List<StorageShard> shards;
+  private final LedgerWorker ledger;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread upkeep;
 
@@ -56,12 +59,14 @@ public final class RocksEngine implements AutoCloseable {
     this.database = database;
     this.late = new LateAnswers(database);
     var config = database.config();
+    var locks = new KeyLocks(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     var opened = new ArrayList<StorageShard>();
     for (int number = 0; number < config.shards(); number++) {
       var store = new RocksReplicaStore(database, number, host.actorIds(), meters);
-      opened.add(new StorageShard(number, store, late, expired, host, config));
+      opened.add(new StorageShard(number, store, locks, late, expired, host, config));
     }
     this.shards = List.copyOf(opened);
+    this.ledger = new LedgerWorker(database, shards, locks, host);
     this.upkeep = new Thread(() -> keepUp(host), "torc-disk");
   }
 
@@ -76,6 +81,7 @@ public final class RocksEngine implements AutoCloseable {
     try {
       DatabaseIds.requireOne(config.directory().resolve(Tables.DIRECTORY));
       var engine = new RocksEngine(lock, Database.open(config, host), host);
+      engine.ledger.start();
       engine.shards.forEach(StorageShard::start);
       engine.upkeep.start();
       return engine;
@@ -182,6 +188,10 @@ public final class RocksEngine implements AutoCloseable {
   /** Shard {@code s mod shards} serves slot {@code s}. */
   public List<StorageShard> shards() {
     return shards;
+  }
+
+  public LedgerWorker ledger() {
+    return ledger;
   }
 
   public StorageShard shardOf(int slot) {
@@ -300,6 +310,7 @@ public final class RocksEngine implements AutoCloseable {
     try {
       stopping.countDown();
       upkeep.join();
+      ledger.stop();
       for (var shard : shards) {
         shard.stop();
       }

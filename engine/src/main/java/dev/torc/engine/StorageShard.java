@@ -1,7 +1,9 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.ledger.KeyLocks;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.store.RocksReplicaStore;
@@ -47,6 +49,7 @@ public final class StorageShard {
       "the disk has taken no write for more than " + HeldWrites.PATIENCE_MILLIS + " ms; it is full or overloaded");
 
   private final RocksReplicaStore store;
+  private final KeyLocks locks;
   private final LateAnswers late;
   private final EngineHost host;
   private final int maxQueuedSteps;
@@ -59,8 +62,8 @@ public final class StorageShard {
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
-  /** Held by the thread that uses the store. The shard's own thread releases it only while it is idle. */
-  private final ReentrantLock inUse = new ReentrantLock();
+  /** Held by the thread that uses the store. The shard's own thread releases it while it is idle, and between batches for a thread that waits. */
+  private final ReentrantLock inUse = new ReentrantLock(true);
   private final AtomicLong idleMillis = new AtomicLong();
   private final ArrayDeque<StepBatch> taken = new ArrayDeque<>();
   private final HeldWrites held = new HeldWrites();
@@ -70,9 +73,10 @@ public final class StorageShard {
   private volatile boolean stopping;
   private volatile boolean broken;
 
-  StorageShard(int number, RocksReplicaStore store, LateAnswers late, ExpiredKeys expired, EngineHost host,
+  StorageShard(int number, RocksReplicaStore store, KeyLocks locks, LateAnswers late, ExpiredKeys expired, EngineHost host,
       EngineConfig limits) {
     this.store = store;
+    this.locks = locks;
     this.late = late;
     this.host = host;
     this.maxQueuedSteps = limits.maxQueuedSteps();
@@ -110,10 +114,42 @@ public final class StorageShard {
       var now = host.time().get();
       var answers = queue.isEmpty() && !stopping ? store.performCached(batch.steps(), now) : List.<StoreAnswer>of();
       sweep.onRequests(answers.size(), now);
-      return answers;
+      return withLocks(batch.steps(), answers, now);
     } finally {
       inUse.unlock();
     }
+  }
+
+  /**
+   * Performs steps on the calling thread, which waits until the store is free. For the ledger and the executors. The
+   * answers name no locks.
+   */
+  public List<StoreAnswer> performNow(List<StoreStep> steps) {
+    if (!inUse.tryLock()) {
+      inUse.lock();
+    }
+    try {
+      if (stopping) {
+        return Collections.nCopies(steps.size(), new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the store has stopped"));
+      }
+      var now = host.time().get();
+      sweep.onRequests(steps.size(), now);
+      return store.perform(steps, now);
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  /** Called before the store is released, so no batch has ended since the steps were performed. */
+  private List<StoreAnswer> withLocks(List<StoreStep> steps, List<StoreAnswer> answers, Moment now) {
+    if (!locks.matter()) {
+      return answers;
+    }
+    var marked = new ArrayList<StoreAnswer>(answers.size());
+    for (int i = 0; i < answers.size(); i++) {
+      marked.add(locks.beside(steps.get(i), answers.get(i), now));
+    }
+    return marked;
   }
 
   private boolean enqueue(StepBatch batch) {
@@ -164,7 +200,9 @@ public final class StorageShard {
     stopping = true;
     LockSupport.unpark(worker);
     worker.join();
+    inUse.lock();
     store.close();
+    inUse.unlock();
   }
 
   /** The last reading of the shard's clock. Called after {@link #stop}. */
@@ -191,6 +229,9 @@ public final class StorageShard {
         long restMillis = sweep.onTurn();
         if (!reading.onTurn(busy) && !busy && !more && restMillis > 0) {
           park(restMillis);
+        } else if (inUse.hasQueuedThreads()) {
+          inUse.unlock();
+          inUse.lock();
         }
       }
     } catch (RuntimeException | Error cause) {
@@ -264,7 +305,8 @@ public final class StorageShard {
   private void performTaken() {
     boolean alone = taken.size() == 1;
     var now = host.time().get();
-    var answers = store.performUntilStalled(alone ? taken.getFirst().steps() : allSteps(), now);
+    var steps = alone ? taken.getFirst().steps() : allSteps();
+    var answers = withLocks(steps, store.performUntilStalled(steps, now), now);
     sweep.onRequests(answers.size(), now);
     int from = 0;
     long bytes = 0;

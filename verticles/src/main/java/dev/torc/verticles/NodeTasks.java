@@ -2,6 +2,7 @@ package dev.torc.verticles;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.antientropy.AntiEntropyConfig;
+import dev.torc.cluster.decision.LedgerWatch;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.notification.ExpiryWatch;
@@ -53,7 +54,7 @@ final class NodeTasks {
         new NewSlots(node.engine().slots(), () -> replicas(node)), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> replicas(node), NOTICE_MILLIS, node.shared()::onProgress),
-        new Reaper(reaping(node), replicasOf(node)), new ElementSweep(),
+        new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()), new ElementSweep(),
         new ExpiryWatch(node.engine().expired()::next, node.notifications()::nextExpired, replicasOf(node),
             node.notifications()::send),
         new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES, READ_BYTES_PER_SECOND));

@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.StoreStep;
 
 /** The receiver of an expected answer. */
 sealed interface Call {
@@ -10,10 +11,11 @@ sealed interface Call {
   /**
    * An operation of this coordinator. The answer comes from a replica.
    *
+   * @param step null if the request is no step
    * @param isForward whether the replica coordinates a whole operation; otherwise it performs one step
    * @param askedAt in steady milliseconds
    */
-  record OfOperation(long id, Coordination operation, NodeId replica, boolean isForward, long askedAt)
+  record OfOperation(long id, Coordination operation, NodeId replica, StoreStep step, boolean isForward, long askedAt)
       implements
         Call {}
 

@@ -9,6 +9,8 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
+import dev.torc.cluster.coordination.ordered.ContendedWrites;
+import dev.torc.cluster.coordination.ordered.Executor;
 import dev.torc.cluster.coordination.read.CoalescedReads;
 import dev.torc.cluster.coordination.strong.Proposer;
 import dev.torc.cluster.coordination.strong.RejoinCoordination;
@@ -43,6 +45,7 @@ import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
@@ -68,6 +71,8 @@ public final class Coordinator {
   private final HybridClock clock;
   private final OpenOperations open;
   private final Proposer proposer;
+  private final Executor executor;
+  private final ContendedWrites contended = new ContendedWrites();
   private final Operations operations;
   private final StalenessBounds stalenessBounds = new StalenessBounds();
   private final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -91,7 +96,8 @@ public final class Coordinator {
     this.clock = clock;
     this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
     this.proposer = new Proposer(clock, random);
-    this.operations = new Operations(proposer, writes);
+    this.executor = new Executor(random);
+    this.operations = new Operations(proposer, executor, writes, contended);
     follow(ring);
   }
 
@@ -147,6 +153,11 @@ public final class Coordinator {
    */
   public void onSeen(long hlc, Moment now) {
     clock.fold(hlc, now);
+  }
+
+  /** For the settings of this event loop's executor. */
+  public Executor executor() {
+    return executor;
   }
 
   public void onPeerUp(NodeId peer) {
@@ -259,6 +270,7 @@ public final class Coordinator {
       }
       case PeerMessage.Forwarded done -> {
         if (open.answered(done.id(), event.now) instanceof Call.OfOperation call) {
+          executor.routes().onAnswer(call.replica());
           call.operation().onForwarded(done.outcome(), event);
         }
       }
@@ -274,7 +286,7 @@ public final class Coordinator {
       event.answer(origin, forward, clockIsOff());
     } else if (isFull()) {
       event.answer(origin, forward, full());
-    } else if (!replicas.contains(self)) {
+    } else if (!replicas.contains(self) && !(forward.request() instanceof Request.Execute)) {
       event.answer(origin, forward, new Outcome.Refused(Reason.BUSY, RINGS_DIFFER));
     } else {
       letEarlierWritesStart(forward.request(), event);
@@ -289,6 +301,10 @@ public final class Coordinator {
       return;
     }
     long id = perform.id();
+    if (id == Effect.Store.UNANSWERED) {
+      event.effects.add(new Effect.Store(id, perform.step()));
+      return;
+    }
     long epoch = EpochStep.epochOf(perform.step());
     if (epoch > ring.epoch()) {
       wait(origin, perform, event);
@@ -356,9 +372,14 @@ public final class Coordinator {
     if (answer instanceof StoreAnswer.Stored stored) {
       clock.fold(stored.dot().hlc(), event.now);
     }
+    if (answer instanceof StoreAnswer.Locked locked && open.expected(id) instanceof Call.OfOperation call) {
+      onLocked(call, locked, event);
+      return;
+    }
     switch (open.answered(id, event.now)) {
       case Call.OfOperation call when answer instanceof StoreAnswer.Moved moved -> onMoved(call, moved.epoch(), event);
       case Call.OfOperation call -> {
+        executor.routes().onAnswer(call.replica());
         if (answer instanceof StoreAnswer.CatchingUp) {
           open.latencies().onCatchingUp(call.replica(), event.now);
         }
@@ -378,6 +399,39 @@ public final class Coordinator {
       case null -> {
       }
     }
+  }
+
+  /** The request stays open until the answer counts. */
+  private void onLocked(Call.OfOperation call, StoreAnswer.Locked locked, CurrentEvent event) {
+    if (locked.isContended() && call.step() instanceof StoreStep.OnKey write) {
+      contended.onContended(write.key(), event.now);
+    }
+    long patienceMillis = locked.batches().isEmpty() ? 0 : call.operation().lockPatienceMillis(event);
+    if (patienceMillis == 0) {
+      onAnswer(call.id(), locked.answer(), event);
+    } else {
+      call.operation().onLocked(call.replica());
+      event.open(new LockWait(call, locked, patienceMillis, event,
+          (answer, later) -> onAnswer(call.id(), answer, (CurrentEvent) later)));
+    }
+  }
+
+  // Rounds of the executor.
+
+  /** Whether the shell must call {@link #onRoundDue}. It may first handle other events, so that the round is larger. */
+  public boolean wantsRound() {
+    return executor.wantsRound();
+  }
+
+  public List<Effect> onRoundDue(Moment now) {
+    return executor.beginRound(event(now)).<List<Effect>>map(round -> List.of(new Effect.Execute(round))).orElse(List.of());
+  }
+
+  /** @param fault the exception that has ended the round of {@link Effect.Execute}, if any */
+  public List<Effect> onRound(Optional<String> fault, Moment now) {
+    var event = event(now);
+    executor.onRound(fault, event);
+    return event.bundled();
   }
 
   /**
@@ -499,7 +553,7 @@ public final class Coordinator {
 
     @Override
     public void ask(Coordination operation, NodeId replica, StoreStep step) {
-      long id = open.expect(operation, replica, false, now);
+      long id = open.expect(operation, replica, step, now);
       effects.add(replica.equals(self)
           ? new Effect.Store(id, EpochStep.of(operation.epoch(), step, ring))
           : new Effect.Send(replica, new PeerMessage.Perform(id, deadline(operation), seenHlc(),
@@ -517,14 +571,32 @@ public final class Coordinator {
         if (nodes.isEmpty()) {
           ask(operation, first, step);
         } else {
-          var perform = new PeerMessage.Perform(open.expect(operation, first, false, now), deadline(operation),
+          var perform = new PeerMessage.Perform(open.expect(operation, first, step, now), deadline(operation),
               seenHlc(), EpochStep.of(operation.epoch(), step, ring));
           effects.add(new Effect.Send(first, new PeerMessage.Spread(perform, nodes.stream()
-              .map(node -> new PeerMessage.Spread.Further(node, open.expect(operation, node, false, now))).toList())));
+              .map(node -> new PeerMessage.Spread.Further(node, open.expect(operation, node, step, now))).toList())));
           others.addAll(nodes);
         }
       });
       return others;
+    }
+
+    @Override
+    public void tell(NodeId replica, StoreStep step) {
+      effects.add(replica.equals(self)
+          ? new Effect.Store(Effect.Store.UNANSWERED, step)
+          : new Effect.Send(replica, new PeerMessage.Perform(Effect.Store.UNANSWERED,
+              now.wallMillis() + config.timeoutMillis(), seenHlc(), step)));
+    }
+
+    @Override
+    public void onSeen(long hlc) {
+      clock.fold(hlc, now);
+    }
+
+    @Override
+    public boolean isOpen(Coordination operation) {
+      return open.isOpen(operation);
     }
 
     @Override
@@ -534,7 +606,7 @@ public final class Coordinator {
 
     @Override
     public void forward(Coordination operation, NodeId replica, Request.ToReplica request) {
-      long id = open.expect(operation, replica, true, now);
+      long id = open.expect(operation, replica, null, now);
       effects.add(new Effect.Send(replica, new PeerMessage.Forward(id, deadline(operation), seenHlc(), request)));
     }
 

@@ -1,8 +1,8 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.coordination.operation.LongTable;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.Moment;
 import java.util.TreeMap;
 

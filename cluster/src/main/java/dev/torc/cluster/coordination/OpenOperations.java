@@ -2,9 +2,10 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.LongTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.DeadlineQueue;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
@@ -101,14 +102,20 @@ final class OpenOperations {
     }
   }
 
-  /** Returns the id for the operation's request, under which the answer comes. */
-  long expect(Coordination operation, NodeId replica, boolean isForward, Moment now) {
+  /** Returns the id for the operation's request, under which the answer comes. A forward has no step. */
+  long expect(Coordination operation, NodeId replica, StoreStep step, Moment now) {
+    boolean isForward = step == null;
     long id = nextId++;
-    var call = new Call.OfOperation(id, operation, replica, isForward, now.steadyMillis());
+    var call = new Call.OfOperation(id, operation, replica, step, isForward, now.steadyMillis());
     calls.put(id, call);
     operation.addCall(id);
     latencies.onAsked(replica, isForward, call.askedAt());
     return id;
+  }
+
+  /** The receiver of an answer that is still expected; null if there is none. */
+  Call expected(long id) {
+    return calls.find(id);
   }
 
   long expectFor(long origin, long peersId) {

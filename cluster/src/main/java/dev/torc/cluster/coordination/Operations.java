@@ -17,6 +17,9 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.ordered.ContendedWrites;
+import dev.torc.cluster.coordination.ordered.Executor;
+import dev.torc.cluster.coordination.ordered.OrderedCoordination;
 import dev.torc.cluster.coordination.read.BoundedReadCoordination;
 import dev.torc.cluster.coordination.read.ExplainCoordination;
 import dev.torc.cluster.coordination.read.RangeCoordination;
@@ -28,7 +31,6 @@ import dev.torc.cluster.coordination.strong.Proposer;
 import dev.torc.cluster.coordination.strong.SettleCoordination;
 import dev.torc.cluster.coordination.strong.SnapshotCoordination;
 import dev.torc.cluster.coordination.strong.StrongCoordination;
-import dev.torc.cluster.coordination.strong.StrongReadCoordination;
 import dev.torc.cluster.coordination.strong.TransactionCoordination;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.ConfirmCoordination;
@@ -55,7 +57,12 @@ final class Operations {
   private final Publications publications = new Publications();
   private final CoalescedWrites writes;
 
-  Operations(Proposer proposer, CoalescedWrites writes) {
+  private final Executor executor;
+  private final ContendedWrites contended;
+
+  Operations(Proposer proposer, Executor executor, CoalescedWrites writes, ContendedWrites contended) {
+    this.executor = executor;
+    this.contended = contended;
     this.proposer = proposer;
     this.writes = writes;
   }
@@ -63,6 +70,10 @@ final class Operations {
   /** The operation for a request of a client of this node; null if the request waits for one that it shares. */
   Coordination of(Request asked, ReplyTarget target, EventContext context) {
     return switch (asked) {
+      case Request.Ordered ordered -> OrderedCoordination.of(ordered, executor, target);
+      case Request.Swap swap -> OrderedCoordination.of(swap, executor, target, context.now().wallMillis());
+      case Request.Execute execute -> executor.of(execute, target);
+      case Request.Write write when write.level() instanceof Level.Strong -> OrderedCoordination.of(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
       case Request.ChangeElement change -> new ElementChangeCoordination(change, target);
       case Request.Transfer transfer -> new TransferCoordination(transfer, publications, target);
@@ -70,12 +81,7 @@ final class Operations {
         new RangeCoordination(read, range, target);
       case Request.Read read when read.selected() != Selected.NONE ->
         new ReadCoordination(read, replicas(read.key(), read.terms(), context), target, context);
-      case Request.Read read when read.level() instanceof Level.Strong
-          && replicas(read.key(), read.terms(), context).isMoving() ->
-        new ChangeCoordination(new Request.Strong(read.key(), new Change.Look(), read.terms()), proposer, target);
-      case Request.Read read when read.level() instanceof Level.Strong ->
-        new StrongReadCoordination(read, ReplicaOrder.of(replicas(read.key(), read.terms(), context), context),
-            proposer, target);
+      case Request.Read read when read.level() instanceof Level.Strong -> OrderedCoordination.of(read, executor, target);
       case Request.Read read when read.bound().maxStaleMillis() != ReadBound.ANY_AGE ->
         new BoundedReadCoordination(read, target);
       case Request.Read read ->
@@ -135,6 +141,7 @@ final class Operations {
   Coordination here(Request.ToReplica asked, ReplyTarget target, EventContext context) {
     return switch (asked) {
       case Request.Write write -> coordinated(write, target, context);
+      case Request.Execute execute -> executor.of(execute, target);
       case Request.StrongAll all -> new TransactionCoordination(all, proposer, target);
       case Request.Propose propose -> proposalOf(propose, target, context);
       case Request.Offer offer -> new OfferCoordination(offer, offers, target);
@@ -150,6 +157,11 @@ final class Operations {
 
   private Coordination coordinated(Request.Write write, ReplyTarget target, EventContext context) {
     context.affinity().give(target, context.self());
+    if (contended.takes(write, context)) {
+      writes.flush(write, context);
+      contended.add(write, target, context);
+      return null;
+    }
     if (!(target instanceof ReplyTarget.Part) && writes.isReplaced(write, target, context)) {
       return null;
     }

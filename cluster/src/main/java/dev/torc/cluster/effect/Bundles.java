@@ -6,6 +6,7 @@ import dev.torc.cluster.message.PeerMessage.Single;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
@@ -16,6 +17,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -117,6 +119,7 @@ public final class Bundles {
       case Effect.Reply reply -> false;
       case Effect.Announce announce -> false;
       case Effect.Begin begin -> false;
+      case Effect.Execute execute -> false;
       case Effect.Run run -> false;
       case Effect.RunOnKeys run -> false;
     };
@@ -165,6 +168,7 @@ public final class Bundles {
       case Effect.Reply reply -> null;
       case Effect.Announce announce -> null;
       case Effect.Begin begin -> null;
+      case Effect.Execute execute -> null;
       case Effect.Run run -> null;
       case Effect.RunOnKeys run -> null;
     };
@@ -178,6 +182,7 @@ public final class Bundles {
       case Effect.Reply reply -> reply;
       case Effect.Announce announce -> announce;
       case Effect.Begin begin -> begin;
+      case Effect.Execute execute -> execute;
       case Effect.Run run -> run;
       case Effect.RunOnKeys run -> run;
     };
@@ -198,6 +203,7 @@ public final class Bundles {
     return switch (request) {
       case Request.Write write -> write.valueBytes();
       case Request.Propose propose -> propose.change().valueBytes();
+      case Request.Execute it -> it.work().bytes();
       case Request.Offer offer -> 0;
       case Request.StrongAll all ->
         all.transaction().valueBytes() + all.registers().stream().mapToLong(it -> it.key().bytes().size()).sum();
@@ -210,6 +216,9 @@ public final class Bundles {
         found.record().valueBytes() + found.surveys().stream().mapToLong(Survey::valueBytes).sum();
       case Outcome.Changed changed -> changed.result().valueBytes();
       case Outcome.Listed listed -> listed.keys().stream().mapToLong(key -> key.bytes().size()).sum();
+      case Outcome.Executed executed -> executed.reply().size();
+      case Outcome.Redirected redirected -> 0;
+      case Outcome.Swapped swapped -> 0;
       case Outcome.Written written -> 0;
       case Outcome.Offered offered -> offered.record().valueBytes();
       case Outcome.Popped popped -> 0;
@@ -250,6 +259,10 @@ public final class Bundles {
       case StoreAnswer.Merged merged -> 0;
       case StoreAnswer.Counted counted -> 0;
       case StoreAnswer.Confirmed confirmed -> 0;
+      case StoreAnswer.Locked locked -> bytesOf(locked.answer());
+      case BatchAnswer.Done done -> done.replies().stream().flatMap(it -> it.reply().stream()).mapToLong(Bytes::size).sum();
+      case BatchAnswer.Ended ended -> ended.rows().stream().mapToLong(Bytes::size).sum();
+      case BatchAnswer other -> 0;
       case StoreAnswer.Moved moved -> 0;
       case StoreAnswer.Failed failed -> 0;
       case AcceptorAnswer.Promised promised ->

@@ -1,6 +1,7 @@
 package dev.torc.cluster.effect;
 
 import dev.torc.cluster.change.ChangeBatch;
+import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ProgramInput;
@@ -23,7 +24,13 @@ public sealed interface Effect {
   record Answer(long origin, PeerMessage message) implements Effect {}
 
   /** A step for this node's own store. The answer comes back under the ticket. */
-  record Store(long ticket, StoreStep step) implements Effect {}
+  record Store(long ticket, StoreStep step) implements Effect {
+    /** The ticket, or the id of a message, for a step whose answer is not needed. */
+    public static final long UNANSWERED = 0;
+  }
+
+  /** A round of ordered requests, for the executor's thread. Its end is an event of the coordinator. */
+  record Execute(Round<?> round) implements Effect {}
 
   /** The outcome of a client's request. */
   record Reply(long request, Outcome outcome) implements Effect {}
@@ -98,6 +105,8 @@ public sealed interface Effect {
     STRONG_READ_AT_ONCE,
     /** An acceptor that may lack writes fetches the record from the other replicas. */
     STRONG_REJOIN,
+    /** A replica has decided a batch whose executor was silent. */
+    BATCH_RECOVERED,
     /** All replicas of a key were asked to remove the rest of its deletion. */
     REAPED,
     /**

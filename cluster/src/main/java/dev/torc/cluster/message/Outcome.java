@@ -10,6 +10,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,6 +83,30 @@ public sealed interface Outcome {
    */
   record Changed(ChangeResult result, VersionVector version, int replicas) implements Outcome {}
 
+  /**
+   * An ordered request is committed.
+   *
+   * @param reply in the form of the interpreter
+   * @param versions of the keys that it has written, and on request of those that it has read
+   * @param isWhole false if some of them are missing
+   * @param replicas so many have each of its writes on disk
+   */
+  record Executed(Bytes reply, List<Version> versions, boolean isWhole, int replicas) implements Outcome {
+    public record Version(Key key, VersionVector version, boolean isWritten) {}
+  }
+
+  /**
+   * The executor has applied nothing, because the executor of a lesser anchor uses these keys. Only the coordinator of
+   * the request gets this.
+   */
+  record Redirected(List<Key> keys, int anchor) implements Outcome {}
+
+  /**
+   * @param held the value that the key has, if it was not swapped
+   * @param version of the key afterwards
+   */
+  record Swapped(boolean isDone, Optional<Bytes> held, VersionVector version) implements Outcome {}
+
   record Listed(List<Key> keys, ScanPoint next) implements Outcome {}
 
   record Counted(long keys) implements Outcome {}
@@ -144,13 +169,15 @@ public sealed interface Outcome {
     /** The key holds another type of value than the request needs. */
     WRONG_TYPE,
     /** The request needs too many keys or elements at once. */
-    TOO_LARGE;
+    TOO_LARGE,
+    /** A member has an older release, which lacks what the request needs. */
+    UPGRADING;
 
     /** Whether the reason concerns only the node that refused, so that another node may accept the request. */
     public boolean isOfOneNode() {
       return switch (this) {
         case BUSY, LOADING, DISK, CLOCK, READ_LEVEL, WRITE_LEVEL -> true;
-        case BAD_CONTEXT, BAD_LEVEL, SIBLINGS, CONTENTION, WRONG_TYPE, TOO_LARGE -> false;
+        case BAD_CONTEXT, BAD_LEVEL, SIBLINGS, CONTENTION, WRONG_TYPE, TOO_LARGE, UPGRADING -> false;
       };
     }
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.message;
 
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.KeyLock;
 import dev.torc.cluster.change.LockResult;
@@ -44,6 +45,67 @@ public sealed interface Request {
 
     public Level level() {
       return terms.level();
+    }
+  }
+
+  /**
+   * Commands or scripts that are strictly serializable. The outcome is {@link Outcome.Executed}.
+   *
+   * @param keys those that it declares; it may touch others
+   * @param program in the form of the interpreter
+   * @param terms a level above a majority waits for so many replicas. N is that of each key
+   * @param onlyReads whether it writes nothing for certain, but for the removal of what has expired
+   * @param wantsVersions whether the outcome also has the versions of keys that were only read
+   */
+  record Ordered(List<Key> keys, Bytes program, Terms terms, boolean onlyReads, boolean wantsVersions) implements Request {}
+
+  /**
+   * Compare-and-swap. The outcome is {@link Outcome.Swapped}.
+   *
+   * @param expected must cover all siblings. {@link Context#NOTHING} stands for a key without a value
+   */
+  record Swap(Key key, Context expected, Content content, boolean keepsExpiry, Terms terms) implements Request {}
+
+  /** How a request has come to its executor. Nodes send the number. */
+  enum Sending {
+    /** The client's node executes it, because it holds the keys and the request only reads. */
+    NEARBY,
+    FIRST,
+    /** Another executor has it, and is silent. */
+    AGAIN,
+    /** Another executor had it, and its connection broke. */
+    AFTER_LOSS;
+
+    public boolean isAgain() {
+      return this == AGAIN || this == AFTER_LOSS;
+    }
+  }
+
+  /**
+   * An ordered request on its way to an executor.
+   *
+   * @param id the same for each send
+   * @param deadlineMillis in the wall time of the client's node
+   * @param anchor the slot whose executor it is sent to
+   * @param leftMillis the time that the executor has
+   */
+  record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
+      int anchor, Sending sending, long leftMillis) implements ToReplica {
+    public Execute {
+      if (leftMillis < 1) {
+        throw new IllegalArgumentException("a request with " + leftMillis + " ms left");
+      }
+    }
+
+    /** Its replicas keep the reply. A request that declares no key has one that is made from its id. */
+    @Override
+    public Key key() {
+      return keys.isEmpty() ? Key.of(Key.LAST_DATABASE, BigEndian.of(id)) : keys.getFirst();
+    }
+
+    @Override
+    public Terms terms() {
+      return new Terms(Level.STRONG, 0, leftMillis);
     }
   }
 

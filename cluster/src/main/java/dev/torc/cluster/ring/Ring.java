@@ -139,6 +139,11 @@ public final class Ring {
     return members;
   }
 
+  /** Whether the node has left or was declared dead, so that it never answers again. */
+  public boolean isGone(NodeId node) {
+    return topology.isPresent() && topology.get().member(node).map(TopologyMember::isDead).orElse(true);
+  }
+
   /** The data centre of a member; empty for an unknown node. */
   public String dataCenter(NodeId node) {
     return dataCenters.getOrDefault(node, "");

@@ -11,7 +11,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, StoreAnswer.HeldUnsettled,
     StoreAnswer.Seen, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
-    StoreAnswer.CatchingUp, StoreAnswer.Moved, AcceptorAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
+    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, AcceptorAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
 
   /** Answers a fetch with the record; empty if there is none. */
   record Held(StoredRecord record) implements StoreAnswer {}
@@ -136,6 +136,18 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
       return context.wholeness(slot).isCatchingUp()
           ? new CatchingUp(content.content(), context.awaitsSalvage(slot))
           : content;
+    }
+  }
+
+  /**
+   * The answer to a plain step on a key that batches lock. It counts only after these batches have ended.
+   *
+   * @param isContended whether plain writes of the key make batches fail
+   */
+  record Locked(StoreAnswer answer, List<Long> batches, boolean isContended) implements StoreAnswer {
+    @Override
+    public StoreAnswer content() {
+      return answer.content();
     }
   }
 

@@ -149,7 +149,7 @@ public final class Upkeep {
   private void answered(long id, StoreAnswer answer, Event event) {
     var request = openRequests.remove(id);
     if (request != null) {
-      request.then.on(answer, event);
+      request.then.on(answer instanceof StoreAnswer.Locked locked ? locked.answer() : answer, event);
     }
   }
 

@@ -3,7 +3,11 @@ package dev.torc.cluster.wire;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Reads what {@link ByteWriter} has written. Each read checks the end of the buffer. A length in the data never causes
@@ -176,5 +180,19 @@ public final class ByteReader {
     if (length < 0 || end - position < length) {
       throw new MalformedException("needs " + length + " bytes, has " + (end - position));
     }
+  }
+
+  /** Reads what {@link ByteWriter#all} has written. Each element has at least one byte. */
+  public <T> List<T> all(Function<ByteReader, T> each) {
+    int count = count(1);
+    var elements = new ArrayList<T>(Math.min(count, 1_024));
+    for (int i = 0; i < count; i++) {
+      elements.add(each.apply(this));
+    }
+    return elements;
+  }
+
+  public <T> Optional<T> optional(Function<ByteReader, T> present) {
+    return bool() ? Optional.of(present.apply(this)) : Optional.empty();
   }
 }

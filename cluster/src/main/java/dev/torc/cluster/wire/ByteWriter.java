@@ -5,6 +5,9 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
 
 /**
  * Writes binary data into a growing buffer: big-endian numbers, variable-length numbers (LEB128, unsigned), and bytes
@@ -145,5 +148,23 @@ public final class ByteWriter {
       int enough = Math.addExact(size, more) + (more < LARGE_BYTES ? 0 : AFTER_LARGE_BYTES);
       buffer = Arrays.copyOf(buffer, Math.max(roomy, enough));
     }
+  }
+
+  /** A count, then each element. */
+  public <T> ByteWriter all(List<T> elements, BiConsumer<T, ByteWriter> each) {
+    varint(elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      each.accept(elements.get(i), this);
+    }
+    return this;
+  }
+
+  /** A flag, then the value if there is one. */
+  public <T> ByteWriter optional(Optional<T> value, BiConsumer<T, ByteWriter> present) {
+    bool(value.isPresent());
+    if (value.isPresent()) {
+      present.accept(value.get(), this);
+    }
+    return this;
   }
 }

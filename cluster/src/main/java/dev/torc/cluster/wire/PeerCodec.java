@@ -55,6 +55,11 @@ public final class PeerCodec {
   private static final int OFFER = 6;
   private static final int PLAIN_WRITE = 7;
 
+  /** From format 3 on: a request, and two outcomes. */
+  private static final int EXECUTE = 8;
+  private static final int EXECUTED = 7;
+  private static final int REDIRECTED = 8;
+
   private static final int SMALL_BYTES = 128;
 
   private PeerCodec() {}
@@ -204,6 +209,7 @@ public final class PeerCodec {
           });
         }
       }
+      case Request.Execute it -> OrderedCodec.write(it, out.u8(EXECUTE));
       case Request.Offer offer -> writeTerms(offer.terms(), out.u8(OFFER).key(offer.key()).u8(offer.type().ordinal())
           .bool(offer.isReversed()).u8(offer.count()));
     }
@@ -217,6 +223,7 @@ public final class PeerCodec {
       case PROPOSE -> new Request.Propose(in.key(), ChangeCodec.read(in),
           new OperationId(in.i64(), in.i64()), in.i64(), in.bool(), readTerms(in));
       case STRONG_ALL, TRANSACTION -> readStrongAll(kind == STRONG_ALL, in);
+      case EXECUTE -> OrderedCodec.readRequest(in);
       case OFFER -> readOffer(in);
       default -> throw new MalformedException("a request of kind " + kind);
     };
@@ -333,6 +340,9 @@ public final class PeerCodec {
         RecordCodec.write(offered.record(), out.u8(OFFERED));
         out.bool(offered.hasMore());
       }
+      case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
+      case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));
+      case Outcome.Swapped other -> throw notForwarded(other);
       case Outcome.Popped other -> throw notForwarded(other);
       case Outcome.Replaced other -> throw notForwarded(other);
       case Outcome.Listed other -> throw notForwarded(other);
@@ -360,6 +370,8 @@ public final class PeerCodec {
       case UNCERTAIN -> new Outcome.Uncertain(in.text());
       case FOUND -> new Outcome.Found(RecordCodec.read(in), in.u8(), in.i64());
       case CHANGED -> new Outcome.Changed(ChangeCodec.readResult(in), RecordCodec.readVersion(in), in.u8());
+      case EXECUTED -> OrderedCodec.readExecuted(in);
+      case REDIRECTED -> OrderedCodec.readRedirected(in);
       case OFFERED -> new Outcome.Offered(RecordCodec.read(in), in.bool());
       default -> throw new MalformedException("an outcome of kind " + kind);
     };

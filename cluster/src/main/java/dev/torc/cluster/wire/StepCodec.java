@@ -6,6 +6,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
@@ -52,6 +54,10 @@ final class StepCodec {
   private static final int FETCH_RANGE = 28;
   /** From format 3 on. */
   private static final int LOOK = 29;
+
+  /** From format 3 on, as a step and as an answer. */
+  private static final int OF_BATCH = 40;
+  private static final int LOCKED = 41;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -112,6 +118,7 @@ final class StepCodec {
             out.u8(CONFIRM).key(confirm.key()).bool(confirm.synced()));
       case HintStep hint -> HintCodec.write(hint, out.u8(HINT));
       case SlotStep slot -> SlotCodec.write(slot, out.u8(ON_SLOT));
+      case BatchStep it -> BatchCodec.write(it, out.u8(OF_BATCH));
       case EpochStep it -> write(it.step(), out.u8(AT_EPOCH).i64(it.epoch()));
       case StoreStep.Commit commit -> throw new IllegalArgumentException("a commit is for a node's own store");
       case StoreStep.Put put -> throw new IllegalArgumentException("a put is for a node's own store");
@@ -143,6 +150,7 @@ final class StepCodec {
       }
       case HINT -> HintCodec.readStep(in);
       case ON_SLOT -> SlotCodec.readStep(in);
+      case OF_BATCH -> BatchCodec.readStep(in);
       case AT_EPOCH -> readAtEpoch(in);
       default -> throw new MalformedException("a step of kind " + kind);
     };
@@ -237,6 +245,9 @@ final class StepCodec {
       case StoreAnswer.CatchingUp catchingUp ->
         write(catchingUp.content(), out.u8(CATCHING_UP).bool(catchingUp.awaitsSalvage()));
       case SlotAnswer slot -> SlotCodec.write(slot, out.u8(OF_SLOT));
+      case BatchAnswer it -> BatchCodec.write(it, out.u8(OF_BATCH));
+      case StoreAnswer.Locked locked ->
+        write(locked.answer(), BatchCodec.writeIds(locked.batches(), out.u8(LOCKED)).bool(locked.isContended()));
       case StoreAnswer.Moved moved -> out.u8(MOVED).i64(moved.epoch());
       case StoreAnswer.Stored stored -> throw new IllegalArgumentException("a put is for a node's own store");
     }
@@ -269,6 +280,8 @@ final class StepCodec {
       case FROM_TREE -> TreeCodec.readAnswer(in);
       case CATCHING_UP -> catchingUp(in);
       case OF_SLOT -> SlotCodec.readAnswer(in);
+      case OF_BATCH -> BatchCodec.readAnswer(in);
+      case LOCKED -> readLocked(in);
       case MOVED -> new StoreAnswer.Moved(in.i64());
       default -> throw new MalformedException("an answer of kind " + kind);
     };
@@ -294,9 +307,18 @@ final class StepCodec {
     return new StoreAnswer.HeldUnsettled(readAnswer(in), unsettled);
   }
 
+  private static StoreAnswer readLocked(ByteReader in) {
+    var batches = in.all(ByteReader::i64);
+    boolean isContended = in.bool();
+    if (in.peek() == LOCKED) {
+      throw new MalformedException("locks beside other locks");
+    }
+    return new StoreAnswer.Locked(readAnswer(in), batches, isContended);
+  }
+
   private static StoreAnswer catchingUp(ByteReader in) {
     boolean awaitsSalvage = in.bool();
-    if (in.peek() == CATCHING_UP) {
+    if (in.peek() == CATCHING_UP || in.peek() == LOCKED) {
       throw new MalformedException("a catching-up answer inside another");
     }
     return new StoreAnswer.CatchingUp(readAnswer(in), awaitsSalvage);

@@ -108,6 +108,10 @@ public final class Database implements AutoCloseable {
     return ring;
   }
 
+  public NodeId self() {
+    return self;
+  }
+
   public SlotBook book() {
     return directory.book();
   }

@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapStep;
@@ -322,6 +323,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case Compare compare -> answers.add(listings.compared(compare));
         case Digests digests -> answers.add(listings.digests(digests, tables));
         case SlotStep.Listing listing -> answers.add(listings.slots(listing, tables));
+        case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
         case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);
       }

@@ -30,7 +30,9 @@ public enum Table {
    */
   ORDER("order"),
   /** The number of a commit to its small overwrites ({@link Journal}). The first such commit creates this table. */
-  JOURNAL("journal");
+  JOURNAL("journal"),
+  /** The votes and outcomes of batches ({@link dev.torc.cluster.ledger.Ledger}). The first row creates this table. */
+  LEDGER("ledger");
 
   private final byte[] familyName;
 
@@ -45,7 +47,7 @@ public enum Table {
 
   /** Whether the table is created with its first entry. An older release cannot open the database afterwards. */
   boolean isOptional() {
-    return this == ORDER || this == JOURNAL;
+    return this == ORDER || this == JOURNAL || this == LEDGER;
   }
 
   public byte[] familyName() {

@@ -172,6 +172,11 @@ public final class Tables implements AutoCloseable {
     return db.get(handle(Table.HINTS), reads, key);
   }
 
+  /** Null if the ledger has no such row. */
+  public byte[] ledger(byte[] key) throws RocksDBException {
+    return has(Table.LEDGER) ? db.get(handle(Table.LEDGER), reads, key) : null;
+  }
+
   public byte[] meta(byte[] key) throws RocksDBException {
     return db.get(handle(Table.META), reads, key);
   }

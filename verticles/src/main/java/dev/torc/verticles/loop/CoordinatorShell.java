@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -12,10 +13,12 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
+import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -40,6 +43,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final Context context;
   private Programs programs;
   private ProgramValues made = new ProgramValues(new ByteBudget(Long.MAX_VALUE));
+  private ExecutorThread executor;
+  private LoopRelay relay;
+  private NodeId self;
+  private int number;
+  private boolean isRoundDue;
   private Peers peers;
   private Pulse pulse;
   private final OpenRequests waiting = new OpenRequests();
@@ -73,6 +81,39 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   public void runWith(Programs threads, ByteBudget budget) {
     runWith(threads);
     made = new ProgramValues(budget);
+  }
+
+  /**
+   * Must be called before the first ordered request.
+   *
+   * @param fetchedBytes how much the executors of the node may fetch for their requests
+   */
+  public void execute(NodeId node, LoopRelay loops, RocksEngine engine, Interpreter interpreter, long fetchedBytes) {
+    self = node;
+    relay = loops;
+    number = loops.join(this);
+    executor = new ExecutorThread(number, engine, interpreter);
+    stores.connect(engine.ledger());
+    coordinator.executor().share(number, loops.size(), fetchedBytes);
+  }
+
+  public void close() {
+    executor.close();
+  }
+
+  /** A message of another event loop of this node. From any thread. */
+  void onRelayed(long origin, PeerMessage message) {
+    LoopTurn.later(context, () -> onPeerMessage(origin, message));
+  }
+
+  private void beginRound() {
+    isRoundDue = false;
+    perform(() -> coordinator.onRoundDue(SystemClock.now()));
+  }
+
+  private void onRound(Optional<String> fault) {
+    perform(() -> coordinator.onRound(fault, SystemClock.now()));
+    turn.finish();
   }
 
   public LoopTurn turn() {
@@ -170,6 +211,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       var effects = event.get();
       made.keepOnly(isOpen);
       perform(effects);
+      if (!isRoundDue && coordinator.wantsRound()) {
+        isRoundDue = true;
+        turn.atEnd(this::beginRound);
+      }
     } catch (RuntimeException | StackOverflowError fault) {
       onFault(fault);
     }
@@ -188,6 +233,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       switch (effects.get(i)) {
         case Effect.Store store -> stores.add(store);
         case Effect.Reply reply -> waiting.end((int) reply.request(), reply.outcome());
+        case Effect.Execute execute ->
+          executor.run(execute.round(), fault -> LoopTurn.later(context, () -> onRound(fault)));
+        case Effect.Send send when send.to().equals(self) -> relay.send(number, send.message(), undelivered);
+        case Effect.Answer answer when LoopRelay.isOfLoop(answer.origin()) -> relay.answer(answer.origin(), answer.message());
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered, isAwaited);
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());

@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
+import java.util.concurrent.RejectedExecutionException;
 
 /**
  * Defers work to the end of an event loop's turn if it is cheaper as a batch, such as steps for storage and writes to
@@ -51,6 +52,15 @@ public final class LoopTurn {
       if (!tasks.isEmpty()) {
         schedule();
       }
+    }
+  }
+
+  /** Runs the task on the event loop, from any thread. A node that stops ends its loops first, and then drops the task. */
+  static void later(Context loop, Runnable task) {
+    try {
+      loop.runOnContext(nothing -> task.run());
+    } catch (RejectedExecutionException ended) {
+      // The operations that waited for the task have ended with the loop.
     }
   }
 }

@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.Stream;
 
 /**
@@ -177,10 +176,6 @@ final class ShardLink {
 
   /** Runs on the thread of the shard, or on this loop if the cache had all answers. */
   private void answer(long[] batchTickets, List<StoreAnswer> done, Answers to) {
-    try {
-      context.runOnContext(nothing -> to.accept(batchTickets, done));
-    } catch (RejectedExecutionException ended) {
-      // A node that stops ends its event loops first. The operations that waited for this answer have ended with them.
-    }
+    LoopTurn.later(context, () -> to.accept(batchTickets, done));
   }
 }

@@ -2,12 +2,14 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.engine.LedgerWorker;
 import dev.torc.engine.StorageShard;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -21,11 +23,23 @@ final class StoreLinks {
   private final List<ShardLink> requests = new ArrayList<>();
   private final List<ShardLink> background = new ArrayList<>();
 
+  private final LoopTurn turn;
+  private final LedgerWorker.Receiver fromLedger;
+  private LedgerWorker ledger;
+  private boolean isLedgerDue;
+
   StoreLinks(List<StorageShard> stores, Context context, LoopTurn turn, ValueSizes sizes, ShardLink.Answers answers) {
+    this.turn = turn;
+    this.fromLedger = (tickets, done) -> LoopTurn.later(context, () -> answers.accept(tickets, done));
     for (var store : stores) {
       requests.add(new ShardLink(store, context, turn, sizes, false, answers));
       background.add(new ShardLink(store, context, turn, sizes, true, answers));
     }
+  }
+
+  /** Must be called before the first step of a batch. */
+  void connect(LedgerWorker worker) {
+    ledger = worker;
   }
 
   /** Scans, counts and comparisons may go to any shard, because they read what all shards have committed. */
@@ -39,6 +53,10 @@ final class StoreLinks {
   }
 
   private void add(Effect.Store store, boolean isBackground) {
+    if (EpochStep.within(store.step()) instanceof BatchStep step) {
+      addForLedger(step, store.ticket());
+      return;
+    }
     int slot = switch (EpochStep.within(store.step())) {
       case StoreStep.OnKey step -> step.key().slot();
       case AcceptorStep step -> step.key().slot();
@@ -54,8 +72,21 @@ final class StoreLinks {
       case TreeStep.Digests digests -> digests.from().slot();
       case SlotStep.Listing listing -> listing.from().slot();
       case SlotStep.OnSlot step -> step.slot();
+      case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);
     };
     (isBackground ? background : requests).get(slot % requests.size()).add(store.ticket(), store.step());
+  }
+
+  /** The ledger is woken at the end of the turn, so that the steps of a turn share its sync. */
+  private void addForLedger(BatchStep step, long ticket) {
+    ledger.add(step, ticket, fromLedger);
+    if (!isLedgerDue) {
+      isLedgerDue = true;
+      turn.atEnd(() -> {
+        isLedgerDue = false;
+        ledger.wake();
+      });
+    }
   }
 }

@@ -6,6 +6,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.upkeep.Upkeep;
+import dev.torc.engine.LedgerWorker;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
@@ -38,6 +39,11 @@ public final class UpkeepShell {
     this.turn = turn;
     this.stores = new StoreLinks(stores, context, turn, sizes, this::onStored);
     this.announce = announce;
+  }
+
+  /** Must be called before the first step of a batch. */
+  public void connect(LedgerWorker ledger) {
+    stores.connect(ledger);
   }
 
   public void connect(Peers affinity) {
@@ -85,6 +91,7 @@ public final class UpkeepShell {
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> coordinator.request(begin.request(), nobodyWaits -> {});
+        case Effect.Execute execute -> throw new IllegalStateException("background tasks have no executor");
         case Effect.Run run -> throw new IllegalStateException("background tasks run no program");
         case Effect.RunOnKeys run -> throw new IllegalStateException("background tasks run no program");
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());

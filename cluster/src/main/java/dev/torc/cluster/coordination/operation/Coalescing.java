@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.table.LongTable;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -5,8 +5,10 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Level;
 import java.util.Arrays;
 import java.util.List;
 
@@ -23,6 +25,8 @@ public abstract class Coordination {
     /** The connection broke. The replica may have performed the request. */
     LOST
   }
+
+  private static final long WEAK_PATIENCE_MILLIS = 50;
 
   private final ReplyTarget target;
   /** 0: the configured timeout. */
@@ -66,6 +70,29 @@ public abstract class Coordination {
   public long lateAfterMillis(EventContext context) {
     return 0;
   }
+
+  /**
+   * How long an answer waits for the locks that its step has found. After that time it counts all the same. By default
+   * it never counts without their end.
+   */
+  public long lockPatienceMillis(EventContext context) {
+    return Long.MAX_VALUE;
+  }
+
+  /** The same for a level. One that needs no majority must not depend on the decision of a batch, which needs one. */
+  protected final long lockPatienceMillis(Level level, PreferenceList replicas, EventContext context) {
+    int majority = Level.QUORUM.required(replicas.owners());
+    if (level.isLocal() || level.required(replicas.owners()) < majority) {
+      return WEAK_PATIENCE_MILLIS;
+    }
+    if (!level.countsHints()) {
+      return Long.MAX_VALUE;
+    }
+    return ReplicaOrder.live(replicas, context) < majority ? WEAK_PATIENCE_MILLIS : leftMillis(context) / 2;
+  }
+
+  /** The replica has answered, and waits for the end of a lock. So it is not silent. */
+  public void onLocked(NodeId replica) {}
 
   /** An answer is later than expected. */
   public void onLate(EventContext context) {}
@@ -150,7 +177,7 @@ public abstract class Coordination {
   }
 
   /** Whether a client, a peer or another operation waits for the outcome. An operation can stay open after that. */
-  public final boolean isAwaited() {
+  public boolean isAwaited() {
     return !hasReplied && !(target instanceof ReplyTarget.None);
   }
 

@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination.operation;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.table.LongTable;
 
 /**
  * Which replica coordinates a client's writes of a key while they have no answer. A client may send several writes

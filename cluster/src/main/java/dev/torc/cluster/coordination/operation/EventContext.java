@@ -70,6 +70,14 @@ public interface EventContext {
   /** Answers a step that this node has passed on for another coordinator. */
   void passBack(long origin, long id, StoreAnswer answer);
 
+  /** Has the node's store perform a step whose answer is not needed. It may be lost. */
+  void tell(NodeId replica, StoreStep step);
+
+  /** A client has seen a write of this time. */
+  void onSeen(long hlc);
+
+  boolean isOpen(Coordination operation);
+
   void forward(Coordination operation, NodeId replica, Request.ToReplica request);
 
   /** Starts an operation as a part of another. */

@@ -43,6 +43,11 @@ public final class ExplainCoordination extends Coordination {
   }
 
   @Override
+  public long lockPatienceMillis(EventContext context) {
+    return 0;
+  }
+
+  @Override
   public void start(EventContext context) {
     replicas = context.ring().preferenceList(explain.key().slot(), explain.terms().replicas());
     isUp = new boolean[replicas.size()];

@@ -87,6 +87,9 @@ public final class ReadCoordination extends Coordination {
   /** The sources that hold the merged record; null until that record is final. */
   private Quorum upToDate;
   private boolean replied;
+
+  /** Whether a replica waits for a lock. A fallback must not replace it, because it would not know the batch. */
+  private boolean waitsForLocks;
   /** The limit that a replica has named in its refusal; null if there was none. */
   private String limit;
   /** The deletion of the whole key that was known before this read began; null if none was. */
@@ -246,6 +249,16 @@ public final class ReadCoordination extends Coordination {
   }
 
   @Override
+  public long lockPatienceMillis(EventContext context) {
+    return lockPatienceMillis(read.level(), replicas, context);
+  }
+
+  @Override
+  public void onLocked(NodeId replica) {
+    waitsForLocks = true;
+  }
+
+  @Override
   public boolean keepsHints() {
     return read.level().countsHints();
   }
@@ -253,7 +266,7 @@ public final class ReadCoordination extends Coordination {
   /** Each silent replica gets one fallback. */
   @Override
   public void onSilence(EventContext context) {
-    if (!replied) {
+    if (!replied && !waitsForLocks) {
       askFallbacks(order.size() - replicasAmong(answers) - sources.fallbacks(), context);
     }
   }

@@ -218,6 +218,16 @@ public final class WriteCoordination extends Coordination {
   }
 
   @Override
+  public long lockPatienceMillis(EventContext context) {
+    return lockPatienceMillis(write.level(), replicas, context);
+  }
+
+  @Override
+  public void onLocked(NodeId replica) {
+    replication.onLocked(replica);
+  }
+
+  @Override
   public boolean keepsHints() {
     return true;
   }

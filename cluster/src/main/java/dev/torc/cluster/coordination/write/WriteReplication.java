@@ -47,6 +47,7 @@ final class WriteReplication {
   private long kept;
   private long asked;
   private long own;
+  private long locked;
   /** The value of {@code asked} at the last check for silence. */
   private long askedBefore;
   /** Hints that this node's own store has not confirmed yet. */
@@ -161,6 +162,12 @@ final class WriteReplication {
     }
   }
 
+  /** The replica has stored the record, and waits for the end of a lock. No fallback replaces it for its silence. */
+  void onLocked(NodeId node) {
+    int place = replicas.indexOf(node);
+    locked |= place < 0 ? 0 : bit(place);
+  }
+
   void onFailed(NodeId node, EventContext context) {
     int place = replicas.indexOf(node);
     if (node.equals(context.self())) {
@@ -180,7 +187,7 @@ final class WriteReplication {
   void onSilence(EventContext context) {
     long silent = askedBefore;
     for (int i = 0; i < replicas.size(); i++) {
-      if (isOpen(i)) {
+      if (isOpen(i) && (locked & ~lost & bit(i)) == 0) {
         if ((silent & asked & bit(i)) != 0) {
           addFallbacks(i, context);
         } else {

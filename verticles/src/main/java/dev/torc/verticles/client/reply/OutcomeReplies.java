@@ -20,6 +20,9 @@ public final class OutcomeReplies {
     return switch (outcome) {
       case Outcome.Refused refused -> code(refused.reason()).error(text(refused));
       case Outcome.Uncertain uncertain -> ErrorCode.UNCERTAIN.error(uncertain.detail());
+      case Outcome.Executed other -> unexpected(other);
+      case Outcome.Redirected other -> unexpected(other);
+      case Outcome.Swapped other -> unexpected(other);
       case Outcome.Found other -> unexpected(other);
       case Outcome.Written other -> unexpected(other);
       case Outcome.Replaced other -> unexpected(other);
@@ -73,7 +76,7 @@ public final class OutcomeReplies {
   private static ErrorCode code(Outcome.Reason reason) {
     return switch (reason) {
       case READ_LEVEL, CLOCK -> ErrorCode.CLUSTERDOWN;
-      case CONTENTION -> ErrorCode.TRYAGAIN;
+      case CONTENTION, UPGRADING -> ErrorCode.TRYAGAIN;
       case WRITE_LEVEL -> ErrorCode.NOREPLICAS;
       case BUSY -> ErrorCode.BUSY;
       case LOADING -> ErrorCode.LOADING;

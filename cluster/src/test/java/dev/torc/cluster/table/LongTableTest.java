@@ -1,4 +1,4 @@
-package dev.torc.cluster.coordination.operation;
+package dev.torc.cluster.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

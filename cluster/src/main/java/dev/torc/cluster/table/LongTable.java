@@ -1,4 +1,4 @@
-package dev.torc.cluster.coordination.operation;
+package dev.torc.cluster.table;
 
 import dev.torc.cluster.ring.SplitMix64;
 import java.util.ArrayList;

@@ -1,0 +1,38 @@
+package dev.torc.cluster.batch;
+
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.protocol.Bytes;
+import java.util.Optional;
+
+/** What an ordered request does to its keys. */
+public sealed interface Work {
+
+  /** The size of what it carries. */
+  long bytes();
+
+  /** Commands or scripts, in a form that only the interpreter knows. */
+  record Program(Bytes encoded) implements Work {
+    @Override
+    public long bytes() {
+      return encoded.size();
+    }
+  }
+
+  /**
+   * Reads the record of the request's key, and may replace its value. The reply contains versions.
+   *
+   * @param expected if present, the write needs a context that covers all siblings. {@link Context#NOTHING} stands for
+   *   a key without a value
+   * @param content empty for a read
+   * @param keepsExpiry whether the expiry of the old value replaces that of the content
+   */
+  record OnRecord(Optional<Context> expected, Optional<Content> content, boolean keepsExpiry) implements Work {
+    public static final OnRecord READ = new OnRecord(Optional.empty(), Optional.empty(), false);
+
+    @Override
+    public long bytes() {
+      return content.isPresent() ? content.get().value().size() : 0;
+    }
+  }
+}

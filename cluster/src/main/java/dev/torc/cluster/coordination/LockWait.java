@@ -1,0 +1,87 @@
+package dev.torc.cluster.coordination;
+
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import java.util.function.BiConsumer;
+
+/**
+ * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
+ * only after the locks that the step has found have ended. A read is then performed again. A write is stored already.
+ *
+ * <p>
+ * A level that must not depend on a majority waits for a limited time, and then takes the first answer.
+ */
+final class LockWait extends Coordination {
+  private final Call.OfOperation call;
+  private final StoreAnswer.Locked locked;
+  private final boolean takesFirstAnswer;
+  private final BiConsumer<StoreAnswer, EventContext> then;
+  private boolean isFree;
+
+  /** @param then gets the answer that counts */
+  LockWait(Call.OfOperation call, StoreAnswer.Locked locked, long patienceMillis, EventContext context,
+      BiConsumer<StoreAnswer, EventContext> then) {
+    super(new ReplyTarget.None(), Math.min(patienceMillis, call.operation().leftMillis(context)));
+    this.call = call;
+    this.locked = locked;
+    this.takesFirstAnswer = patienceMillis != Long.MAX_VALUE;
+    this.then = then;
+  }
+
+  @Override
+  public long lockPatienceMillis(EventContext context) {
+    return 0;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    chose(call.operation().epoch());
+    context.ask(this, call.replica(), new BatchStep.Await(locked.batches(), leftMillis(context)));
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (isFree) {
+      finish(answer, context);
+    } else if (!(answer instanceof StoreAnswer.Confirmed)) {
+      onTimeout(context);
+    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly()) {
+      finish(locked.answer(), context);
+    } else {
+      isFree = true;
+      context.ask(this, replica, call.step());
+    }
+  }
+
+  @Override
+  public void onMoved(NodeId replica, EventContext context) {
+    finish(new StoreAnswer.Moved(context.ring().epoch()), context);
+  }
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    onTimeout(context);
+  }
+
+  /** A write that the own store has stamped must not count as refused. So its operation gets no answer, and times out. */
+  @Override
+  public void onTimeout(EventContext context) {
+    if (takesFirstAnswer) {
+      finish(locked.answer(), context);
+    } else if (locked.answer() instanceof StoreAnswer.Stored) {
+      context.end(this);
+    } else {
+      finish(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "a batch that locks the key is not decided yet"), context);
+    }
+  }
+
+  private void finish(StoreAnswer answer, EventContext context) {
+    context.end(this);
+    then.accept(answer, context);
+  }
+}

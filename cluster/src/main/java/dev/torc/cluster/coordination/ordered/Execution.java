@@ -1,0 +1,124 @@
+package dev.torc.cluster.coordination.ordered;
+
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.execution.Fetched;
+import dev.torc.cluster.execution.Round;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+import java.util.List;
+
+/** One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most. */
+final class Execution extends Coordination {
+  /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
+  private static final long BYTES_AFTER_LOSS = 4 << 20;
+  private static final long LONGEST_PAUSE_MILLIS = 100;
+
+  enum Stage {
+    /** In the executor's queue, a round or a fetch. */
+    UNDER_WAY,
+    PAUSED,
+    /** In a batch that may commit it. */
+    IN_BATCH,
+    ANSWERED
+  }
+
+  final Request.Execute request;
+  private final Executor executor;
+  Stage stage = Stage.UNDER_WAY;
+
+  /** Those that it declares, or has touched in its last run. */
+  List<Key> keys;
+  Fetched fetched = new Fetched();
+
+  /** Whether its last run lacked something. Then it runs again without newcomers, which could lack more. */
+  boolean hasFetched;
+
+  /** How many of its batches have failed. */
+  int failures;
+
+  /** How often its keys have changed before the vote, or while they were read. */
+  int differences;
+
+  /** Whether a batch of this executor has it whose outcome is not known. */
+  boolean mayBeApplied;
+
+  /** Why its last batch has failed. */
+  Outcome.Refused trouble;
+
+  Execution(Request.Execute request, Executor executor, ReplyTarget target) {
+    super(target, request.leftMillis());
+    this.request = request;
+    this.executor = executor;
+    this.keys = request.keys();
+  }
+
+  /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
+  boolean needsBatch() {
+    return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
+  }
+
+  Round.Job<Execution> job() {
+    long mostBytes = request.sending() == Request.Sending.AFTER_LOSS
+        ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
+        : Long.MAX_VALUE;
+    return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched);
+  }
+
+  @Override
+  public void start(EventContext context) {
+    executor.onArrived(this, context);
+  }
+
+  void forgetFetched() {
+    fetched = new Fetched();
+    hasFetched = false;
+  }
+
+  /** Runs again after a random time, which grows with its failures. */
+  void pause(long random, EventContext context) {
+    stage = Stage.PAUSED;
+    context.wakeAfter(this, Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(failures, 10))));
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    if (stage == Stage.PAUSED) {
+      executor.repeat(List.of(this));
+    }
+  }
+
+  /** Only the first outcome counts. */
+  void answer(Outcome outcome, EventContext context) {
+    if (stage != Stage.ANSWERED) {
+      stage = Stage.ANSWERED;
+      executor.onAnswered(this);
+      context.end(this);
+      context.reply(this, outcome);
+    }
+  }
+
+  void refuse(Outcome.Refused refused, EventContext context) {
+    answer(mayBeApplied || stage == Stage.IN_BATCH
+        ? new Outcome.Uncertain("no majority has confirmed the command, it may be applied; " + refused.detail())
+        : new Outcome.Refused(refused.reason(), refused.detail() + Executor.NOTHING_APPLIED), context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
+    refuse(trouble != null
+        ? new Outcome.Refused(trouble.reason(), trouble.detail() + within(context))
+        : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within(context)), context);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
+}

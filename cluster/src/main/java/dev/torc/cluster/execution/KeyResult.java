@@ -1,0 +1,59 @@
+package dev.torc.cluster.execution;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+
+/** What some requests have done to one key. */
+public final class KeyResult {
+  private final KeyCopy copy;
+  private final StoredRecord writes;
+  private final Summary summary;
+  private final boolean isCleared;
+
+  KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, boolean isCleared) {
+    this.copy = copy;
+    this.writes = writes;
+    this.summary = summary;
+    this.isCleared = isCleared;
+  }
+
+  public Key key() {
+    return copy.key;
+  }
+
+  /** Of the state that was read. */
+  public long fingerprint() {
+    return copy.fingerprint;
+  }
+
+  /** The new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read. */
+  public StoredRecord writes() {
+    return writes;
+  }
+
+  public VersionVector version() {
+    return writes.isEmpty() ? copy.root.version() : writes.version();
+  }
+
+  /** Whether a value was read that no batch has written. Such a write may still be on its way to the other replicas. */
+  public boolean hasPlainWrite() {
+    for (var sibling : copy.root.siblings()) {
+      if (sibling.dot().actor() != Dot.BATCHES) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether it was read from another node. */
+  public boolean isRemote() {
+    return copy.origin == KeyCopy.Origin.REMOTE;
+  }
+
+  KeyCopy copyAfter() {
+    return writes.isEmpty() ? copy : copy.after(writes, summary, !isCleared);
+  }
+}

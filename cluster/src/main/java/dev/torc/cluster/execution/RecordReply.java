@@ -1,0 +1,51 @@
+package dev.torc.cluster.execution;
+
+import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.ByteReader;
+import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+
+/**
+ * The reply to {@link Work.OnRecord}.
+ *
+ * @param isWritten whether the value was replaced
+ * @param existed whether the key had a value before
+ * @param record as it was found; after a write only its version
+ */
+public record RecordReply(boolean isWritten, boolean existed, StoredRecord record) {
+
+  public static RecordReply decode(Bytes encoded) {
+    var in = new ByteReader(encoded.array());
+    return new RecordReply(in.bool(), in.bool(), RecordCodec.read(in));
+  }
+
+  /** A compare-and-swap does not replace a collection. */
+  static Bytes of(Work.OnRecord work, Key key, BatchKeyspace keyspace, long nowMillis) {
+    var state = keyspace.state(key);
+    var held = state.record().latestLive(nowMillis).map(Sibling::content);
+    boolean isExpected = work.expected().isEmpty() || held.filter(Content::isCollection).isEmpty()
+        && state.record().siblings().stream().allMatch(sibling -> work.expected().get().isNothing()
+            ? !sibling.content().isLive(nowMillis)
+            : work.expected().get().covers(sibling.dot()));
+    if (work.content().isEmpty() || !isExpected) {
+      return new RecordReply(false, held.isPresent(), keyspace.record(state)).encoded();
+    }
+    var content = work.content().get();
+    state.replace(work.keepsExpiry()
+        ? Content.of(content.value(), held.map(Content::expiresAtMillis).orElse(Content.NEVER))
+        : content);
+    return new RecordReply(true, held.isPresent(), new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  private Bytes encoded() {
+    var out = new ByteWriter(64 + (int) record.valueBytes()).bool(isWritten).bool(existed);
+    RecordCodec.write(record, out);
+    return Bytes.of(out.toArray());
+  }
+}

@@ -1,0 +1,57 @@
+package dev.torc.cluster.storage;
+
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The answers to a {@link BatchStep}. */
+public sealed interface BatchAnswer extends StoreAnswer {
+
+  record Yes() implements BatchAnswer {}
+
+  /** A vote against the batch, for some of its keys. */
+  record Conflicting(List<Conflict> conflicts) implements BatchAnswer {}
+
+  /** A vote against the batch, because a committed batch had these of its requests. */
+  record Done(List<KeptReply> replies) implements BatchAnswer {}
+
+  /** A vote against the batch, because its stamp is not above this one. */
+  record Fenced(long stampMillis) implements BatchAnswer {}
+
+  /** @param accepted the proposal with the greatest ballot that the replica has accepted */
+  record Promised(boolean hasVotedYes, Optional<Proposal> accepted) implements BatchAnswer {}
+
+  record Accepted() implements BatchAnswer {}
+
+  /** The replica has promised this greater ballot. */
+  record Preempted(long ballot) implements BatchAnswer {}
+
+  /** The replica knows the outcome. */
+  record Decided(Verdict verdict) implements BatchAnswer {}
+
+  /** The node takes no part in the decision: it has lost what it has promised, or was no replica. */
+  record Outside() implements BatchAnswer {}
+
+  /** @param overdue the batches whose locks are older than their patience */
+  record Reviewed(List<BatchHeader> overdue, List<NodeId> voters) implements BatchAnswer {}
+
+  /**
+   * The replica has settled each batch that is kept until before this time, but for the exceptions. It holds no lock of
+   * such a batch, will take none, and is in no round of its recovery.
+   */
+  record Watermark(long beforeMillis, List<Long> exceptions) implements BatchAnswer {}
+
+  /**
+   * A page of the outcomes and replies that a replica keeps.
+   *
+   * @param last where the next page follows; empty after the last page
+   */
+  record Ended(List<Bytes> rows, OptionalLong last) implements BatchAnswer {}
+}

@@ -1,0 +1,86 @@
+package dev.torc.cluster.storage;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** A step for a node's ledger, which holds its locks and votes, and the outcomes of batches. */
+public sealed interface BatchStep extends StoreStep {
+
+  /**
+   * Asks for a vote. The answer is {@link BatchAnswer.Yes} after the batch is on disk and its keys are locked.
+   *
+   * @param isRepeated whether earlier batches of these requests have found the keys changed
+   */
+  record Prepare(Batch batch, boolean isRepeated) implements BatchStep {
+    @Override
+    public long valueBytes() {
+      return batch.bytes();
+    }
+  }
+
+  /** The tests of {@link Prepare} for a batch without writes. It takes no lock and stores nothing. */
+  record Check(long epoch, List<KeyPart> keys) implements BatchStep {}
+
+  /**
+   * The first phase of Paxos. From now on the replica does not vote yes.
+   *
+   * @param untilMillis the wall time at which the round ends
+   */
+  record Recover(BatchHeader header, long ballot, long untilMillis) implements BatchStep {}
+
+  /** The second phase of Paxos. */
+  record Accept(BatchHeader header, Proposal proposal, long untilMillis) implements BatchStep {}
+
+  /**
+   * The outcome. The replica merges the writes of a committed batch, and releases the locks.
+   *
+   * @param batch for a replica that may not have stored it
+   */
+  record End(long id, Verdict verdict, Optional<Batch> batch) implements BatchStep {
+    @Override
+    public long valueBytes() {
+      return batch.isPresent() ? batch.get().bytes() : 0;
+    }
+  }
+
+  /** Answered with {@link StoreAnswer.Confirmed} once these batches hold no lock here, or after this time. */
+  record Await(List<Long> batches, long mostMillis) implements BatchStep {}
+
+  /**
+   * Asks the own ledger which locks are overdue. Answered with {@link BatchAnswer.Reviewed}.
+   *
+   * @param withVoters whether the answer names the voters of the batches that are old enough to be forgotten
+   */
+  record Review(boolean withVoters) implements BatchStep {}
+
+  /** Asks which old batches the replica still needs. Answered with {@link BatchAnswer.Watermark}, after a sync. */
+  record AskWatermark() implements BatchStep {}
+
+  /** Drops the batches that none of their voters needs, by their answers. For the own ledger. */
+  record Forget(Map<NodeId, BatchAnswer.Watermark> watermarks) implements BatchStep {}
+
+  /**
+   * Comes before a replica copies slots of which it has no rows. The source refuses batches up to the stamp from now
+   * on, as it refuses those of an earlier epoch. It answers with {@link BatchAnswer.Ended} when its present locks in the
+   * slots have ended. The answer is marked {@link StoreAnswer.CatchingUp} if the source has lost rows itself.
+   *
+   * @param after empty for the first page, then {@link BatchAnswer.Ended#last}
+   */
+  record Fence(SlotRange slots, long stampMillis, OptionalLong after) implements BatchStep {}
+
+  /**
+   * Takes over the rows of a {@link Fence}. The replica takes no part in batches of these slots up to the stamp. For
+   * the own ledger, before the slots are marked as whole. Answered with {@link StoreAnswer.Confirmed}.
+   */
+  record Adopt(SlotRange slots, long stampMillis, List<Bytes> rows) implements BatchStep {}
+}

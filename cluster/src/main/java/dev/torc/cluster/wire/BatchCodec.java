@@ -1,0 +1,258 @@
+package dev.torc.cluster.wire;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.batch.Conflict;
+import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.Place;
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.ring.Holders;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * The binary form of batches, of the steps that commit them, and of their answers. From format 3 on.
+ *
+ * <pre>
+ * header = id (8) epoch stamp deadline keep patience count(lists) list… count { slot (2) N (1) index of the list }… voters
+ * batch  = header count { key fingerprint (8) anchor (2) record }… count { request (8) [reply] }…
+ * </pre>
+ */
+public final class BatchCodec {
+  private static final int PREPARE = 1;
+  private static final int CHECK = 2;
+  private static final int RECOVER = 3;
+  private static final int ACCEPT = 4;
+  private static final int END = 5;
+  private static final int AWAIT = 6;
+  private static final int ASK_WATERMARK = 7;
+  private static final int FENCE = 8;
+
+  private static final int YES = 1;
+  private static final int CONFLICTING = 2;
+  private static final int DONE = 3;
+  private static final int FENCED = 4;
+  private static final int PROMISED = 5;
+  private static final int ACCEPTED = 6;
+  private static final int PREEMPTED = 7;
+  private static final int DECIDED = 8;
+  private static final int OUTSIDE = 9;
+  private static final int WATERMARK = 10;
+  private static final int ENDED = 11;
+
+  private static final Verdict[] VERDICTS = Verdict.values();
+
+  private BatchCodec() {}
+
+  static void write(BatchStep step, ByteWriter out) {
+    switch (step) {
+      case BatchStep.Prepare it -> write(it.batch(), out.u8(PREPARE).bool(it.isRepeated()));
+      case BatchStep.Check it -> out.u8(CHECK).varint(it.epoch()).all(it.keys(), BatchCodec::write);
+      case BatchStep.Recover it -> write(it.header(), out.u8(RECOVER)).i64(it.ballot()).i64(it.untilMillis());
+      case BatchStep.Accept it -> write(it.proposal(), write(it.header(), out.u8(ACCEPT))).i64(it.untilMillis());
+      case BatchStep.End it ->
+        out.u8(END).i64(it.id()).u8(it.verdict().ordinal()).optional(it.batch(), BatchCodec::write);
+      case BatchStep.Await it -> writeIds(it.batches(), out.u8(AWAIT)).varint(it.mostMillis());
+      case BatchStep.AskWatermark it -> out.u8(ASK_WATERMARK);
+      case BatchStep.Fence it ->
+        write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));
+      case BatchStep.Review own -> throw notSent(own);
+      case BatchStep.Forget own -> throw notSent(own);
+      case BatchStep.Adopt own -> throw notSent(own);
+    }
+  }
+
+  static BatchStep readStep(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case PREPARE -> {
+        boolean isRepeated = in.bool();
+        yield new BatchStep.Prepare(readBatch(in), isRepeated);
+      }
+      case CHECK -> new BatchStep.Check(in.varint(), in.all(BatchCodec::readPart));
+      case RECOVER -> new BatchStep.Recover(readHeader(in), in.i64(), in.i64());
+      case ACCEPT -> new BatchStep.Accept(readHeader(in), readProposal(in), in.i64());
+      case END -> new BatchStep.End(in.i64(), in.oneOf(VERDICTS), in.optional(BatchCodec::readBatch));
+      case AWAIT -> new BatchStep.Await(in.all(ByteReader::i64), in.varint());
+      case ASK_WATERMARK -> new BatchStep.AskWatermark();
+      case FENCE -> new BatchStep.Fence(readRange(in), in.i64(), readOptionalLong(in));
+      default -> throw new MalformedException("a step of a batch of kind " + kind);
+    };
+  }
+
+  static void write(BatchAnswer answer, ByteWriter out) {
+    switch (answer) {
+      case BatchAnswer.Yes it -> out.u8(YES);
+      case BatchAnswer.Conflicting it -> out.u8(CONFLICTING).all(it.conflicts(),
+          (conflict, to) -> to.key(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
+      case BatchAnswer.Done it -> out.u8(DONE).all(it.replies(), BatchCodec::write);
+      case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
+      case BatchAnswer.Promised it ->
+        out.u8(PROMISED).bool(it.hasVotedYes()).optional(it.accepted(), BatchCodec::write);
+      case BatchAnswer.Accepted it -> out.u8(ACCEPTED);
+      case BatchAnswer.Preempted it -> out.u8(PREEMPTED).i64(it.ballot());
+      case BatchAnswer.Decided it -> out.u8(DECIDED).u8(it.verdict().ordinal());
+      case BatchAnswer.Outside it -> out.u8(OUTSIDE);
+      case BatchAnswer.Watermark it -> writeIds(it.exceptions(), out.u8(WATERMARK).i64(it.beforeMillis()));
+      case BatchAnswer.Ended it -> write(it.last(), out.u8(ENDED).all(it.rows(), (row, to) -> to.bytes(row)));
+      case BatchAnswer.Reviewed own -> throw notSent(own);
+    }
+  }
+
+  static BatchAnswer readAnswer(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case YES -> new BatchAnswer.Yes();
+      case CONFLICTING -> new BatchAnswer.Conflicting(
+          in.all(from -> new Conflict(from.key(), from.oneOf(Conflict.Kind.values()), readSlot(from))));
+      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply));
+      case FENCED -> new BatchAnswer.Fenced(in.i64());
+      case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
+      case ACCEPTED -> new BatchAnswer.Accepted();
+      case PREEMPTED -> new BatchAnswer.Preempted(in.i64());
+      case DECIDED -> new BatchAnswer.Decided(in.oneOf(VERDICTS));
+      case OUTSIDE -> new BatchAnswer.Outside();
+      case WATERMARK -> new BatchAnswer.Watermark(in.i64(), in.all(ByteReader::i64));
+      case ENDED -> new BatchAnswer.Ended(in.all(ByteReader::bytes), readOptionalLong(in));
+      default -> throw new MalformedException("an answer about a batch of kind " + kind);
+    };
+  }
+
+  public static ByteWriter write(Batch batch, ByteWriter out) {
+    return write(batch.header(), out).all(batch.keys(), BatchCodec::write).all(batch.replies(), BatchCodec::write);
+  }
+
+  public static Batch readBatch(ByteReader in) {
+    return new Batch(readHeader(in), in.all(BatchCodec::readPart), in.all(BatchCodec::readReply));
+  }
+
+  public static ByteWriter write(Proposal proposal, ByteWriter out) {
+    return out.i64(proposal.ballot()).u8(proposal.verdict().ordinal());
+  }
+
+  public static Proposal readProposal(ByteReader in) {
+    return new Proposal(in.i64(), in.oneOf(VERDICTS));
+  }
+
+  /** Most places share their replicas, so each list is written once. */
+  private static ByteWriter write(BatchHeader header, ByteWriter out) {
+    out.i64(header.id()).varint(header.epoch()).varint(header.stampMillis()).varint(header.deadlineMillis())
+        .varint(header.keepMillis()).varint(header.patienceMillis());
+    var lists = new ArrayList<PreferenceList>(4);
+    for (var place : header.places()) {
+      if (!lists.contains(place.nodes())) {
+        lists.add(place.nodes());
+      }
+    }
+    out.all(lists, (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
+    out.all(header.places(), (place, to) -> to.u16(place.slot()).u8(place.replicas()).varint(lists.indexOf(place.nodes())));
+    return writeNodes(header.voters(), out);
+  }
+
+  private static BatchHeader readHeader(ByteReader in) {
+    return new BatchHeader(in.i64(), in.varint(), in.varint(), in.varint(), in.varint(), in.varint(), readPlaces(in),
+        readNodes(in));
+  }
+
+  private static List<Place> readPlaces(ByteReader in) {
+    var lists = in.all(BatchCodec::readList);
+    var places = in.all(from -> {
+      int slot = readSlot(from);
+      int replicas = from.u8();
+      int list = from.intVarint();
+      if (replicas > Holders.MOST || list >= lists.size()) {
+        throw new MalformedException("N = " + replicas + " with list " + list + " of " + lists.size());
+      }
+      return new Place(slot, replicas, lists.get(list));
+    });
+    if (places.isEmpty()) {
+      throw new MalformedException("a batch without keys");
+    }
+    return places;
+  }
+
+  private static PreferenceList readList(ByteReader in) {
+    var list = new PreferenceList(readNodes(in), in.u8(), in.varint());
+    if (list.owners() > list.size() || list.size() > 2 * Holders.MOST) {
+      throw new MalformedException(list.owners() + " owners among " + list.size() + " replicas");
+    }
+    return list;
+  }
+
+  private static ByteWriter writeNodes(List<NodeId> nodes, ByteWriter out) {
+    return out.all(nodes, (node, to) -> to.i64(node.value()));
+  }
+
+  private static List<NodeId> readNodes(ByteReader in) {
+    return in.all(from -> new NodeId(from.i64()));
+  }
+
+  static ByteWriter writeIds(List<Long> ids, ByteWriter out) {
+    return out.all(ids, (id, to) -> to.i64(id));
+  }
+
+  private static void write(KeyPart part, ByteWriter out) {
+    RecordCodec.write(part.writes(), out.key(part.key()).i64(part.fingerprint()).u16(part.anchor()));
+  }
+
+  private static KeyPart readPart(ByteReader in) {
+    return new KeyPart(readKey(in), in.i64(), readSlot(in), RecordCodec.read(in));
+  }
+
+  /** A key of a request, which is no element. */
+  static Key readKey(ByteReader in) {
+    var key = in.key();
+    if (key.isElement()) {
+      throw new MalformedException("an element in place of a key");
+    }
+    return key;
+  }
+
+  private static void write(KeptReply kept, ByteWriter out) {
+    out.i64(kept.request()).optional(kept.reply(), (reply, to) -> to.bytes(reply));
+  }
+
+  private static KeptReply readReply(ByteReader in) {
+    return new KeptReply(in.i64(), in.optional(ByteReader::bytes));
+  }
+
+  private static void write(OptionalLong number, ByteWriter out) {
+    out.bool(number.isPresent());
+    number.ifPresent(out::i64);
+  }
+
+  private static OptionalLong readOptionalLong(ByteReader in) {
+    return in.bool() ? OptionalLong.of(in.i64()) : OptionalLong.empty();
+  }
+
+  static int readSlot(ByteReader in) {
+    int slot = in.u16();
+    if (slot >= Slot.COUNT) {
+      throw new MalformedException("slot " + slot);
+    }
+    return slot;
+  }
+
+  private static SlotRange readRange(ByteReader in) {
+    int from = readSlot(in);
+    int to = readSlot(in);
+    if (to < from) {
+      throw new MalformedException("slots " + from + " to " + to);
+    }
+    return new SlotRange(from, to);
+  }
+
+  private static IllegalArgumentException notSent(Object own) {
+    return new IllegalArgumentException(own.getClass().getSimpleName() + " is for a node's own ledger");
+  }
+}

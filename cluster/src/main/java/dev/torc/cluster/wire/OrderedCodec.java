@@ -1,0 +1,65 @@
+package dev.torc.cluster.wire;
+
+import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+
+/** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
+final class OrderedCodec {
+  private static final int PROGRAM = 1;
+  private static final int ON_RECORD = 2;
+
+  private OrderedCodec() {}
+
+  static void write(Request.Execute request, ByteWriter out) {
+    out.i64(request.id()).varint(request.deadlineMillis()).all(request.keys(), (key, to) -> to.key(key));
+    switch (request.work()) {
+      case Work.Program program -> out.u8(PROGRAM).bytes(program.encoded());
+      case Work.OnRecord it -> out.u8(ON_RECORD).optional(it.expected(), CausalityCodec::writeContext)
+          .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
+    }
+    out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
+        .varint(request.leftMillis());
+  }
+
+  static Request.Execute readRequest(ByteReader in) {
+    try {
+      return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
+          BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint());
+    } catch (IllegalArgumentException unfit) {
+      throw new MalformedException(unfit.getMessage());
+    }
+  }
+
+  private static Work readWork(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case PROGRAM -> new Work.Program(in.bytes());
+      case ON_RECORD ->
+        new Work.OnRecord(in.optional(CausalityCodec::readContext), in.optional(RecordCodec::readContent), in.bool());
+      default -> throw new MalformedException("work of kind " + kind);
+    };
+  }
+
+  static void write(Outcome.Executed executed, ByteWriter out) {
+    out.bytes(executed.reply())
+        .all(executed.versions(), (it, to) -> RecordCodec.writeVersion(it.version(), to.key(it.key()).bool(it.isWritten())))
+        .bool(executed.isWhole()).u8(executed.replicas());
+  }
+
+  static Outcome.Executed readExecuted(ByteReader in) {
+    return new Outcome.Executed(in.bytes(), in.all(from -> {
+      var key = from.key();
+      boolean isWritten = from.bool();
+      return new Outcome.Executed.Version(key, RecordCodec.readVersion(from), isWritten);
+    }), in.bool(), in.u8());
+  }
+
+  static void write(Outcome.Redirected redirected, ByteWriter out) {
+    out.all(redirected.keys(), (key, to) -> to.key(key)).u16(redirected.anchor());
+  }
+
+  static Outcome.Redirected readRedirected(ByteReader in) {
+    return new Outcome.Redirected(in.all(ByteReader::key), BatchCodec.readSlot(in));
+  }
+}

@@ -1,0 +1,174 @@
+package dev.torc.engine;
+
+import dev.torc.cluster.ledger.LedgerStore;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.wire.MalformedException;
+import dev.torc.engine.config.EngineException;
+import dev.torc.engine.database.Database;
+import dev.torc.engine.database.WriteStall;
+import dev.torc.engine.table.Table;
+import dev.torc.protocol.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/** The rows of the ledger in {@link Table#LEDGER}, and the records of all shards. One thread at a time uses it. */
+final class RocksLedgerStore implements LedgerStore, AutoCloseable {
+  /** A larger batch is closed after its write, because it would keep its native memory. */
+  private static final long KEPT_BYTES = 1 << 20;
+  private static final StoreAnswer.Failed REOPENED = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+      "the database was opened again");
+
+  private final Database database;
+  private final List<StorageShard> shards;
+
+  /** The opening of the database whose rows the ledger has. */
+  private int opening = -1;
+  private WriteBatch batch;
+
+  RocksLedgerStore(Database database, List<StorageShard> shards) {
+    this.database = database;
+    this.shards = shards;
+  }
+
+  boolean isLoaded() {
+    return opening == database.opening();
+  }
+
+  int opening() {
+    return opening;
+  }
+
+  /** Passes all rows on. False if they cannot be read. */
+  boolean load(BiConsumer<Bytes, Bytes> rows) {
+    var tables = database.enter();
+    try {
+      if (tables != null && tables.has(Table.LEDGER)) {
+        try (var all = tables.iterate(Table.LEDGER)) {
+          for (all.seekToFirst(); all.isValid(); all.next()) {
+            rows.accept(Bytes.of(all.key()), Bytes.of(all.value()));
+          }
+          all.status();
+        }
+      }
+      opening = tables == null ? opening : database.opening();
+      return tables != null;
+    } catch (RocksDBException | MalformedException cause) {
+      database.damage().note("the ledger", cause);
+      return false;
+    } finally {
+      database.leave();
+    }
+  }
+
+  @Override
+  public List<StoreAnswer> perform(List<StoreStep> steps) {
+    if (shards.size() == 1) {
+      return shards.getFirst().performNow(steps);
+    }
+    var answers = new StoreAnswer[steps.size()];
+    for (int shard = 0; shard < shards.size(); shard++) {
+      int number = shard;
+      var places = IntStream.range(0, steps.size()).filter(i -> slot(steps.get(i)) % shards.size() == number).toArray();
+      var own = places.length == 0 ? List.<StoreAnswer>of() : shards.get(shard).performNow(IntStream.of(places).mapToObj(steps::get).toList());
+      for (int i = 0; i < places.length; i++) {
+        answers[places[i]] = own.get(i);
+      }
+    }
+    return Arrays.asList(answers);
+  }
+
+  private static int slot(StoreStep step) {
+    return (step instanceof StoreStep.Look look ? look.key() : ((StoreStep.OnKey) step).key()).slot();
+  }
+
+  @Override
+  public Optional<StoreAnswer.Failed> write(List<Row> rows) {
+    var tables = database.enter();
+    batch = batch == null ? new WriteBatch() : batch;
+    try {
+      if (tables == null || !isLoaded()) {
+        return Optional.of(REOPENED);
+      }
+      for (var row : rows) {
+        if (row.value().isPresent()) {
+          tables.put(batch, Table.LEDGER, row.name().array(), row.value().get().array());
+        } else {
+          tables.delete(batch, Table.LEDGER, row.name().array());
+        }
+      }
+      database.write(tables, batch, false);
+      return Optional.empty();
+    } catch (WriteStall later) {
+      return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
+    } catch (RocksDBException cause) {
+      return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, EngineException.line(cause)));
+    } finally {
+      database.leave();
+      if (batch.getDataSize() > KEPT_BYTES) {
+        close();
+      } else {
+        batch.clear();
+      }
+    }
+  }
+
+  @Override
+  public Optional<Bytes> read(Bytes name) {
+    var tables = database.enter();
+    try {
+      return Optional.ofNullable(tables == null ? null : tables.ledger(name.array())).map(Bytes::of);
+    } catch (RocksDBException cause) {
+      database.damage().note("the ledger", cause);
+      return Optional.empty();
+    } finally {
+      database.leave();
+    }
+  }
+
+  @Override
+  public Optional<String> refusal(boolean storesValue) {
+    return Optional.ofNullable(storesValue ? database.refusal() : database.refusalOfAll());
+  }
+
+  @Override
+  public Ring ring() {
+    return database.ring();
+  }
+
+  @Override
+  public NodeId self() {
+    return database.self();
+  }
+
+  @Override
+  public Wholeness wholeness(int slot) {
+    return database.book().believed(slot, database.incarnation().era());
+  }
+
+  @Override
+  public boolean isInDoubt() {
+    return database.book().isInDoubt();
+  }
+
+  @Override
+  public boolean keepsAll() {
+    return database.keepsAll();
+  }
+
+  @Override
+  public void close() {
+    if (batch != null) {
+      batch.close();
+      batch = null;
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.torc.verticles.loop;
+
+import dev.torc.cluster.execution.Interpreter;
+import dev.torc.cluster.execution.Round;
+import dev.torc.engine.RocksEngine;
+import dev.torc.verticles.time.SystemClock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the rounds of one event loop's executor. Scripts and reads from the disk must not hold up the loop. */
+final class ExecutorThread implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ExecutorThread.class);
+
+  /** After this time, a round takes no further request. Those that have run wait for their commit meanwhile. */
+  private static final long ROUND_NANOS = 20_000_000;
+
+  private final RocksEngine engine;
+  private final Interpreter interpreter;
+  private final ExecutorService thread;
+
+  ExecutorThread(int number, RocksEngine engine, Interpreter interpreter) {
+    this.engine = engine;
+    this.interpreter = interpreter;
+    this.thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("torc-executor-" + number).factory());
+  }
+
+  /** @param ended gets the fault that has ended the round, if any, on the executor's thread */
+  void run(Round<?> round, Consumer<Optional<String>> ended) {
+    thread.execute(() -> ended.accept(run(round)));
+  }
+
+  private Optional<String> run(Round<?> round) {
+    try {
+      engine.ledger().performWaiting();
+      long endNanos = SystemClock.nanos() + ROUND_NANOS;
+      round.run(interpreter, look -> engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
+          () -> SystemClock.nanos() - endNanos > 0);
+      return Optional.empty();
+    } catch (RuntimeException | StackOverflowError fault) {
+      LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
+      return Optional.of(fault.toString());
+    }
+  }
+
+  @Override
+  public void close() {
+    thread.shutdown();
+  }
+}
