@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
@@ -32,6 +33,7 @@ import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.http.ReadProbe;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.LoopMachines;
+import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.Pulse;
 import dev.torc.verticles.loop.UpkeepShell;
@@ -63,6 +65,8 @@ final class LoopVerticle extends VerticleBase {
   private final Consumer<Effect.Event> announce;
   private final LoopFigures.Place figures;
   private final List<BackgroundTask> tasks;
+  private final Interpreter interpreter;
+  private final LoopRelay relay;
   private CoordinatorShell shell;
   private LoopMachines machines;
   private PeerLinks links;
@@ -75,7 +79,9 @@ final class LoopVerticle extends VerticleBase {
 
   /** @param tasks the background work of the node for one of its loops; empty for the others */
   LoopVerticle(NodeState node, Scripts scripts, ProgramThreads programs, List<BackgroundTask> tasks,
-      Consumer<Effect.Event> announce, LoopFigures.Place figures) {
+      Consumer<Effect.Event> announce, LoopFigures.Place figures, Interpreter interpreter, LoopRelay relay) {
+    this.interpreter = interpreter;
+    this.relay = relay;
     this.scripts = scripts;
     this.programs = programs;
     this.node = node;
@@ -93,9 +99,11 @@ final class LoopVerticle extends VerticleBase {
     var stores = node.engine().shards();
     shell = new CoordinatorShell(coordinator(clock), stores, context, turn, sizes, announce);
     shell.runWith(programs, node.memory().elements());
+    shell.execute(node.view().self().id(), relay, node.engine(), interpreter, node.memory().elements().limitBytes());
     var upkeep = new Upkeep(node.view().self().id(), clock, new SecureRandom(), tasks);
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
         node.shared()::onMessage, this::onNotice);
+    machines.upkeep().connect(node.engine().ledger());
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
     var pulse = Pulse.of(vertx, machines::onTick, machines::isBusy);
@@ -209,7 +217,7 @@ final class LoopVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return clients.close().eventually(peerServer::close).onComplete(closed -> links.close());
+    return clients.close().eventually(peerServer::close).onComplete(closed -> links.close()).onComplete(closed -> shell.close());
   }
 
   private Coordinator coordinator(HybridClock clock) {
@@ -222,6 +230,7 @@ final class LoopVerticle extends VerticleBase {
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
+    coordinator.executor().onPolicies(NodeTasks.replicasOf(node));
     return coordinator;
   }
 

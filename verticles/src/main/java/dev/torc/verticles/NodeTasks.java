@@ -81,7 +81,7 @@ final class NodeTasks {
         node.config().request().timeoutMillis(), REAPED_AT_ONCE, MOST_FIRST_LOOKS);
   }
 
-  private static ToIntFunction<Key> replicasOf(NodeState node) {
+  static ToIntFunction<Key> replicasOf(NodeState node) {
     return key -> node.view().policies().resolve(key.bytes()).replicas().orElse(0);
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.message.Member;
@@ -36,6 +37,7 @@ import dev.torc.verticles.gossip.StateFetch;
 import dev.torc.verticles.gossip.Topologies;
 import dev.torc.verticles.http.HttpVerticle;
 import dev.torc.verticles.loop.EventCounts;
+import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.loop.PendingHints;
 import dev.torc.verticles.loop.ReplicaRounds;
 import dev.torc.verticles.loop.UpkeepFigures;
@@ -74,6 +76,8 @@ public final class TorcNode {
   private final MachineRoom room = new MachineRoom();
   private final Scripts scripts;
   private final ProgramThreads programs;
+  private final Interpreter interpreter;
+  private final LoopRelay relay;
   private volatile OrderlyStop orderlyStop;
   private volatile boolean isStopping;
 
@@ -106,6 +110,10 @@ public final class TorcNode {
     this.vertx = vertx;
     this.state = state;
     this.listener = listener;
+    this.relay = new LoopRelay(state.config().loops().eventLoops());
+    this.interpreter = (program, keyspace, nowMillis, mostBytes) -> {
+      throw new IllegalStateException("NodeInterpreter belongs here");
+    };
     this.scripts = new Scripts(state.config().memory().heap().compiledScriptsBytes());
     this.programs = new ProgramThreads(state, scripts);
   }
@@ -290,7 +298,7 @@ public final class TorcNode {
   }
 
   private LoopVerticle loop(List<BackgroundTask> tasks, LoopFigures figures) {
-    return new LoopVerticle(state, scripts, programs, tasks, state.events()::count, figures.register());
+    return new LoopVerticle(state, scripts, programs, tasks, state.events()::count, figures.register(), interpreter, relay);
   }
 
   private NodeLoad load() {
