@@ -3,7 +3,6 @@ package dev.torc.verticles;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
@@ -25,9 +24,8 @@ import dev.torc.verticles.client.command.CommandRunner;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.connection.Loopback;
-import dev.torc.verticles.client.script.ProgramThreads;
+import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
-import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.http.ReadProbe;
@@ -60,12 +58,10 @@ final class LoopVerticle extends VerticleBase {
   private static final int MOST_LOOKS = 250;
 
   private final NodeState node;
-  private final Scripts scripts;
-  private final ProgramThreads programs;
   private final Consumer<Effect.Event> announce;
   private final LoopFigures.Place figures;
   private final List<BackgroundTask> tasks;
-  private final Interpreter interpreter;
+  private final NodeInterpreter interpreter;
   private final LoopRelay relay;
   private CoordinatorShell shell;
   private LoopMachines machines;
@@ -78,12 +74,10 @@ final class LoopVerticle extends VerticleBase {
   private boolean hasLeft;
 
   /** @param tasks the background work of the node for one of its loops; empty for the others */
-  LoopVerticle(NodeState node, Scripts scripts, ProgramThreads programs, List<BackgroundTask> tasks,
-      Consumer<Effect.Event> announce, LoopFigures.Place figures, Interpreter interpreter, LoopRelay relay) {
+  LoopVerticle(NodeState node, List<BackgroundTask> tasks,
+      Consumer<Effect.Event> announce, LoopFigures.Place figures, NodeInterpreter interpreter, LoopRelay relay) {
     this.interpreter = interpreter;
     this.relay = relay;
-    this.scripts = scripts;
-    this.programs = programs;
     this.node = node;
     this.tasks = tasks;
     this.announce = announce;
@@ -98,7 +92,6 @@ final class LoopVerticle extends VerticleBase {
     var sizes = node.memory().sizes();
     var stores = node.engine().shards();
     shell = new CoordinatorShell(coordinator(clock), stores, context, turn, sizes, announce);
-    shell.runWith(programs, node.memory().elements());
     shell.execute(node.view().self().id(), relay, node.engine(), interpreter, node.memory().elements().limitBytes());
     var upkeep = new Upkeep(node.view().self().id(), clock, new SecureRandom(), tasks);
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
@@ -110,7 +103,7 @@ final class LoopVerticle extends VerticleBase {
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));
-    commands = new ScriptCommands(CommandRunner.of(vertx, node, shell), node, scripts, programs, shell, context);
+    commands = new ScriptCommands(CommandRunner.of(vertx, node, shell), node, interpreter, shell, context);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());

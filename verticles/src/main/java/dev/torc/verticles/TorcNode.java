@@ -1,6 +1,5 @@
 package dev.torc.verticles;
 
-import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.message.Member;
@@ -27,7 +26,7 @@ import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.CommandMeters;
-import dev.torc.verticles.client.script.ProgramThreads;
+import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.ClusterView;
@@ -74,9 +73,7 @@ public final class TorcNode {
   private final NodeState state;
   private final Listener listener;
   private final MachineRoom room = new MachineRoom();
-  private final Scripts scripts;
-  private final ProgramThreads programs;
-  private final Interpreter interpreter;
+  private final NodeInterpreter interpreter;
   private final LoopRelay relay;
   private volatile OrderlyStop orderlyStop;
   private volatile boolean isStopping;
@@ -111,11 +108,7 @@ public final class TorcNode {
     this.state = state;
     this.listener = listener;
     this.relay = new LoopRelay(state.config().loops().eventLoops());
-    this.interpreter = (program, keyspace, nowMillis, mostBytes) -> {
-      throw new IllegalStateException("NodeInterpreter belongs here");
-    };
-    this.scripts = new Scripts(state.config().memory().heap().compiledScriptsBytes());
-    this.programs = new ProgramThreads(state, scripts);
+    this.interpreter = new NodeInterpreter(state, new Scripts(state.config().memory().heap().compiledScriptsBytes()));
   }
 
   /**
@@ -298,7 +291,7 @@ public final class TorcNode {
   }
 
   private LoopVerticle loop(List<BackgroundTask> tasks, LoopFigures figures) {
-    return new LoopVerticle(state, scripts, programs, tasks, state.events()::count, figures.register(), interpreter, relay);
+    return new LoopVerticle(state, tasks, state.events()::count, figures.register(), interpreter, relay);
   }
 
   private NodeLoad load() {

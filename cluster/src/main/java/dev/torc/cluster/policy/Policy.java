@@ -2,6 +2,7 @@ package dev.torc.cluster.policy;
 
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -14,19 +15,21 @@ import java.util.StringJoiner;
  * @param read the level of a read without a level
  * @param write the level of a write without a level
  * @param replicas N, 1 … {@link #MAX_REPLICAS}; a smaller cluster has one replica on each node
- * @param strong whether reads and writes are linearizable by default
+ * @param mode which path the commands take
  * @param events which notifications clients can get; only for all keys, from format 2 on
  */
 public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write, OptionalInt replicas,
-    Optional<Boolean> strong, Optional<EventClasses> events) {
+    Optional<Mode> mode, Optional<EventClasses> events) {
   public static final int MAX_REPLICAS = 16;
+  /** The lowest format of the cluster that supports {@link Mode#MERGE}. */
+  public static final int MERGE_FORMAT = 3;
   /** Sets nothing. */
   public static final Policy NONE = new Policy(Optional.empty(), Optional.empty(), Optional.empty(),
       OptionalInt.empty(), Optional.empty());
 
   public Policy(Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write, OptionalInt replicas,
-      Optional<Boolean> strong) {
-    this(conflict, read, write, replicas, strong, Optional.empty());
+      Optional<Mode> mode) {
+    this(conflict, read, write, replicas, mode, Optional.empty());
   }
 
   /** Sets only the notifications. */
@@ -46,7 +49,7 @@ public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional
   /** This policy, with the attributes of {@code shorter} where it sets none. */
   public Policy over(Policy shorter) {
     return new Policy(conflict.or(shorter::conflict), read.or(shorter::read), write.or(shorter::write),
-        replicas.isPresent() ? replicas : shorter.replicas, strong.or(shorter::strong),
+        replicas.isPresent() ? replicas : shorter.replicas, mode.or(shorter::mode),
         events.or(shorter::events));
   }
 
@@ -75,7 +78,7 @@ public record Policy(Optional<Conflict> conflict, Optional<Level> read, Optional
     read.ifPresent(level -> text.add("read=" + level));
     write.ifPresent(level -> text.add("write=" + level));
     replicas.ifPresent(n -> text.add("n=" + n));
-    strong.ifPresent(is -> text.add("strong=" + is));
+    mode.ifPresent(it -> text.add(it == Mode.MERGE ? "mode=merge" : "strong=" + (it == Mode.STRONG)));
     events.ifPresent(classes -> text.add("events=" + classes.letters()));
     return text.toString();
   }

@@ -1,8 +1,11 @@
 package dev.torc.cluster.session;
 
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.VersionVector;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -20,6 +23,7 @@ public final class RecentWrites {
   /** How many writes are kept after the first WAIT; the same limit holds for confirmed ones. */
   public static final int LIMIT = 1_024;
   private static final int LIMIT_UNASKED = 128;
+  private static final int MOST_WEAK = 256;
   private static final int MAX_KEY_BYTES = 1_024;
   private static final int NONE_YET = Integer.MAX_VALUE;
 
@@ -31,6 +35,8 @@ public final class RecentWrites {
   private boolean isWhole = true;
   private int fewest = NONE_YET;
   private final LinkedHashMap<Key, Dot> confirmed = new LinkedHashMap<>();
+  /** The last write of each key that less than a majority has acknowledged, the eldest first; null if there is none. */
+  private LinkedHashMap<Key, Dot> weak;
   private Figure held = Figure.NONE;
   private Figure synced = Figure.NONE;
 
@@ -77,6 +83,46 @@ public final class RecentWrites {
     keys[place] = key;
     dots[place] = dot;
     last = place;
+  }
+
+  /** The writes of an ordered request. */
+  public void wrote(Outcome.Executed executed) {
+    for (var version : executed.versions()) {
+      if (version.isWritten() && version.version().size() > 0) {
+        wrote(version.key(), version.version().greatest(), executed.replicas());
+      }
+    }
+    if (!executed.isWhole()) {
+      wroteMany(executed.replicas());
+    }
+  }
+
+  /** Less than a majority has acknowledged this write. An ordered request on its key must bring it there first. */
+  public void onWeak(Key key, Dot dot) {
+    weak = weak == null ? new LinkedHashMap<>() : weak;
+    weak.putLast(key, dot);
+    if (weak.size() > MOST_WEAK) {
+      weak.pollFirstEntry();
+    }
+  }
+
+  public boolean hasWeak() {
+    return weak != null && !weak.isEmpty();
+  }
+
+  /** @param sinceHlc older writes are dropped, because each later batch ranks above them */
+  public Map<Key, Dot> weak(long sinceHlc) {
+    while (hasWeak() && weak.firstEntry().getValue().hlc() < sinceHlc) {
+      weak.pollFirstEntry();
+    }
+    return weak == null ? Collections.emptyMap() : Collections.unmodifiableMap(weak);
+  }
+
+  /** A majority holds this version of the key. */
+  public void onMajority(Key key, VersionVector version) {
+    if (weak != null) {
+      weak.computeIfPresent(key, (same, dot) -> version.covers(dot) ? null : dot);
+    }
   }
 
   /** Writes of more keys than can be kept. Each had at least this many acknowledgements. */

@@ -167,6 +167,12 @@ public final class Session {
     forget(id, true);
   }
 
+  /** The same for any key. */
+  public void onUnknownWrites() {
+    keys.replaceAll((id, seen) -> new Seen(seen.context, seen.isOnQuorum, false, seen.isOnReplica));
+    quorumBuckets = -1;
+  }
+
   /** Whether the entry contains all that the client has seen of the key. */
   private boolean isWhole(Key key) {
     var seen = keys.get(KeyId.of(key));

@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.command.Level;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -32,11 +33,28 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
    * context. So it could miss what the client has seen. This read first brings that to a majority.
    */
   public Optional<Request.Read> before(Request request) {
-    return strongKey(request).filter(session::isBeyondQuorum).map(key -> {
-      var bound = new ReadBound(Session.bound(Context.NOTHING, session.seen(key)), ReadBound.ANY_AGE, false,
-          provesReaped(key, termsOf(request)));
-      return new Request.Read(key, termsOf(request).at(session.beforeStrong(key)), bound);
-    });
+    return strongKey(request).flatMap(key -> before(key, termsOf(request)));
+  }
+
+  /** The same for one key of an ordered request. */
+  public Optional<Request.Read> before(Key key, Terms terms) {
+    if (!session.isBeyondQuorum(key)) {
+      return Optional.empty();
+    }
+    var bound = new ReadBound(Session.bound(Context.NOTHING, session.seen(key)), ReadBound.ANY_AGE, false,
+        provesReaped(key, terms));
+    return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound));
+  }
+
+  /** The keys that an ordered request names; empty for other requests. */
+  public static List<Key> orderedKeys(Request request) {
+    return switch (request) {
+      case Request.Ordered ordered -> ordered.keys();
+      case Request.Swap swap -> List.of(swap.key());
+      case Request.Read read when read.level() instanceof Level.Strong -> List.of(read.key());
+      case Request.Write write when write.level() instanceof Level.Strong -> List.of(write.key());
+      default -> List.of();
+    };
   }
 
   private int provesReaped(Key key, Terms terms) {
@@ -58,6 +76,10 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Write write) {
       session.onWritten(write.key(), Context.of(changed.version()), reached(write.level(), changed.replicas(), holders),
           holders);
+    } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap) {
+      session.onChanged(swap.key(), swapped.version(), holders);
+    } else if (outcome instanceof Outcome.Executed executed) {
+      learn(executed);
     } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Strong strong) {
       session.onChanged(strong.key(), changed.version(), holders);
     } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.ChangeElement change) {
@@ -68,6 +90,15 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       session.onUnknownWrite(transfer.from().key());
       session.onUnknownWrite(transfer.to().key());
     }
+  }
+
+  /** The keys may differ in their N, so a majority never counts as all replicas. */
+  private void learn(Outcome.Executed executed) {
+    if (!executed.isWhole()) {
+      session.onUnknownWrites();
+    }
+    executed.versions().stream().filter(it -> it.version().size() > 0)
+        .forEach(it -> session.onChanged(it.key(), it.version(), Terms.MAX_REPLICAS));
   }
 
   /**
@@ -97,6 +128,8 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       case Request.Write write -> write.terms();
       case Request.WriteElements write -> write.terms();
       case Request.ChangeElement change -> change.terms();
+      case Request.Ordered ordered -> ordered.terms();
+      case Request.Swap swap -> swap.terms();
       case Request.Pop pop -> pop.terms();
       case Request.Strong strong -> strong.terms();
       case Request.StrongAll all -> all.terms();

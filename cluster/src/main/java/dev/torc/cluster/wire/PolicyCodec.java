@@ -8,6 +8,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.OptionalInt;
  *         events: from format 2 on, unless the policy is removed. "-" if the policy does not set them
  * </pre>
  *
- * The version byte is 2. A file of version 1 has no events and no counters.
+ * The version byte is 3 if a policy has the mode MERGE, and otherwise 2. A file of version 1 has no events and no counters.
  */
 public final class PolicyCodec {
   static final int MIN_ENTRY_BYTES = 18;
@@ -41,7 +42,10 @@ public final class PolicyCodec {
   private PolicyCodec() {}
 
   public static byte[] encode(PolicyTable table) {
-    var out = new ByteWriter(64 * table.entries().size()).u8(Format.SECOND).varint(table.entries().size());
+    boolean merges = table.said().stream()
+        .anyMatch(entry -> entry.policy().orElseThrow().mode().equals(Optional.of(Mode.MERGE)));
+    int version = merges ? Policy.MERGE_FORMAT : Format.SECOND;
+    var out = new ByteWriter(64 * table.entries().size()).inFormat(version).u8(version).varint(table.entries().size());
     table.entries().forEach(entry -> write(out, entry));
     return out.toArray();
   }
@@ -50,7 +54,7 @@ public final class PolicyCodec {
   public static PolicyTable decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     int version = in.u8();
-    if (version != Format.FIRST && version != Format.SECOND) {
+    if (version < Format.FIRST || version > Policy.MERGE_FORMAT) {
       throw new MalformedException("policies of version " + version);
     }
     in.inFormat(version);
@@ -85,7 +89,7 @@ public final class PolicyCodec {
     }
     var policy = entry.policy().get();
     out.u8(STANDS | conflict(policy.conflict())
-        | flag(policy.strong(), MODE, STRONG)
+        | mode(policy.mode(), out)
         | (policy.read().isPresent() ? READ : 0) | (policy.write().isPresent() ? WRITE : 0)
         | (policy.replicas().isPresent() ? REPLICAS : 0));
     policy.read().ifPresent(level -> out.text(level.toString()));
@@ -109,8 +113,19 @@ public final class PolicyCodec {
         : flag(said, CONFLICT, LATEST).map(isLatest -> isLatest ? Conflict.LATEST : Conflict.SIBLINGS);
   }
 
-  private static int flag(Optional<Boolean> value, int isSet, int isTrue) {
-    return value.isEmpty() ? 0 : value.get() ? isSet | isTrue : isSet;
+  /** From format 3 on, STRONG without MODE stands for MERGE. An earlier format merges in the normal mode. */
+  private static int mode(Optional<Mode> mode, ByteWriter out) {
+    return mode.isEmpty() ? 0 : switch (mode.get()) {
+      case NORMAL -> MODE;
+      case STRONG -> MODE | STRONG;
+      case MERGE -> out.format() >= Policy.MERGE_FORMAT ? STRONG : MODE;
+    };
+  }
+
+  private static Optional<Mode> mode(ByteReader in, int said) {
+    return (said & (MODE | STRONG)) == STRONG && in.format() >= Policy.MERGE_FORMAT
+        ? Optional.of(Mode.MERGE)
+        : flag(said, MODE, STRONG).map(isStrong -> isStrong ? Mode.STRONG : Mode.NORMAL);
   }
 
   static PolicyEntry read(ByteReader in) {
@@ -131,7 +146,7 @@ public final class PolicyCodec {
   private static Policy policy(ByteReader in, int said) {
     return new Policy(conflict(in, said), level(in, said, READ),
         level(in, said, WRITE),
-        (said & REPLICAS) == 0 ? OptionalInt.empty() : OptionalInt.of(in.u8()), flag(said, MODE, STRONG), events(in));
+        (said & REPLICAS) == 0 ? OptionalInt.empty() : OptionalInt.of(in.u8()), mode(in, said), events(in));
   }
 
   private static Optional<EventClasses> events(ByteReader in) {

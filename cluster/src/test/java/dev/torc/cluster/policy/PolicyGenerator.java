@@ -4,6 +4,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class PolicyGenerator {
     var replicas = random.nextBoolean() ? OptionalInt.of(1 + random.nextInt(16)) : OptionalInt.empty();
     return new Policy(perhaps(() -> Conflict.values()[random.nextInt(3)]), perhaps(this::level), perhaps(this::level),
         replicas,
-        perhaps(random::nextBoolean), random.nextInt(8) == 0
+        perhaps(() -> random.nextBoolean() ? Mode.STRONG : Mode.NORMAL), random.nextInt(8) == 0
             ? EventClasses.parse("KEA$xg".substring(random.nextInt(7)))
             : Optional.empty());
   }

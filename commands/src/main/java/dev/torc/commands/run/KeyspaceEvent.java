@@ -11,6 +11,10 @@ import dev.torc.protocol.collection.ValueType;
 public record KeyspaceEvent(char letter, String name, KeyName key) {
   /** Whether a list or a sorted set may have got elements, so that a blocked client tries again. */
   public boolean addsElements() {
+    return addsElements(name);
+  }
+
+  public static boolean addsElements(String name) {
     return switch (name) {
       case "lpush", "rpush", "sortstore", "zadd", "zincr", "zunionstore", "zinterstore", "zdiffstore", "zrangestore",
           "rename_to", "move_to", "copy_to", "restore" ->

@@ -217,13 +217,32 @@ public sealed interface KvCommand extends Command {
    * KV.POLICY SET: changes the given attributes, at least one, and keeps the others.
    *
    * @param replicas N, 1 to 16
-   * @param strong whether plain reads and writes are linearizable too
+   * @param mode which path the commands take
    */
   record PolicySet(Bytes prefix, Optional<Conflict> conflict, Optional<Level> read, Optional<Level> write,
-      OptionalInt replicas, Optional<Boolean> strong) implements KvCommand {
+      OptionalInt replicas, Optional<Mode> mode) implements KvCommand {
     @Override
     public Access access() {
       return Access.BARRIER;
+    }
+  }
+
+  /** Which path the commands on a key take. */
+  enum Mode {
+    /** The level of each command decides. */
+    NORMAL,
+    /** Plain reads and writes are ordered too. */
+    STRONG,
+    /** The commands that can merge do so, at each level but STRONG. */
+    MERGE;
+
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Empty if there is none with this word in lower case. */
+    public static Optional<Mode> of(String word) {
+      return Stream.of(values()).filter(mode -> mode.word().equals(word)).findFirst();
     }
   }
 

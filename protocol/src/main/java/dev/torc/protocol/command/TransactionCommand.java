@@ -12,8 +12,12 @@ public sealed interface TransactionCommand extends Command {
 
   record Multi() implements TransactionCommand {}
 
-  /** @param commands the words of each; the parser leaves them out */
-  record Exec(List<List<Bytes>> commands) implements TransactionCommand {}
+  /**
+   * The parser leaves both lists empty.
+   *
+   * @param words of each command
+   */
+  record Exec(List<List<Bytes>> words, List<Command> commands) implements TransactionCommand {}
 
   record Discard() implements TransactionCommand {}
 

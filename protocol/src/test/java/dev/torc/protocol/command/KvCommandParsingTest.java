@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Levels;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.KvCommand.PolicySet;
 import dev.torc.protocol.command.KvCommand.ReadTerms;
 import dev.torc.protocol.command.KvCommand.WriteTerms;
@@ -94,10 +95,10 @@ class KvCommandParsingTest {
                 Optional.empty())),
         of("KV.POLICY SET k CONFLICT siblings READ one WRITE any N 16 MODE strong",
             new PolicySet(K, Optional.of(Conflict.SIBLINGS), Optional.of(Level.ONE), Optional.of(Level.ANY),
-                OptionalInt.of(16), Optional.of(true))),
+                OptionalInt.of(16), Optional.of(Mode.STRONG))),
         of("KV.POLICY SET k MODE strong MODE normal",
             new PolicySet(K, Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(),
-                Optional.of(false))));
+                Optional.of(Mode.NORMAL))));
   }
 
   private static Command topology(KvCommand.TopologyVerb verb, String node, long number, boolean isForced) {
@@ -156,7 +157,7 @@ class KvCommandParsingTest {
       "KV.POLICY SET k|ERR wrong number of arguments for 'kv.policy|set' command",
       "KV.POLICY SET k N 17|ERR N 17 is not allowed, allowed is 1 to 16",
       "KV.POLICY SET k CONFLICT x|ERR CONFLICT x is not allowed, allowed is siblings, latest or counter",
-      "KV.POLICY SET k MODE x|ERR MODE x is not allowed, allowed is strong or normal",
+      "KV.POLICY SET k MODE x|ERR MODE x is not allowed, allowed is normal, strong or merge",
       "KV.POLICY SET k READ any|ERR 'any' is a level for writes only", "KV.POLICY SET k N 3 MODE|ERR syntax error",
       "KV.POLICY SET k FOO x|ERR syntax error", "KV.TOPOLOGY FORCE|ERR syntax error",
       "KV.TOPOLOGY FOO n4|ERR syntax error", "KV.TOPOLOGY LEAVE|ERR syntax error",

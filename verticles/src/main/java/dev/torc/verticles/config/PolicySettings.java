@@ -7,6 +7,7 @@ import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
@@ -69,16 +70,11 @@ final class PolicySettings {
       throw refused("with conflict = siblings, latest or counter");
     }
     return new Policy(conflict.flatMap(Conflict::of), level("read-level", false), level("write-level", true),
-        replicas(),
-        oneOf("mode", "strong", "normal"));
+        replicas(), mode());
   }
 
-  private Optional<Boolean> oneOf(String attribute, String first, String second) {
-    var word = text(attribute);
-    if (word.isPresent() && !word.get().equals(first) && !word.get().equals(second)) {
-      throw refused("with " + attribute + " = " + first + " or " + second);
-    }
-    return word.map(first::equals);
+  private Optional<Mode> mode() {
+    return text("mode").map(word -> Mode.of(word).orElseThrow(() -> refused("with mode = normal, strong or merge")));
   }
 
   private Optional<Level> level(String attribute, boolean isWrite) {

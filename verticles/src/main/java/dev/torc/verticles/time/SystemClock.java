@@ -1,6 +1,7 @@
 package dev.torc.verticles.time;
 
 import dev.torc.cluster.time.Moment;
+import java.time.Instant;
 
 /** The only class that reads the clocks of the machine. */
 public final class SystemClock {
@@ -13,6 +14,11 @@ public final class SystemClock {
 
   public static long wallMillis() {
     return System.currentTimeMillis();
+  }
+
+  public static long wallMicros() {
+    var now = Instant.now();
+    return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
   }
 
   /** As {@link #now}, but within one millisecond of steady time the wall clock is read only once. */

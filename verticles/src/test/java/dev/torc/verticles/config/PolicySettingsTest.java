@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
@@ -25,7 +26,7 @@ class PolicySettingsTest {
   private static final String CART = "[{ prefix = \"cart:\", conflict = latest, read-level = one, write-level = quorum,"
       + " replicas = 5, mode = strong }, { prefix = \"\", read-level = 2 }]";
   private static final Policy CART_POLICY = new Policy(Optional.of(Conflict.LATEST), Optional.of(Level.ONE),
-      Optional.of(Level.QUORUM), OptionalInt.of(5), Optional.of(true));
+      Optional.of(Level.QUORUM), OptionalInt.of(5), Optional.of(Mode.STRONG));
   private static final Policy EVERY_POLICY = new Policy(Optional.empty(), Optional.of(new Level.Count(2)),
       Optional.empty(), OptionalInt.empty(), Optional.empty());
 
@@ -51,7 +52,7 @@ class PolicySettingsTest {
       "[{prefix=a, read-level=any}] | the policy of \"a\" with read-level = " + LEVELS + "or 1 to 16",
       "[{prefix=a, write-level=17}] | the policy of \"a\" with write-level = " + LEVELS + "any, or 1 to 16",
       "[{prefix=a, conflict=first}] | the policy of \"a\" with conflict = siblings, latest or counter",
-      "[{prefix=a, mode=weak}] | the policy of \"a\" with mode = strong or normal",
+      "[{prefix=a, mode=weak}] | the policy of \"a\" with mode = normal, strong or merge",
       "[{prefix=a, n=3}] | the policy of \"a\" of prefix, conflict, read-level, write-level, replicas, mode, not n",
       "[{prefix=a}, {prefix=a}] | the policy of \"a\" named only once",
       "[{replicas=3}] | objects with a text as their prefix",

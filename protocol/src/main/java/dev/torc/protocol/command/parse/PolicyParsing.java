@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.KvCommand.PolicySet;
 import dev.torc.protocol.command.Level;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class PolicyParsing {
   private Optional<Level> read = Optional.empty();
   private Optional<Level> write = Optional.empty();
   private OptionalInt replicas = OptionalInt.empty();
-  private Optional<Boolean> strong = Optional.empty();
+  private Optional<Mode> mode = Optional.empty();
 
   private PolicyParsing() {}
 
@@ -35,7 +36,7 @@ public final class PolicyParsing {
       }
       policy.take(words.get(i), words.get(i + 1));
     }
-    return new PolicySet(prefix, policy.conflict, policy.read, policy.write, policy.replicas, policy.strong);
+    return new PolicySet(prefix, policy.conflict, policy.read, policy.write, policy.replicas, policy.mode);
   }
 
   private void take(Bytes attribute, Bytes word) {
@@ -51,18 +52,13 @@ public final class PolicyParsing {
     } else if (attribute.isWord("N")) {
       replicas = OptionalInt.of((int) Words.between("N", word, 1, KvOptions.MOST_REPLICAS));
     } else if (attribute.isWord("MODE")) {
-      strong = Optional.of(isFirst("MODE", word, "strong", "normal"));
+      mode = Mode.of(lower(word));
+      if (mode.isEmpty()) {
+        throw new RefusedException(Errors.notAllowed("MODE", word, "normal, strong or merge"));
+      }
     } else {
       throw Words.syntax();
     }
-  }
-
-  private static boolean isFirst(String attribute, Bytes word, String first, String second) {
-    var text = lower(word);
-    if (!text.equals(first) && !text.equals(second)) {
-      throw new RefusedException(Errors.notAllowed(attribute, word, first + " or " + second));
-    }
-    return text.equals(first);
   }
 
   private static String lower(Bytes word) {

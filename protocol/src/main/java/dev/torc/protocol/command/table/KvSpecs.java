@@ -109,7 +109,8 @@ final class KvSpecs {
     policy.row("LIST", 2, "", KeyRange.NONE, SINCE, "O(N) where N is the number of policies.", "Returns all policies.",
         words -> new KvCommand.PolicyList());
     policy.row(
-        "SET prefix [CONFLICT <SIBLINGS | LATEST | COUNTER>] [READ level] [WRITE level] [N n] [MODE <NORMAL | STRONG>]",
+        "SET prefix [CONFLICT <SIBLINGS | LATEST | COUNTER>] [READ level] [WRITE level] [N n] "
+            + "[MODE <NORMAL | STRONG | MERGE>]",
         -5, "admin", KeyRange.NONE, SINCE, "O(1)", "Sets one or more attributes of the policy of a prefix.",
         PolicyParsing::set);
     policy.row("DEL prefix", 3, "admin", KeyRange.NONE, SINCE, "O(1)", "Deletes the policy of a prefix.",

@@ -16,7 +16,7 @@ final class TransactionSpecs {
         words -> new TransactionCommand.Multi());
     group.row("EXEC", 1, "noscript loading stale skip_slowlog @transaction", KeyRange.NONE, "1.2.0",
         "Depends on commands in the transaction.", "Executes all commands in a transaction.",
-        words -> new TransactionCommand.Exec(List.of()));
+        words -> new TransactionCommand.Exec(List.of(), List.of()));
     group.row("DISCARD", 1, FAST, KeyRange.NONE, "2.0.0", "O(N), when N is the number of queued commands.",
         "Discards a transaction.", words -> new TransactionCommand.Discard());
     group.row("WATCH key [key ...]", -2, FAST + " key:RO", KeyRange.REST, "2.2.0", "O(1) for every key.",

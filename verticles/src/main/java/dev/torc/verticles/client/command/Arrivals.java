@@ -12,6 +12,8 @@ import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Tells clients that wait for an element of a key that one has come, through any node. Any thread may use it.
@@ -29,6 +31,8 @@ public final class Arrivals {
 
   private final SharedView shared;
   private final BlockedClients blocked;
+  /** The keys that this node has named in the present second. */
+  private final Set<Key> named = ConcurrentHashMap.newKeySet();
   private int nextCheck;
 
   public Arrivals(SharedView shared, BlockedClients blocked) {
@@ -42,7 +46,8 @@ public final class Arrivals {
   }
 
   /** A client of this node waits for these keys from now on. */
-  void await(List<Key> keys) {
+  void await(List<Key> awaited) {
+    var keys = awaited.stream().filter(named::add).toList();
     for (int from = 0; from < keys.size(); from += KEYS_OF_NOTICE) {
       var some = keys.subList(from, Math.min(from + KEYS_OF_NOTICE, keys.size()));
       var text = new ByteWriter(64).i64(shared.current().self().id().value()).varint(some.size());
@@ -80,6 +85,7 @@ public final class Arrivals {
   /** Called once a second, on one event loop. */
   public void onSecond() {
     var keys = blocked.onSecond(SystemClock.now().steadyMillis());
+    named.clear();
     await(keys);
     for (int i = 0; i < Math.min(keys.size(), MOST_CHECKS); i++) {
       blocked.onElement(keys.get(Math.floorMod(nextCheck++, keys.size())));

@@ -1,14 +1,19 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.commands.run.CommandLimits;
+import dev.torc.protocol.collection.ScoreRule;
+import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.HashCommand;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.client.request.KeyRequests;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Passes each command on a collection to the class of its type. */
@@ -20,19 +25,28 @@ final class CollectionCommands {
   private final MixedReads reads;
   private final SortCommands sorts;
 
-  /** @param waits empty for commands that never wait, because they are a part of a program */
-  CollectionCommands(KeyRequests requests, Optional<Waits> waits) {
-    var pops = new PopCommands(requests, waits);
+  private final DataCommands data;
+
+  CollectionCommands(KeyRequests requests, KeyEvents events, CommandLimits limits) {
+    this.data = new DataCommands(requests, true, limits.maxValueBytes());
     this.hashes = new HashCommands(requests);
     this.sets = new SetCommands(requests);
-    this.lists = new ListCommands(requests, pops);
-    this.sortedSets = new SortedSetCommands(requests, pops);
+    this.lists = new ListCommands(requests);
+    this.sortedSets = new SortedSetCommands(requests);
     this.reads = new MixedReads(requests);
     this.sorts = new SortCommands(requests, reads);
   }
 
-  void run(CollectionCommand command, ConnectionTerms by, Consumer<RespValue> reply) {
+  static boolean merges(Command command) {
+    return command instanceof DataCommand || command.access() == Access.READ || command instanceof HashCommand.Set
+        || command instanceof HashCommand.Del || command instanceof SetCommand.Add || command instanceof SetCommand.Rem
+        || command instanceof SortedSetCommand.Add add && add.rule().equals(ScoreRule.ANY)
+        || command instanceof SortedSetCommand.Rem || command instanceof ListCommand.Push;
+  }
+
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
+      case DataCommand request -> data.run(request, by, reply);
       case HashCommand request -> hashes.run(request, by, reply);
       case SetCommand request -> sets.run(request, by, reply);
       case ListCommand request -> lists.run(request, by, reply);

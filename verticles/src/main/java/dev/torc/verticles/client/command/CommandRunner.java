@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.engine.config.WriteSync;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
@@ -21,17 +21,14 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Vertx;
-import java.util.Optional;
+import java.util.List;
 import java.util.function.Consumer;
 
 /** Passes each command to the class that answers its family. There is one for each event loop. */
 public final class CommandRunner implements CommandHandler {
-  private final DataCommands data;
-  private final StrongCommands strong;
-  private final CollectionCommands collections;
+  private final KeyCommands keys;
   private final KvCommands kv;
   private final ExplainCommand explains;
   private final SessionCommands sessions;
@@ -47,16 +44,13 @@ public final class CommandRunner implements CommandHandler {
   /** Must be called on the event loop. */
   public static CommandRunner of(Vertx vertx, NodeState node, CoordinatorShell shell) {
     var cluster = node.config().cluster();
-    var requests = node.requests(shell, node.notifications());
+    var keys = new KeyCommands(node, shell, vertx.getOrCreateContext());
+    var requests = keys.requests();
     var kv = new KvCommands(requests);
     var waits = new WaitCommands(shell, requests.levels(), node.config().engine().fsync() == WriteSync.ALWAYS);
     var policies = new PolicyCommands(shell, node.shared(), cluster, vertx.getOrCreateContext());
     var users = new AclCommands(node.shared(), vertx.getOrCreateContext(), node.clients().denials());
-    var blocking = new Waits(vertx.getOrCreateContext(), node.clients(), node.notifications().arrivals());
-    return new CommandRunner(
-        new DataCommands(requests, cluster.crossSlot(), node.config().client().maxBulkBytes()),
-        new StrongCommands(requests, kv, cluster.crossSlot(), node.config().client().maxBulkBytes()),
-        new CollectionCommands(requests, Optional.of(blocking)), kv,
+    return new CommandRunner(keys, kv,
         new ExplainCommand(shell, requests.levels(), node::view),
         new SessionCommands(node.config().session().maxAgeMillis(), node.config().maxClockSkewMillis()),
         new KeyspaceCommands(shell, node::view, waits, node.config().client().outputLimitBytes()),
@@ -69,14 +63,11 @@ public final class CommandRunner implements CommandHandler {
         new PubSubCommands(vertx, node.clients(), node.shared()));
   }
 
-  private CommandRunner(DataCommands data, StrongCommands strong, CollectionCommands collections, KvCommands kv,
-      ExplainCommand explains,
+  private CommandRunner(KeyCommands keys, KvCommands kv, ExplainCommand explains,
       SessionCommands sessions, KeyspaceCommands keyspace, PolicyCommands policies, TopologyCommands topology,
       BackupCommands backups, ServerCommands server, AclCommands users, ConnectionCommands connections,
       PubSubCommands messages) {
-    this.data = data;
-    this.strong = strong;
-    this.collections = collections;
+    this.keys = keys;
     this.kv = kv;
     this.explains = explains;
     this.sessions = sessions;
@@ -90,16 +81,33 @@ public final class CommandRunner implements CommandHandler {
     this.messages = messages;
   }
 
+  public KeyCommands keys() {
+    return keys;
+  }
+
+  @Override
+  public boolean isOrdered(Command command, ConnectionTerms by) {
+    return keys.isOrdered(command, by);
+  }
+
+  @Override
+  public boolean mayJoin(Command command, ConnectionTerms by) {
+    return keys.mayJoin(command, by);
+  }
+
+  @Override
+  public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    keys.runOrdered(words, command, connection, by, reply);
+  }
+
   @Override
   public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
-      case DataCommand request -> data.run(request, by, reply);
-      case StrongCommand.Move move when isOfClusterClient(connection) ->
-        reply.accept(RespValue.error(Errors.MOVE_IN_CLUSTER));
-      case StrongCommand.Copy copy when copy.database().orElse(0) != 0 && isOfClusterClient(connection) ->
-        reply.accept(RespValue.error(Errors.DB_INDEX));
-      case StrongCommand request -> strong.run(request, by, reply);
-      case CollectionCommand request -> collections.run(request, by, reply);
+      case DataCommand request -> keys.run(request, connection, by, reply);
+      case StrongCommand.KvCas request -> kv.swap(request, by, reply);
+      case StrongCommand request -> keys.run(request, connection, by, reply);
+      case CollectionCommand request -> keys.run(request, connection, by, reply);
       case KvCommand request -> run(request, connection, by, reply);
       case KeyspaceCommand request ->
         keyspace.run(request, connection.session().scope(), by, connection::isLeaving, reply);
@@ -115,10 +123,6 @@ public final class CommandRunner implements CommandHandler {
       case Command.Refused refused -> reply.accept(RespValue.error(refused.error()));
       case Command.Answered answered -> reply.accept(answered.reply());
     }
-  }
-
-  private static boolean isOfClusterClient(ClientConnection connection) {
-    return connection.session().scope() == KeyspaceScope.NODE;
   }
 
   private void run(KvCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {

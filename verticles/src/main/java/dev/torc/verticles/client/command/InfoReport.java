@@ -28,14 +28,14 @@ import java.util.stream.Collectors;
  * INFO: the figures of this node. Sections and names are those of Redis where clients read them. Torc adds its own
  * section.
  */
-final class InfoReport {
+public final class InfoReport {
   /** A client gets these sections only if it asks for them or for all. */
   private static final List<String> ON_REQUEST = List.of("commandstats", "hotkeys");
 
   private final NodeState node;
   private final Map<String, Consumer<StringBuilder>> sections = new LinkedHashMap<>();
 
-  InfoReport(NodeState node) {
+  public InfoReport(NodeState node) {
     this.node = node;
     sections.put("server", this::server);
     sections.put("clients", this::clients);
@@ -56,7 +56,7 @@ final class InfoReport {
    * @param wanted names in lower case. {@code all} and {@code everything} stand for all sections; empty and
    *   {@code default} for those that need no request
    */
-  RespValue reply(List<String> wanted) {
+  public RespValue reply(List<String> wanted) {
     boolean all = wanted.contains("all") || wanted.contains("everything");
     boolean usual = all || wanted.isEmpty() || wanted.contains("default");
     var text = new StringBuilder();

@@ -1,130 +1,231 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
+import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Access;
+import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Level;
-import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.request.Databases;
-import dev.torc.verticles.client.request.KeyEvents;
+import dev.torc.verticles.client.connection.KeyspaceScope;
+import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.KeyRequests;
-import dev.torc.verticles.loop.Requests;
+import dev.torc.verticles.client.request.Line;
+import dev.torc.verticles.client.request.Lines;
+import dev.torc.verticles.client.request.Paths;
+import dev.torc.verticles.client.request.Work;
+import dev.torc.verticles.loop.CoordinatorShell;
+import io.vertx.core.Context;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The commands that name their keys, for clients and for scripts. */
+/**
+ * Sends each command on keys along its path. There is one for each event loop.
+ *
+ * <ul>
+ * <li>A <i>plain</i> command is a read or a write at a quorum: {@link PlainCommands}.
+ * <li>An <i>ordered</i> command is a program in the {@link Line} of its connection.
+ * <li>A <i>merged</i> command is executed here and written like a plain write. It takes this path at a level without a
+ * majority, in the mode MERGE, at SLOPPY without a reachable majority, and until all nodes have format 3.
+ * </ul>
+ */
 public final class KeyCommands {
-  /** The values of a program with more keys are measured, whatever this node knows of their sizes. */
-  private static final int MOST_UNMEASURED_KEYS = 32;
+  /** A plain command with more keys is sent in parts, so it joins no ordered request. */
+  private static final int MOST_JOINING_KEYS = 128;
+  private static final Optional<String> CROSS_SLOT = Optional.of(Errors.CROSS_SLOT);
 
   private final KeyRequests requests;
-  private final DataCommands data;
-  private final StrongCommands strong;
-  private final CollectionCommands collections;
+  private final Paths paths;
+  private final Lines lines;
+  private final PlainCommands plain;
+  private final CollectionCommands merged;
+  private final Waits waits;
+  private final boolean crossSlot;
 
-  private KeyCommands(KeyRequests requests, DataCommands data, StrongCommands strong) {
-    this.requests = requests;
-    this.data = data;
-    this.strong = strong;
-    this.collections = new CollectionCommands(requests, Optional.empty());
+  /** Must be called on the event loop. */
+  public KeyCommands(NodeState node, CoordinatorShell shell, Context context) {
+    this.requests = node.requests(shell);
+    this.paths = new Paths(requests);
+    this.lines = new Lines(requests, node.notifications(), () -> node.view().policies().events(), shell.turn());
+    this.plain = new PlainCommands(requests, this::runOnHash);
+    this.merged = new CollectionCommands(requests, node.notifications(), node.commandLimits());
+    this.waits = new Waits(context, node.clients(), node.notifications().arrivals(), lines);
+    this.crossSlot = node.config().cluster().crossSlot();
   }
 
-  /**
-   * @param requests the coordinator, or private copies of the keys
-   * @param events receives what the commands have done to keys
-   */
-  public static KeyCommands over(Requests requests, NodeState node, KeyEvents events) {
-    var keys = node.requests(requests, events);
-    int maxBytes = node.config().client().maxBulkBytes();
-    return new KeyCommands(keys, new DataCommands(keys, true, maxBytes),
-        new StrongCommands(keys, new KvCommands(keys), true, maxBytes));
+  KeyRequests requests() {
+    return requests;
   }
 
-  /** Whether {@link #run} knows the command. */
+  public Lines lines() {
+    return lines;
+  }
+
+  /** Whether this class runs the command. */
   public static boolean accepts(Command command) {
-    return switch (command) {
-      case DataCommand it -> true;
-      case StrongCommand it -> true;
-      case CollectionCommand it -> true;
-      case ConnectionCommand it -> it instanceof ConnectionCommand.Ping || it instanceof ConnectionCommand.Echo
-          || it instanceof ConnectionCommand.Select;
-      case ServerCommand it -> it instanceof ServerCommand.Time;
-      case Command.Refused it -> true;
-      case Command.Answered it -> true;
-      default -> false;
-    };
+    return command instanceof DataCommand || command instanceof CollectionCommand
+        || command instanceof StrongCommand && !(command instanceof StrongCommand.KvCas);
   }
 
-  public void run(Command command, ConnectionTerms by, Consumer<RespValue> reply) {
-    switch (command) {
-      case DataCommand it -> data.run(it, by, reply);
-      case StrongCommand it -> strong.run(it, by, reply);
-      case CollectionCommand it -> collections.run(it, by, reply);
-      case ConnectionCommand.Ping ping -> reply.accept(ping.message().map(RespValue::bulk).orElse(RespValue.PONG));
-      case ConnectionCommand.Echo echo -> reply.accept(RespValue.bulk(echo.message()));
-      case ConnectionCommand.Select select ->
-        reply.accept(Databases.refusal(select.database(), requests.format()).orElse(RespValue.OK));
-      case ServerCommand.Time time -> reply.accept(ServerCommands.time());
-      case Command.Refused refused -> reply.accept(RespValue.error(refused.error()));
-      case Command.Answered answered -> reply.accept(answered.reply());
-      default -> throw new IllegalArgumentException("no command on keys: " + command);
+  // ---- the choice of a path
+
+  boolean isOrdered(Command command, ConnectionTerms by) {
+    if (command instanceof DataCommand.Get get) {
+      return paths.isStrong(get.key(), true, by);
+    }
+    if (command instanceof DataCommand.Set set) {
+      return paths.isStrong(set.key(), false, by);
+    }
+    if (!accepts(command)) {
+      return false;
+    }
+    return isPlain(command) ? paths.isStrong(command, by) : !isMerged(command, by);
+  }
+
+  private boolean isPlain(Command command) {
+    return PlainCommands.isPlain(command)
+        || command instanceof StrongCommand.Add add && requests.levels().counts(add.key());
+  }
+
+  private boolean isMerged(Command command, ConnectionTerms by) {
+    return CollectionCommands.merges(command)
+        && (paths.prefersMerging(command, by) || requests.format() <= Format.SECOND && !paths.isStrong(command, by));
+  }
+
+  /** Whether a plain command between two ordered ones may be a part of their request. */
+  boolean mayJoin(Command command, ConnectionTerms by) {
+    return PlainCommands.isPlain(command) && command.keys().size() <= MOST_JOINING_KEYS
+        && paths.includesMajority(command, by);
+  }
+
+  // ---- the paths
+
+  /** Runs a command that is not {@link #isOrdered ordered}. */
+  void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+    if (command instanceof DataCommand.Get get) {
+      plain.get(get, connection, by, reply);
+    } else if (command instanceof DataCommand.Set set) {
+      plain.set(set, by, reply);
+    } else if (!isRefused(command, connection, by, reply)) {
+      if (PlainCommands.isPlain(command) || command instanceof StrongCommand.Add) {
+        plain.run(command, connection, by, reply);
+      } else {
+        merged.run(command, by, reply);
+      }
     }
   }
 
-  /** The terms of the next command in a script or a transaction: SELECT changes the database. */
-  public static ConnectionTerms after(Command command, ConnectionTerms by) {
-    return command instanceof ConnectionCommand.Select select
-        && Databases.refusal(select.database(), Format.CURRENT).isEmpty()
-            ? by.withDatabase(select.database())
-            : by;
+  void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    if (isRefused(command, connection, by, reply)) {
+      return;
+    }
+    var work = work(words, command, by);
+    if (BlockingCommand.waits(command)) {
+      waits.begin(words, command, work, connection, by, reply);
+      return;
+    }
+    lines.enter(connection, by, reply, place -> place.send(work, result -> place.answer(ProgramReplies.of(result)),
+        error -> {
+          if (error instanceof Outcome.Refused refused && hasOtherPath(command, refused, by)) {
+            runInstead(command, by, place);
+          } else {
+            place.fail(error);
+          }
+        }));
   }
 
-  /**
-   * Has the nodes of these keys run a program.
-   *
-   * @param usesElements whether it needs elements of collections
-   * @param onlyReads whether it is expected to write nothing
-   */
-  public void program(List<Key> keys, Bytes program, boolean usesElements, boolean onlyReads, ConnectionTerms by,
-      Consumer<Outcome> outcome) {
-    Runnable send = () -> requests.ask(keys.size() == 1 && !usesElements
-        ? requests.strong(keys.getFirst(), new Change.Run(program))
-        : requests.strong(keys, new TransactionChange.Run(program, keys.size(), onlyReads && !usesElements)), by,
-        outcome);
-    var sizes = requests.memory().sizes();
-    if (keys.size() <= MOST_UNMEASURED_KEYS
-        && !by.memory().exceeds(keys.stream().mapToLong(key -> sizes.known(key.bytes())).sum())) {
-      send.run();
+  /** Nothing of a refused request was applied. A plain command was ordered only to keep its place in the pipeline. */
+  private boolean hasOtherPath(Command command, Outcome.Refused refused, ConnectionTerms by) {
+    boolean lacksMajority = refused.reason() == Outcome.Reason.READ_LEVEL
+        || refused.reason() == Outcome.Reason.WRITE_LEVEL;
+    return PlainCommands.isPlain(command)
+        ? !paths.isStrong(command, by)
+        : lacksMajority && CollectionCommands.merges(command) && paths.mayLackMajority(command, by);
+  }
+
+  /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
+  private void runInstead(Command command, ConnectionTerms by, Line.Place place) {
+    if (PlainCommands.isPlain(command)) {
+      new PlainCommands(requests, (words, same, connection, terms, reply) -> merged.run(same, terms, reply))
+          .run(command, null, by, place::answer);
     } else {
-      measure(keys, by, send);
+      merged.run(command, by, place::answer);
     }
   }
 
-  /**
-   * The node that runs a program holds the values of all its keys at once. So a read at one replica first finds out
-   * whether they fit. If that read fails, the program finds the same fault.
-   */
-  private void measure(List<Key> keys, ConnectionTerms by, Runnable then) {
-    long before = by.memory().bytes();
-    var reads = keys.stream()
-        .map(key -> new Request.Read(key, requests.levels().strong(key.bytes()).at(Level.ONE), ReadBound.NONE))
-        .toList();
-    requests.gather(reads, by.withSession(Optional.empty()), outcomes -> {
-      by.memory().resize(before);
-      then.run();
-    });
+  private void runOnHash(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    if (paths.prefersMerging(command, by) || requests.format() <= Format.SECOND) {
+      merged.run(command, by, reply);
+    } else {
+      runOrdered(words, command, connection, by, reply);
+    }
+  }
+
+  // ---- keys
+
+  private Work work(List<Bytes> words, Command command, ConnectionTerms by) {
+    return work(new Program.Words(words), keys(command, by.database()), Map.of(), command.access() == Access.READ, by);
+  }
+
+  public Work work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
+      ConnectionTerms by) {
+    return new Work(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
+  }
+
+  /** The keys that a command names while this database is selected. */
+  public static List<Key> keys(Command command, int database) {
+    if (command instanceof StrongCommand.Move move && KeyspaceCommand.isDatabase(move.database())) {
+      return List.of(Key.of(database, move.key()), Key.of(move.database(), move.key()));
+    }
+    if (command instanceof StrongCommand.Copy copy && KeyspaceCommand.isDatabase(copy.database().orElse(-1))) {
+      return List.of(Key.of(database, copy.from()), Key.of(copy.database().getAsInt(), copy.to()));
+    }
+    var names = command.keys();
+    var keys = new ArrayList<Key>(names.size());
+    for (int i = 0; i < names.size(); i++) {
+      keys.add(Key.of(database, names.get(i)));
+    }
+    return keys;
+  }
+
+  private boolean isRefused(Command command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    var refusal = refusalAtPort(command, connection)
+        .or(() -> crossSlot ? Optional.empty() : refusalOfSlots(keys(command, by.database())));
+    refusal.ifPresent(error -> reply.accept(RespValue.error(error)));
+    return refusal.isPresent();
+  }
+
+  /** The error if the keys lie in several slots, and {@code cluster.cross-slot} forbids that. */
+  public Optional<String> refusalOfSlots(List<Key> keys) {
+    return crossSlot || keys.stream().allMatch(key -> key.slot() == keys.getFirst().slot())
+        ? Optional.empty()
+        : CROSS_SLOT;
+  }
+
+  /** Cluster clients have only database 0, as in Redis. */
+  public static Optional<String> refusalAtPort(Command command, ClientConnection connection) {
+    if (connection.session().scope() != KeyspaceScope.NODE) {
+      return Optional.empty();
+    }
+    return switch (command) {
+      case StrongCommand.Move move -> Optional.of(Errors.MOVE_IN_CLUSTER);
+      case StrongCommand.Copy copy when copy.database().orElse(0) != 0 -> Optional.of(Errors.DB_INDEX);
+      default -> Optional.empty();
+    };
   }
 }

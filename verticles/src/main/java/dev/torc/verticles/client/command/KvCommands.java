@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.version.Content;
@@ -38,11 +38,9 @@ final class KvCommands {
       .error("ERR CONTEXT is not allowed at level strong, use KV.CAS");
 
   private final KeyRequests requests;
-  private final ElementRequests fields;
 
   KvCommands(KeyRequests requests) {
     this.requests = requests;
-    this.fields = new ElementRequests(requests, ValueType.HASH);
   }
 
   void get(KvCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -57,11 +55,9 @@ final class KvCommands {
   }
 
   private void getField(KvCommand.Get get, Bytes id, ConnectionTerms by, Consumer<RespValue> reply) {
-    if (fields.isPossible(reply)) {
-      var whole = read(get.key(), get.terms(), Context.NOTHING, by);
-      var read = new Request.Read(whole.key(), whole.terms(), ReadBound.NONE, new Selected.Ids(List.of(id)));
-      requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome));
-    }
+    var whole = read(get.key(), get.terms(), Context.NOTHING, by);
+    var read = new Request.Read(whole.key(), whole.terms(), ReadBound.NONE, new Selected.Ids(List.of(id)));
+    requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome));
   }
 
   void getAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -84,14 +80,13 @@ final class KvCommands {
 
   private void setField(KvCommand.Set set, ElementWrite field, Terms terms, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    if (!fields.isPossible(reply)) {
-      return;
-    }
     var key = by.key(set.key());
     var all = new Request.WriteElements(key, ValueType.HASH, List.of(field), false, terms);
-    write(key.element(field.id()), set.context(), terms, reply, after -> requests.send(
-        after.map(all::after).orElse(all), by, reply,
-        outcome -> KvReplies.writtenField(key, field.id(), after, terms.level(), (Outcome.Replaced) outcome)));
+    write(key.element(field.id()), set.context(), terms, reply,
+        after -> requests.send(after.map(all::after).orElse(all), by, reply, outcome -> {
+          requests.events().send(new KeyEvent(KeyEvent.Kind.HSET, key));
+          return KvReplies.writtenField(key, field.id(), after, terms.level(), (Outcome.Replaced) outcome);
+        }));
   }
 
   void delete(KvCommand.Del del, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -119,9 +114,9 @@ final class KvCommands {
   void swap(StrongCommand.KvCas cas, ConnectionTerms by, Consumer<RespValue> reply) {
     withContext(by.key(cas.key()), cas.context(), reply, context -> {
       var content = Content.of(cas.value(), ExpiryTime.at(cas.expiry()));
-      var change = new Change.KvCas(context, content, cas.expiry() instanceof Expiry.KeepTtl);
-      requests.send(requests.strong(cas.key(), change, by), by, reply,
-          outcome -> KvReplies.swapped(by.key(cas.key()), (Outcome.Changed) outcome));
+      var swap = new Request.Swap(by.key(cas.key()), context, content, cas.expiry() instanceof Expiry.KeepTtl,
+          requests.levels().strong(cas.key()));
+      requests.send(swap, by, reply, outcome -> KvReplies.swapped(swap.key(), (Outcome.Swapped) outcome));
     });
   }
 

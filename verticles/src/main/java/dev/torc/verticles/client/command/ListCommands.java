@@ -37,10 +37,8 @@ final class ListCommands {
   private static final long MOST_BEFORE = 1_000;
 
   private final ElementRequests elements;
-  private final PopCommands pops;
 
-  ListCommands(KeyRequests requests, PopCommands pops) {
-    this.pops = pops;
+  ListCommands(KeyRequests requests) {
     this.elements = new ElementRequests(requests, ValueType.LIST);
   }
 
@@ -70,10 +68,10 @@ final class ListCommands {
       case ListCommand.Trim trim -> trim(trim, by, reply);
       case ListCommand.Rem remove -> items(remove.key(), 0, -1, by, reply, found -> delete(remove.key(),
           remove.search().of(values(found)).stream().map(found::get).toList(), by, reply));
-      case ListCommand.Pop pop -> pops.run(pop, by, reply);
-      case ListCommand.MPop pop -> pops.run(pop, by, reply);
-      case ListCommand.BlockingPop pop -> pops.run(pop, by, reply);
-      case ListCommand.Move move -> pops.run(move, by, reply);
+      case ListCommand.Pop pop -> throw new IllegalArgumentException("it is ordered: " + command);
+      case ListCommand.MPop pop -> throw new IllegalArgumentException("it is ordered: " + command);
+      case ListCommand.BlockingPop pop -> throw new IllegalArgumentException("it is ordered: " + command);
+      case ListCommand.Move move -> throw new IllegalArgumentException("it is ordered: " + command);
     }
   }
 

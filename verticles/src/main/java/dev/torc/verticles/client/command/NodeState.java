@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.CommandMeters;
-import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Levels;
 import dev.torc.verticles.config.NodeConfig;
@@ -32,12 +32,12 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     return shared.current();
   }
 
-  /**
-   * @param shell the coordinator, or private copies of the keys
-   * @param events receives what the requests have done to keys
-   */
-  KeyRequests requests(Requests shell, KeyEvents events) {
-    return new KeyRequests(shell, memory, levels(), () -> view().ring(), config.reaping().graceMillis(), events);
+  KeyRequests requests(Requests shell) {
+    return new KeyRequests(shell, memory, levels(), () -> view().ring(), config.reaping().graceMillis(), notifications);
+  }
+
+  public CommandLimits commandLimits() {
+    return new CommandLimits(config.client().maxBulkBytes(), memory.elements().limitBytes());
   }
 
   public Levels levels() {

@@ -1,10 +1,12 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.PubSubCommand;
@@ -46,18 +48,31 @@ public final class Notifications implements KeyEvents {
 
   @Override
   public void send(KeyEvent event) {
-    if (event.kind().addsElements()) {
+    if (KeyspaceEvent.addsElements(event.kind().word())) {
       arrivals.onAdded(event.key());
     }
     if (classes().sends(event.kind().letter())) {
-      shared.postToAll(new Notice(PeerMessage.Subject.KEY, Bytes.EMPTY, event.encoded()));
+      if (event.kind().isOfSecondFormat() || shared.current().format() > Format.SECOND) {
+        shared.postToAll(new Notice(PeerMessage.Subject.KEY, Bytes.EMPTY, event.encoded()));
+      }
       deliver(event);
+    }
+  }
+
+  /** A command has removed an expired key, so the own store need not report it. */
+  @Override
+  public void send(KeyspaceEvent event) {
+    if (event.name().equals(KeyEvent.Kind.EXPIRED.word()) && classes().sends(event.letter())) {
+      expiredAtOthers.offer(Key.of(event.key().database(), event.key().name()));
+    }
+    if (isOn()) {
+      KeyEvents.super.send(event);
     }
   }
 
   /** Another node has sent an event. */
   public void onSent(KeyEvent event) {
-    if (event.kind() == KeyEvent.Kind.EXPIRED) {
+    if (event.kind().equals(KeyEvent.Kind.EXPIRED)) {
       expiredAtOthers.offer(event.key());
     }
     deliver(event);

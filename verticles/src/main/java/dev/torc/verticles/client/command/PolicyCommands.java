@@ -13,6 +13,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;
@@ -64,9 +65,13 @@ final class PolicyCommands {
           + " bytes, not " + set.prefix().size()));
       return;
     }
+    if (set.mode().filter(Mode.MERGE::equals).isPresent() && shell.format() < Policy.MERGE_FORMAT) {
+      reply.accept(OutcomeReplies.needsFormat("policies with MODE MERGE", Policy.MERGE_FORMAT));
+      return;
+    }
     Policy given;
     try {
-      given = new Policy(set.conflict(), set.read(), set.write(), set.replicas(), set.strong());
+      given = new Policy(set.conflict(), set.read(), set.write(), set.replicas(), set.mode());
     } catch (IllegalArgumentException wrong) {
       reply.accept(ErrorCode.ERR.error(wrong.getMessage()));
       return;
@@ -169,7 +174,7 @@ final class PolicyCommands {
     add(pairs, "read", policy.read().map(level -> RespValue.bulk(level.toString())));
     add(pairs, "write", policy.write().map(level -> RespValue.bulk(level.toString())));
     policy.replicas().ifPresent(n -> add(pairs, "n", Optional.of(RespValue.integer(n))));
-    add(pairs, "mode", policy.strong().map(strong -> RespValue.bulk(strong ? "strong" : "normal")));
+    add(pairs, "mode", policy.mode().map(mode -> RespValue.bulk(mode.word())));
     add(pairs, "events", policy.events().map(classes -> RespValue.bulk(classes.letters())));
     return new RespValue.MapReply(pairs);
   }

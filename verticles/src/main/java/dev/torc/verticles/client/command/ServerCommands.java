@@ -67,7 +67,7 @@ final class ServerCommands {
   RespValue reply(ServerCommand command, LocalEnd end) {
     return switch (command) {
       case ServerCommand.Info wanted -> info.reply(wanted.sections());
-      case ServerCommand.Time time -> time();
+      case ServerCommand.Time time -> ServerCommand.Time.reply(SystemClock.wallMicros());
       case ServerCommand.LastSave save -> RespValue.integer(startedAtMillis / 1000);
       case ServerCommand.ConfigGet get -> settings.matching(get.patterns());
       case ServerCommand.ConfigSet set -> throw new IllegalArgumentException("it has a method of its own");
@@ -89,11 +89,5 @@ final class ServerCommands {
       case ServerCommand.SlowLogLen length -> RespValue.ZERO;
       case ServerCommand.SlowLogReset reset -> RespValue.OK;
     };
-  }
-
-  static RespValue time() {
-    long millis = SystemClock.wallMillis();
-    return RespValue.array(RespValue.bulk(Long.toString(millis / 1000)),
-        RespValue.bulk(Long.toString(millis % 1000 * 1000)));
   }
 }

@@ -28,10 +28,8 @@ final class SortedSetCommands {
   private final ElementRequests elements;
   private final MemberReads members;
   private final MixedReads sources;
-  private final PopCommands pops;
 
-  SortedSetCommands(KeyRequests requests, PopCommands pops) {
-    this.pops = pops;
+  SortedSetCommands(KeyRequests requests) {
     this.elements = new ElementRequests(requests, ValueType.SORTED_SET);
     this.members = new MemberReads(elements);
     this.sources = new MixedReads(requests);
@@ -68,9 +66,9 @@ final class SortedSetCommands {
           selected -> elements.replace(store.destination(), contents(selected), by, reply));
       case SortedSetCommand.CombineStore store -> sources.members(store.sources(), by, reply,
           sets -> elements.replace(store.destination(), contents(store.combination().of(sets)), by, reply));
-      case SortedSetCommand.Pop pop -> pops.run(pop, by, reply);
-      case SortedSetCommand.MPop pop -> pops.run(pop, by, reply);
-      case SortedSetCommand.BlockingPop pop -> pops.run(pop, by, reply);
+      case SortedSetCommand.Pop pop -> throw new IllegalArgumentException("it is ordered: " + command);
+      case SortedSetCommand.MPop pop -> throw new IllegalArgumentException("it is ordered: " + command);
+      case SortedSetCommand.BlockingPop pop -> throw new IllegalArgumentException("it is ordered: " + command);
     }
   }
 

@@ -1,141 +1,169 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.Key;
+import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.command.PopCommands.Result;
-import dev.torc.verticles.client.command.PopCommands.Wanted;
 import dev.torc.verticles.client.connection.BlockedClients;
+import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.reply.ProgramReplies;
+import dev.torc.verticles.client.request.Lines;
+import dev.torc.verticles.client.request.Work;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * The commands of one event loop that wait for an element. Each of them tries to remove one when an element has come,
- * and once a second.
+ * The blocking commands of one event loop. A command registers for notices of its keys, and then runs like any other
+ * ordered command. If it finds nothing, it tries again at the next notice, and once a second.
  *
  * <p>
- * A command that waits ignores a refused attempt. The nodes that it needs may come back, and the key may have another
- * type for a while, as in Redis. If an attempt may have removed an element, the command ends with that error.
+ * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
+ * removed an element, the command ends with that error.
  */
 final class Waits {
   private static final long NO_TIMER = -1;
+  private static final List<String> POPS = List.of("lpop", "rpop", "zpopmin", "zpopmax");
 
   private final Context context;
   private final ClientRegistry clients;
   private final BlockedClients blocked;
   private final Arrivals arrivals;
+  private final Lines lines;
 
-  Waits(Context context, ClientRegistry clients, Arrivals arrivals) {
+  Waits(Context context, ClientRegistry clients, Arrivals arrivals, Lines lines) {
     this.context = context;
     this.clients = clients;
     this.blocked = clients.blocked();
     this.arrivals = arrivals;
+    this.lines = lines;
   }
 
-  /**
-   * The client may have left during the first attempt of its command. An element that it got later would be lost.
-   *
-   * @param attempt tries to remove elements of some keys
-   */
-  void begin(Wanted wanted, BiConsumer<List<Bytes>, Consumer<Result>> attempt, ConnectionTerms by,
+  /** @param first the program of the first attempt */
+  void begin(List<Bytes> words, Command command, Work first, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    if (clients.mayWait(by.line())) {
-      var wait = new Wait(wanted, attempt, by, reply);
-      wait.resume(wait::begin);
-    } else {
-      reply.accept(wanted.nothing());
-    }
+    var again = new Work(new Program.Retry(words), first.keys(), first.texts(), false, first.level());
+    var wait = new Wait(command, again, connection, by, reply);
+    wait.resume(() -> wait.begin(first));
   }
 
   /** Its steps are those of its command. After an exception, it also leaves the lines of its keys. */
   private final class Wait extends CommandScope implements BlockedClients.Command {
-    private final CommandScope command = CommandScope.current();
-    private final Wanted wanted;
-    private final BiConsumer<List<Bytes>, Consumer<Result>> attempt;
+    private final CommandScope scope = CommandScope.current();
+    private final Command command;
+    private final Work again;
+    private final ClientConnection connection;
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
+    private final long startNanos = SystemClock.nanos();
     private BlockedClients.Place place;
     private long timer = NO_TIMER;
+    private boolean hasWaited;
     private boolean isTrying;
     private boolean hasEnded;
     /** The reply if the present attempt finds nothing; null if the command then waits on. */
     private RespValue last;
 
-    private Wait(Wanted wanted, BiConsumer<List<Bytes>, Consumer<Result>> attempt, ConnectionTerms by,
+    private Wait(Command command, Work again, ClientConnection connection, ConnectionTerms by,
         Consumer<RespValue> reply) {
-      this.wanted = wanted;
-      this.attempt = attempt;
+      this.command = command;
+      this.again = again;
+      this.connection = connection;
       this.by = by;
       this.reply = reply;
     }
 
     @Override
     public void resume(Runnable step) {
-      command.resume(() -> runNow(step));
+      scope.resume(() -> runNow(step));
     }
 
     @Override
     public void onFault(Throwable fault) {
       leave(Optional.empty());
-      command.onFault(fault);
+      scope.onFault(fault);
     }
 
-    /** An element may have come before the other nodes knew that this client waits. So it tries once more. */
-    private void begin() {
-      var keys = List.copyOf(new LinkedHashSet<>(wanted.keys().stream().map(by::key).toList()));
+    private void begin(Work first) {
+      var keys = command instanceof ListCommand.Move
+          ? List.of(first.keys().getFirst())
+          : List.copyOf(new LinkedHashSet<>(first.keys()));
       place = blocked.enter(by.line(), keys, this);
-      arrivals.await(keys.stream().filter(blocked::isFirst).toList());
-      long millis = wanted.waitMillis().orElseThrow();
-      if (millis > 0) {
-        timer = context.owner().setTimer(millis, fired -> end(Optional.empty()));
-      }
-      attempt(wanted.keys());
-      // The client may have left between the steps.
-      if (!clients.mayWait(by.line())) {
-        end(Optional.empty());
-      }
+      arrivals.await(keys);
+      attempt(first);
     }
 
-    private void attempt(List<Bytes> keys) {
+    private void attempt(Work work) {
       isTrying = true;
-      attempt.accept(keys, this::onResult);
+      lines.enter(connection, by, answer -> finish(Optional.empty(), answer), inLine -> inLine.send(work,
+          result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));
     }
 
-    private void onResult(Result result) {
-      isTrying = false;
-      if (result.reply().isPresent() && result.refused().isEmpty()) {
-        finish(result.key().map(by::key), result.reply().get());
-        if (result.hasMore()) {
-          result.key().map(by::key).ifPresent(blocked::onElement);
+    /** The events show whether an element was removed, and whether it was the last one. */
+    private void onResult(ProgramResult result) {
+      var answer = ProgramReplies.of(result);
+      var pop = result.events().stream().filter(event -> POPS.contains(event.name())).findFirst();
+      if (pop.isPresent()) {
+        var key = by.key(pop.get().key().name());
+        finish(Optional.of(key), answer);
+        if (!result.events().getLast().name().equals("del")) {
+          blocked.onElement(key);
         }
-      } else if (last != null) {
-        finish(Optional.empty(), last);
+      } else if (answer instanceof RespValue.Error) {
+        finish(Optional.empty(), answer);
       } else {
-        var again = place.onNothing();
-        if (!again.isEmpty()) {
-          attempt(named(again));
-        }
+        onNothing();
       }
     }
 
-    private List<Bytes> named(List<Key> keys) {
-      var some = Set.copyOf(keys);
-      return wanted.keys().stream().filter(name -> some.contains(by.key(name))).toList();
+    private void onError(Outcome error) {
+      if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
+          && (hasWaited || refused.reason().isOfOneNode() || refused.reason() == Outcome.Reason.CONTENTION)) {
+        onNothing();
+      } else {
+        finish(Optional.empty(), OutcomeReplies.error(error));
+      }
+    }
+
+    /** If the client has left, an element that it got later would be lost. */
+    private void onNothing() {
+      isTrying = false;
+      if (last != null || !clients.mayWait(by.line())) {
+        finish(Optional.empty(), last == null ? nothing() : last);
+        return;
+      }
+      long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
+      if (!hasWaited && millis > 0) {
+        long leftMillis = millis - (SystemClock.nanos() - startNanos) / 1_000_000;
+        timer = context.owner().setTimer(Math.max(1, leftMillis), fired -> end(Optional.empty()));
+      }
+      hasWaited = true;
+      if (!place.onNothing().isEmpty()) {
+        attempt(again);
+      }
+    }
+
+    private RespValue nothing() {
+      return command instanceof ListCommand.Move move ? move.nothing() : RespValue.NIL_ARRAY;
     }
 
     @Override
     public void onElements(List<Key> some) {
       context.runOnContext(nothing -> resume(() -> {
         if (!hasEnded && !isTrying) {
-          attempt(named(some));
+          attempt(again);
         }
       }));
     }
@@ -144,7 +172,7 @@ final class Waits {
     @Override
     public void end(Optional<RespValue> error) {
       context.runOnContext(nothing -> {
-        last = error.orElse(wanted.nothing());
+        last = error.orElse(nothing());
         if (!hasEnded && !isTrying) {
           finish(Optional.empty(), last);
         }

@@ -26,7 +26,9 @@ public final class AclLog {
     /** At a command of its own. */
     TOPLEVEL,
     /** At a command of a transaction. */
-    MULTI
+    MULTI,
+    /** At a command of a script. */
+    LUA
   }
 
   /**

@@ -4,6 +4,7 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,6 +48,8 @@ public final class BlockedClients {
     private final Command command;
     /** Whether it is trying to remove an element. */
     private boolean isTrying = true;
+    /** Whether it has found nothing once. Only then does its client count as blocked. */
+    private boolean hasWaited;
     /** The keys of the elements that came before it began to try, and of those that came since. */
     private List<Key> tried = new ArrayList<>();
     private List<Key> missed = new ArrayList<>();
@@ -60,6 +63,7 @@ public final class BlockedClients {
     /** The command has found no element. Returns the keys to try again; empty if it has to wait. */
     public List<Key> onNothing() {
       synchronized (BlockedClients.this) {
+        hasWaited = true;
         tried = missed;
         missed = new ArrayList<>();
         isTrying = !tried.isEmpty();
@@ -119,7 +123,10 @@ public final class BlockedClients {
         return;
       }
     }
-    line.iterator().next().missed.add(key);
+    var missed = line.iterator().next().missed;
+    if (Collections.frequency(missed, key) < line.size()) {
+      missed.add(key);
+    }
   }
 
   /** The nodes with clients that wait for the key. */
@@ -148,11 +155,6 @@ public final class BlockedClients {
     return List.copyOf(waiting.keySet());
   }
 
-  /** Whether no other command waits for the key. */
-  public synchronized boolean isFirst(Key key) {
-    return waiting.getOrDefault(key, Set.of()).size() <= 1;
-  }
-
   /** False if the client does not wait. */
   public synchronized boolean end(long client, Optional<RespValue> error) {
     var place = clients.get(client);
@@ -163,11 +165,11 @@ public final class BlockedClients {
   }
 
   synchronized boolean isWaiting(long client) {
-    return clients.containsKey(client);
+    return clients.containsKey(client) && clients.get(client).hasWaited;
   }
 
   /** The number of clients that wait. */
   public synchronized int size() {
-    return clients.size();
+    return (int) clients.values().stream().filter(place -> place.hasWaited).count();
   }
 }

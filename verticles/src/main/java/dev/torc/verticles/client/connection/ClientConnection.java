@@ -76,6 +76,8 @@ public final class ClientConnection {
   private boolean givesWay;
   private boolean waitIsWatched;
   private boolean closed;
+  /** Null unless the line of ordered commands waits for the client to read. */
+  private Runnable afterOutput;
 
   ClientConnection(NetSocket socket, ClientLoop loop) {
     this.socket = socket;
@@ -207,6 +209,25 @@ public final class ClientConnection {
   /** Whether the client has disconnected, or the connection closes as soon as everything is answered. */
   public boolean isLeaving() {
     return closing.isBegun() || hasHungUp();
+  }
+
+  /** Whether the client has left so long ago that its commands no longer begin. */
+  public boolean isAbandoned() { return commands.isAbandoned(); }
+
+  /** Whether the socket takes no more replies. */
+  public boolean isOutputFull() { return !closed && !outlet.isFree(); }
+
+  /** Runs the task once, when the output is no longer full. */
+  public void afterOutput(Runnable task) {
+    afterOutput = task;
+  }
+
+  private void onOutput() {
+    var task = afterOutput;
+    if (task != null && !isOutputFull()) {
+      afterOutput = null;
+      task.run();
+    }
   }
 
   /** Whether the client has closed its side of the connection. */
@@ -590,6 +611,7 @@ public final class ClientConnection {
       return;
     }
     countStranger();
+    onOutput();
     if (closing.isBegun() && pipeline.isEmpty() && outlet.isFree()) {
       closing.onAnswered(loop, client::close);
     } else if ((paused || readsAhead) && mayRun()) {
@@ -632,5 +654,6 @@ public final class ClientConnection {
     stranger.fits(0);
     smallInput.fits(0);
     loop.onClosed(this);
+    onOutput();
   }
 }

@@ -5,9 +5,12 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.Reservation;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.SocketAddress;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -18,9 +21,8 @@ public final class ClientSession {
   /** CLIENT LIST shows this for a client that sent no command, or an unknown one. */
   static final String NO_COMMAND = "NULL";
   private static final String NOWHERE = "sub=0 psub=0 ssub=0";
-  /** The objects of a watched key, apart from its name and its dots. */
+  /** The objects of a watched key, apart from its name. */
   private static final long WATCHED_BYTES = 200;
-  private static final long DOT_BYTES = 40;
 
   public final long id;
   public final String address;
@@ -123,16 +125,26 @@ public final class ClientSession {
     return listens.equals(NOWHERE) ? "normal" : "pubsub";
   }
 
-  /** The keys that the next transaction depends on, each with what the client may have seen of it. */
-  public Map<Key, WatchedKey> watched() {
-    return terms.watched();
+  /** @throws NoRoomException if the connection may not keep so many more keys */
+  public void checkRoomToWatch(List<Key> more) {
+    long before = watchedMemory.bytes();
+    watchedMemory.charge(bytesToWatch(more));
+    watchedMemory.resize(before);
   }
 
-  /** @throws NoRoomException if the connection may not keep so many keys */
-  public void watch(Map<Key, WatchedKey> newWatched) {
-    watchedMemory.resize(newWatched.entrySet().stream()
-        .mapToLong(it -> WATCHED_BYTES + it.getKey().bytes().size() + DOT_BYTES * it.getValue().dots().size()).sum());
-    terms = terms.withWatched(newWatched);
+  /**
+   * @param newWatched the keys that the next transaction depends on, with their fingerprints
+   * @throws NoRoomException if the connection may not keep so many keys
+   */
+  public void watch(Map<Key, Long> newWatched) {
+    if (!newWatched.isEmpty() || !terms.watched().isEmpty()) {
+      watchedMemory.resize(bytesToWatch(newWatched.keySet()));
+      terms = terms.withWatched(newWatched);
+    }
+  }
+
+  private static long bytesToWatch(Collection<Key> keys) {
+    return keys.stream().mapToLong(key -> WATCHED_BYTES + key.bytes().size()).sum();
   }
 
   /** Restores the state of a new connection, as RESET requires. */

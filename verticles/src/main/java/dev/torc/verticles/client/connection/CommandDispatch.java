@@ -39,7 +39,8 @@ final class CommandDispatch {
   private static final Logger LOG = LoggerFactory.getLogger(CommandDispatch.class);
   private static final long LONGEST_TIMER_MILLIS = 60_000;
   private static final int FEW_WORDS = 64;
-  private static final RespValue CLIENT_HAS_LEFT = ErrorCode.ERR.error("the client has left");
+  /** With more memory in its transactions, a connection reads no further one before EXEC is answered. */
+  private static final long MOST_PIPELINED_BYTES = 1 << 20;
   private static final List<String> WHILE_LISTENING = List.of("subscribe", "psubscribe", "ssubscribe", "unsubscribe",
       "punsubscribe", "sunsubscribe", "ping", "quit", "reset");
 
@@ -52,7 +53,7 @@ final class CommandDispatch {
   private final Listener listener;
   private final KeyOrder order = new KeyOrder();
   private final TimeShare time;
-  /** The memory of a transaction, or of a command that waits for long. A connection has one of them at a time. */
+  /** The memory of transactions, and of a command that waits for long. */
   private final Reservation kept;
   private final CommandQueue transaction;
   /** The keys of all commands in progress. Each key is a request to the coordinator. */
@@ -82,6 +83,11 @@ final class CommandDispatch {
     isClosed = true;
     closedNanos = SystemClock.nanos();
     kept.close();
+  }
+
+  /** A client may send writes and leave without their replies. They still begin for the time of one request. */
+  boolean isAbandoned() {
+    return isClosed && SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
   }
 
   /** Whether the next command may be read now. If not, an earlier one must first be answered, or a pause must end. */
@@ -186,7 +192,7 @@ final class CommandDispatch {
    * One command from its last byte to its reply. It owns all that the command holds, and {@link #answer} is its only
    * way out: for a result, a refusal and an exception alike.
    */
-  private final class Running extends CommandScope {
+  private final class Running extends CommandScope implements KeyOrder.Waiting {
     private static final long NO_TICKET = -1;
 
     private final List<Bytes> words;
@@ -203,6 +209,9 @@ final class CommandDispatch {
     private int keys;
     /** The memory for the reply that the command has got before it started. */
     private long readBytes;
+    /** Its part of {@link #kept}. */
+    private long keptBytes;
+    private boolean isOrdered;
     private boolean hasEnded;
 
     Running(List<Bytes> words, Command command, CommandMeters.Calls calls, long startNanos) {
@@ -233,12 +242,20 @@ final class CommandDispatch {
       keys = command.keys().size();
       keysInProgress += keys;
       loop.sample(command, terms.database());
-      if (!isPlain && CommandHandler.isAwaited(command)) {
+      boolean isProgram = loop.handler().isOrdered(command, terms);
+      if (command instanceof TransactionCommand.Exec) {
+        keptBytes = transaction.chargedBytes();
+        awaited = isProgram && kept.bytes() <= MOST_PIPELINED_BYTES ? null : this;
+      } else if (!isPlain && CommandHandler.isAwaited(command)) {
         awaited = this;
       }
-      long read = command instanceof DataCommand.Set ? 0 : replies.expected(command);
-      claim = order.claim(command, terms.session().isPresent(), () -> start(read));
+      claim = order.claim(command, isProgram, terms.session().isPresent(), this);
       order.submit(claim);
+    }
+
+    @Override
+    public boolean mayJoin() {
+      return loop.handler().mayJoin(command, terms);
     }
 
     private void takeTicket() {
@@ -249,8 +266,12 @@ final class CommandDispatch {
       }
     }
 
-    private void start(long read) {
-      if (read == 0) {
+    /** An ordered command does not pass one that waits for memory. */
+    @Override
+    public void start(boolean asOrdered) {
+      isOrdered = asOrdered;
+      long read = command instanceof DataCommand.Set ? 0 : replies.expected(command);
+      if (read == 0 && !(isOrdered && replies.waits())) {
         resume(this::run);
         return;
       }
@@ -262,27 +283,27 @@ final class CommandDispatch {
 
     /** A command that may wait for days leaves the memory for which other commands wait. */
     private void run() {
-      if (isClosed && isTooLate()) {
-        answer(CLIENT_HAS_LEFT);
+      if (isAbandoned()) {
+        answer(OutcomeReplies.CLIENT_HAS_LEFT);
         return;
       }
       if (awaited == this && isWaiting()) {
         kept.charge(InputHold.bytesOf(words));
+        keptBytes = InputHold.bytesOf(words);
         arguments.release();
       }
-      loop.handler().run(words, command, connection, terms, this::answer);
-    }
-
-    /** A client may send writes and leave without their replies. They still begin for the time of one request. */
-    private boolean isTooLate() {
-      return SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
+      if (isOrdered) {
+        loop.handler().runOrdered(words, command, connection, terms, this::answer);
+      } else {
+        loop.handler().run(command, connection, terms, this::answer);
+      }
     }
 
     /** A read ends at its next step once its client has left. */
     @Override
     public void resume(Runnable step) {
       if (isClosed && onlyReads(command)) {
-        answer(CLIENT_HAS_LEFT);
+        answer(OutcomeReplies.CLIENT_HAS_LEFT);
       } else if (isPlain && !time.isUsedUp()) {
         runNow(step);
       } else {
@@ -322,7 +343,9 @@ final class CommandDispatch {
       keysInProgress -= keys;
       if (awaited == this) {
         awaited = null;
-        kept.resize(0);
+      }
+      if (keptBytes > 0) {
+        kept.resize(Math.max(0, kept.bytes() - keptBytes));
       }
       arguments.release();
       connection.onReleased();

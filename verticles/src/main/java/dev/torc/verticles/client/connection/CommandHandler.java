@@ -26,8 +26,18 @@ public interface CommandHandler {
    */
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply);
 
-  /** The same for a command that may run on another node, which gets its words. */
-  default void run(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+  /** Whether the command runs as a program, in the order of all such commands of its connection. */
+  default boolean isOrdered(Command command, ConnectionTerms by) {
+    return false;
+  }
+
+  /** Whether a command that is not ordered may run as a program, because it waits between two that are. */
+  default boolean mayJoin(Command command, ConnectionTerms by) {
+    return false;
+  }
+
+  /** As {@link #run}, for a command that is ordered or has joined. */
+  default void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
     run(command, connection, by, reply);
   }

@@ -23,12 +23,12 @@ import java.util.Optional;
  * @param writes what the client has written
  * @param version of the reply
  * @param identity whose rights hold
- * @param watched the keys that a transaction depends on
+ * @param watched the keys that a transaction depends on, with their fingerprints
  * @param memory takes what the command reads or makes, until its reply
  */
 public record ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write,
     boolean readOnly, Optional<Session> session, RecentWrites writes, RespVersion version, Identity identity,
-    Map<Key, WatchedKey> watched, Reservation memory) {
+    Map<Key, Long> watched, Reservation memory) {
   private static final Optional<Level> ONE = Optional.of(Level.ONE);
   /** For RESP2 and a client that has not logged in. */
   public ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write, boolean readOnly,
@@ -82,7 +82,7 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
         memory);
   }
 
-  ConnectionTerms withWatched(Map<Key, WatchedKey> newWatched) {
+  ConnectionTerms withWatched(Map<Key, Long> newWatched) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, newWatched,
         memory);
   }

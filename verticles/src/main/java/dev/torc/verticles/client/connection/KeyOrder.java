@@ -6,6 +6,7 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.Expiry;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -28,6 +29,10 @@ import java.util.Map;
  *
  * <p>
  * A command on any key waits for all earlier commands, and all later commands wait for it.
+ *
+ * <p>
+ * So does a run of ordered commands. They start together and in their order, which the line of the connection keeps.
+ * Plain commands that wait between two ordered ones join the run.
  */
 public final class KeyOrder {
   private static final int LARGE_BYTES = 32 * 1024;
@@ -42,21 +47,36 @@ public final class KeyOrder {
     }
   }
 
+  /** A command that waits for its turn. */
+  public interface Waiting {
+    /** @param asOrdered whether it is ordered, or has joined ordered commands */
+    void start(boolean asOrdered);
+
+    /** Asked only if it waits between two ordered commands. */
+    default boolean mayJoin() {
+      return false;
+    }
+  }
+
   /** The place of one command in the order. {@link #done} is called once its reply is known. */
   public final class Claim {
-    private final List<Bytes> keys;
+    private List<Bytes> keys;
     private final Mode mode;
-    private final boolean barrier;
-    private final Runnable start;
+    private final Access access;
+    private final Waiting waiting;
+    private boolean isOrdered;
     private int blockedOn;
 
-    private Claim(Command command, boolean waits, Runnable start) {
-      var named = command.keys();
+    private Claim(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
+      var named = isOrdered ? List.<Bytes>of() : command.keys();
       this.keys = named.size() > 1 ? List.copyOf(new LinkedHashSet<>(named)) : named;
       this.mode = mode(command, waits);
-      this.barrier = command.access() == Access.BARRIER;
-      this.start = start;
+      this.access = command.access();
+      this.isOrdered = isOrdered;
+      this.waiting = waiting;
     }
+
+    private boolean isBarrier() { return access == Access.BARRIER && !isOrdered; }
 
     public void done() {
       running--;
@@ -83,24 +103,57 @@ public final class KeyOrder {
   private boolean starting;
   private int running;
   private boolean barrierRuns;
+  private boolean orderedRun;
 
   /**
    * Adds a command to the order.
    *
    * @param waits whether a write waits for the answers to earlier writes, because it depends on them
-   * @param start runs when it is the command's turn
    */
-  public Claim claim(Command command, boolean waits, Runnable start) {
-    return new Claim(command, waits, start);
+  public Claim claim(Command command, boolean isOrdered, boolean waits, Waiting waiting) {
+    return new Claim(command, isOrdered, waits, waiting);
   }
 
   /** Runs the command now, or when it is its turn. */
   public void submit(Claim claim) {
-    if (!behindBarrier.isEmpty() || barrierRuns || claim.barrier && running > 0) {
-      behindBarrier.add(claim);
-    } else {
+    if (behindBarrier.isEmpty() && mayEnter(claim)) {
       enter(claim);
-      startReady();
+    } else {
+      if (claim.isOrdered) {
+        joinLast();
+      }
+      behindBarrier.add(claim);
+      passBarrier();
+    }
+    startReady();
+  }
+
+  private boolean mayEnter(Claim claim) {
+    if (running == 0 || barrierRuns) {
+      return running == 0;
+    }
+    return claim.access == Access.NONE || !claim.isBarrier() && claim.isOrdered == orderedRun;
+  }
+
+  /** The commands that wait behind the last ordered one become ordered, if all of them may. */
+  private void joinLast() {
+    var between = new ArrayList<Claim>();
+    boolean followsOrdered = orderedRun;
+    for (var earlier : behindBarrier.reversed()) {
+      if (earlier.isOrdered) {
+        followsOrdered = true;
+        break;
+      }
+      if (!earlier.waiting.mayJoin()) {
+        return;
+      }
+      between.add(earlier);
+    }
+    if (followsOrdered) {
+      for (var joined : between) {
+        joined.isOrdered = true;
+        joined.keys = List.of();
+      }
     }
   }
 
@@ -111,14 +164,15 @@ public final class KeyOrder {
     return switch (command) {
       case DataCommand.Set set when set.value().size() <= LARGE_BYTES && !(set.expiry() instanceof Expiry.KeepTtl) ->
         Mode.WRITE;
-      case DataCommand.Del del when del.keys().size() == 1 -> Mode.WRITE;
       default -> Mode.ALONE;
     };
   }
 
   private void enter(Claim claim) {
-    running++;
-    barrierRuns = claim.barrier;
+    if (running++ == 0) {
+      barrierRuns = claim.isBarrier();
+      orderedRun = claim.isOrdered;
+    }
     for (int i = 0; i < claim.keys.size(); i++) {
       var state = states.computeIfAbsent(claim.keys.get(i), absent -> new KeyState());
       if (!state.isAwaited() && isFree(state, claim.mode)) {
@@ -146,7 +200,8 @@ public final class KeyOrder {
     starting = true;
     try {
       while (!ready.isEmpty()) {
-        ready.poll().start.run();
+        var next = ready.poll();
+        next.waiting.start(next.isOrdered);
       }
     } finally {
       starting = false;
@@ -174,10 +229,7 @@ public final class KeyOrder {
   }
 
   private void passBarrier() {
-    if (running == 0) {
-      barrierRuns = false;
-    }
-    while (!behindBarrier.isEmpty() && !barrierRuns && (running == 0 || !behindBarrier.peek().barrier)) {
+    while (!behindBarrier.isEmpty() && mayEnter(behindBarrier.peek())) {
       enter(behindBarrier.poll());
     }
   }

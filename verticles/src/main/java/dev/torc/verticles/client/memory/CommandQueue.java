@@ -1,8 +1,10 @@
 package dev.torc.verticles.client.memory;
 
+import dev.torc.commands.program.ProgramLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
@@ -10,8 +12,8 @@ import java.util.List;
 
 /** The commands of one connection between MULTI and EXEC. The replies are those of Redis. */
 public final class CommandQueue {
-  private static final int MOST_COMMANDS = 10_000;
-  private static final long MOST_BYTES = 10 << 20;
+  private static final int MOST_COMMANDS = ProgramLimits.MOST_RECORDS;
+  private static final long MOST_BYTES = ProgramLimits.MOST_WRITTEN_BYTES;
   /** The objects of an argument while it is queued, and those that EXEC makes of it. */
   private static final long WORD_BYTES = 256;
   private static final Command OK = new Command.Answered(RespValue.OK);
@@ -22,18 +24,26 @@ public final class CommandQueue {
   private static final Command DISCARD_ALONE = new Command.Refused("ERR DISCARD without MULTI");
   private static final Command ABORTED = new Command.Refused(
       "EXECABORT Transaction discarded because of previous errors.");
-  private static final Command TOO_LARGE = new Command.Refused("ERR transaction too large, send it without MULTI "
-      + "(redis-py: transaction=False)");
+  private static final Command TOO_LARGE = new Command.Refused(Errors.TRANSACTION_TOO_LARGE + "; allowed: "
+      + MOST_COMMANDS + " commands, and " + MOST_BYTES + " bytes");
 
   private final Reservation memory;
   /** Null outside of a transaction. */
   private List<List<Bytes>> commands;
+  private List<Command> parsed;
   private long bytes;
+  /** What the open transaction, or the last one, has charged. */
+  private long chargedBytes;
   private boolean isAborted;
 
-  /** @param memory takes the commands. After EXEC, its owner makes it empty */
+  /** @param memory takes the commands. After EXEC, its owner gives back the {@link #chargedBytes} */
   public CommandQueue(Reservation memory) {
     this.memory = memory;
+  }
+
+  /** The memory that the commands of the last transaction take. */
+  public long chargedBytes() {
+    return chargedBytes;
   }
 
   public boolean isOpen() { return commands != null; }
@@ -49,15 +59,18 @@ public final class CommandQueue {
       case TransactionCommand.Multi multi when commands != null -> NESTED;
       case TransactionCommand.Multi multi -> {
         commands = new ArrayList<>();
+        parsed = new ArrayList<>();
         bytes = 0;
+        chargedBytes = 0;
         isAborted = false;
         yield OK;
       }
       case TransactionCommand.Exec exec when commands == null -> EXEC_ALONE;
       case TransactionCommand.Exec exec -> {
-        var all = commands;
+        var all = isAborted ? ABORTED : new TransactionCommand.Exec(commands, parsed);
         commands = null;
-        yield isAborted ? ABORTED : new TransactionCommand.Exec(all);
+        parsed = null;
+        yield all;
       }
       case TransactionCommand.Discard discard when commands == null -> DISCARD_ALONE;
       case TransactionCommand.Watch watch when commands != null -> WATCH_INSIDE;
@@ -69,8 +82,10 @@ public final class CommandQueue {
   }
 
   private Command end(Command command) {
+    if (commands != null) {
+      abort(command);
+    }
     commands = null;
-    memory.resize(0);
     return command;
   }
 
@@ -78,7 +93,10 @@ public final class CommandQueue {
     if (!isValid) {
       return abort(command);
     }
-    long size = words.stream().mapToLong(Bytes::size).sum();
+    long size = 0;
+    for (int i = 0; i < words.size(); i++) {
+      size += words.get(i).size();
+    }
     bytes += size;
     if (bytes > MOST_BYTES || commands.size() == MOST_COMMANDS) {
       return abort(TOO_LARGE);
@@ -91,7 +109,9 @@ public final class CommandQueue {
     } catch (NoRoomException full) {
       return abort(new Command.Refused(full.getMessage()));
     }
+    chargedBytes += size + WORD_BYTES * words.size();
     commands.add(words);
+    parsed.add(command);
     return QUEUED;
   }
 
@@ -99,7 +119,9 @@ public final class CommandQueue {
   private Command abort(Command refusal) {
     isAborted = true;
     commands.clear();
-    memory.resize(0);
+    parsed.clear();
+    memory.resize(Math.max(0, memory.bytes() - chargedBytes));
+    chargedBytes = 0;
     return refusal;
   }
 }

@@ -144,7 +144,7 @@ public final class ReplyHold {
    * Runs the read now, or when there is room for its values. If the client disconnects first, the read is refused.
    */
   public void start(long bytes, Runnable start, Runnable refuse) {
-    if (bytes == 0) {
+    if (bytes == 0 && waiting.isEmpty()) {
       start.run();
       return;
     }

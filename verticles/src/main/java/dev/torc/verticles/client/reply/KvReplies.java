@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.time.Hlc;
@@ -115,25 +114,18 @@ public final class KvReplies {
         REPLICAS, RespValue.integer(replicasOf(outcome)));
   }
 
-  public static RespValue swapped(Key key, Outcome.Changed changed) {
-    if (changed.result() instanceof ChangeResult.Refused refused) {
-      return RespValue.error(refused.error());
-    }
-    var done = (ChangeResult.Done) changed.result();
-    return RespValue.map(SWAPPED, RespValue.integer(done.isDone() ? 1 : 0),
-        VALUE, Optional.of(done).filter(result -> !result.isDone()).flatMap(ChangeResult.Done::value)
-            .map(RespValue::bulk).orElse(RespValue.NIL),
-        CONTEXT, context(key, Context.of(changed.version())));
+  public static RespValue swapped(Key key, Outcome.Swapped swapped) {
+    return RespValue.map(SWAPPED, RespValue.integer(swapped.isDone() ? 1 : 0), VALUE,
+        swapped.held().filter(held -> !swapped.isDone()).map(RespValue::bulk).orElse(RespValue.NIL), CONTEXT,
+        context(key, Context.of(swapped.version())));
   }
 
   private static Context contextOf(Outcome outcome) {
-    return outcome instanceof Outcome.Written written
-        ? written.context()
-        : Context.of(((Outcome.Changed) outcome).version());
+    return ((Outcome.Written) outcome).context();
   }
 
   private static int replicasOf(Outcome outcome) {
-    return outcome instanceof Outcome.Written written ? written.replicas() : ((Outcome.Changed) outcome).replicas();
+    return ((Outcome.Written) outcome).replicas();
   }
 
   private static RespValue context(Key key, Context context) {

@@ -14,6 +14,8 @@ public final class OutcomeReplies {
   public static final RespValue NO_ROOM = RespValue.error("BUSY the replies to other clients take all the memory of "
       + "client.reply-limit, try again later");
 
+  public static final RespValue CLIENT_HAS_LEFT = ErrorCode.ERR.error("the client has left");
+
   private OutcomeReplies() {}
 
   public static RespValue error(Outcome outcome) {

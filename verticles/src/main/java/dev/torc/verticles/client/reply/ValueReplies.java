@@ -25,9 +25,14 @@ public final class ValueReplies {
 
   /** Whether the deleted key had a value. */
   public static boolean existed(Outcome outcome) {
-    return outcome instanceof Outcome.Written written
-        ? written.existed()
-        : outcome instanceof Outcome.Changed changed && changed.result() instanceof ChangeResult.Done done
-            && done.isDone();
+    return ((Outcome.Written) outcome).existed();
+  }
+
+  /** The reply to an increment of a counter that merges. */
+  public static RespValue sum(Outcome outcome) {
+    var result = ((Outcome.Changed) outcome).result();
+    return result instanceof ChangeResult.Refused refused
+        ? RespValue.error(refused.error())
+        : RespValue.integer(((ChangeResult.Number) result).number());
   }
 }

@@ -2,14 +2,16 @@ package dev.torc.verticles.client.request;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.time.Hlc;
-import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.Requests;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
@@ -31,29 +33,11 @@ final class InSession {
     return rules(session).read(read);
   }
 
-  void send(Request request, Session session, Consumer<Outcome> outcome) {
-    var before = rules(session).before(request);
-    if (before.isEmpty()) {
-      request(request, session, outcome);
-      return;
-    }
-    request(before.get(), session, found -> {
-      if (OutcomeReplies.isError(found)) {
-        outcome.accept(found);
-      } else {
-        request(request, session, outcome);
-      }
-    });
+  Optional<Request.Read> before(Key key, Terms terms, Session session) {
+    return rules(session).before(key, terms);
   }
 
   void sendAll(List<? extends Request> requests, Session session, ObjIntConsumer<Outcome> outcomes) {
-    if (requests.stream().anyMatch(request -> rules(session).before(request).isPresent())) {
-      for (int i = 0; i < requests.size(); i++) {
-        int place = i;
-        send(requests.get(i), session, outcome -> outcomes.accept(outcome, place));
-      }
-      return;
-    }
     shell.onSeen(session.greatestHlc());
     shell.requestAll(requests, (outcome, place) -> {
       rules(session).learn(requests.get(place), outcome);
@@ -61,7 +45,7 @@ final class InSession {
     });
   }
 
-  private void request(Request request, Session session, Consumer<Outcome> outcome) {
+  void send(Request request, Session session, Consumer<Outcome> outcome) {
     shell.onSeen(session.greatestHlc());
     shell.request(request, answer -> {
       rules(session).learn(request, answer);

@@ -1,23 +1,24 @@
 package dev.torc.verticles.client.request;
 
 import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
@@ -27,14 +28,18 @@ import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;
 import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /**
  * Sends requests about single keys, with the terms that hold for the key and the connection. From the outcomes it
@@ -43,11 +48,11 @@ import java.util.random.RandomGenerator;
 public final class KeyRequests {
   private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
   private static final int MOST_STRONG_NAME_BYTES = 256 << 10;
-  private static final Change DELETE = new Change.Remove(Condition.ALWAYS, false);
 
   private final Requests shell;
   private final NodeMemory memory;
   private final Levels levels;
+  private final Supplier<Ring> ring;
   private final InSession sessions;
   private final KeyEvents events;
 
@@ -60,6 +65,7 @@ public final class KeyRequests {
     this.events = events;
     this.sessions = new InSession(shell, ring, graceMillis / 2);
     this.shell = shell;
+    this.ring = ring;
     this.memory = memory;
     this.levels = levels;
   }
@@ -74,12 +80,30 @@ public final class KeyRequests {
     return shell.random();
   }
 
+  public KeyEvents events() {
+    return events;
+  }
+
   public NodeMemory memory() {
     return memory;
   }
 
   public Levels levels() {
     return levels;
+  }
+
+  int members() {
+    return ring.get().members().size();
+  }
+
+  /** How many nodes hold a key with these terms. */
+  int replicas(Terms terms) {
+    var current = ring.get();
+    return Math.clamp(current.members().size(), 1, terms.replicas() == 0 ? current.replicas() : terms.replicas());
+  }
+
+  List<NodeId> replicasOf(Key key) {
+    return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
   }
 
   public Request.Read read(Bytes key, ConnectionTerms by) {
@@ -105,20 +129,13 @@ public final class KeyRequests {
 
   /** The client learns nothing but that the write was applied. */
   public Request put(Bytes key, Content content, boolean keepsExpiry, ConnectionTerms by) {
-    return put(key, content, keepsExpiry, Optional.empty(), levels.write(key, by), true, by);
+    return write(by.key(key), content, keepsExpiry, Optional.empty(), levels.write(key, by), true, by);
   }
 
-  /** At level STRONG a write is a strong operation without a condition, and the context is not used. */
+  /** At level STRONG the write is ordered, and the context is not used. */
   public Request put(Bytes key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
       ConnectionTerms by) {
-    return put(key, content, keepsExpiry, after, terms, false, by);
-  }
-
-  private Request put(Bytes key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
-      boolean isPlain, ConnectionTerms by) {
-    return terms.level() instanceof Level.Strong
-        ? new Request.Strong(by.key(key), new Change.SetIf(content, keepsExpiry, Condition.ALWAYS, false), terms)
-        : write(by.key(key), content, keepsExpiry, after, terms, isPlain, by);
+    return write(by.key(key), content, keepsExpiry, after, terms, false, by);
   }
 
   public Request delete(Bytes key, ConnectionTerms by) {
@@ -126,9 +143,7 @@ public final class KeyRequests {
   }
 
   public Request delete(Bytes key, Optional<Context> after, Terms terms, ConnectionTerms by) {
-    return terms.level() instanceof Level.Strong
-        ? new Request.Strong(by.key(key), DELETE, terms)
-        : write(by.key(key), Content.TOMBSTONE, false, after, terms, false, by);
+    return write(by.key(key), Content.TOMBSTONE, false, after, terms, false, by);
   }
 
   private Request write(Key key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
@@ -145,13 +160,10 @@ public final class KeyRequests {
     return new Causality(after, by.session().map(session -> session.seen(key)).orElse(Context.NOTHING), latestOnly);
   }
 
-  /** INCRBY. It is strong unless the policy of the key says that increments merge. */
+  /** An increment of a counter that merges. */
   public Request add(Bytes key, long number, ConnectionTerms by) {
-    var terms = levels.write(key, by);
-    boolean merges = levels.counts(key);
-    return merges && !(terms.level() instanceof Level.Strong)
-        ? new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, terms, by.line())
-        : strong(key, new Change.Add(number, merges), by);
+    return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, levels.write(key, by),
+        by.line());
   }
 
   public Request strong(Bytes key, Change change, ConnectionTerms by) {
@@ -160,12 +172,6 @@ public final class KeyRequests {
 
   public Request strong(Key key, Change change) {
     return new Request.Strong(key, change, levels.strong(key.bytes()));
-  }
-
-  /** Each key is an own register with its own N. */
-  public Request strong(List<Key> keys, TransactionChange transaction) {
-    var registers = keys.stream().map(this::register).toList();
-    return new Request.StrongAll(registers, transaction, levels.strong(keys.getFirst().bytes()));
   }
 
   /**
@@ -181,16 +187,6 @@ public final class KeyRequests {
     }
   }
 
-  /** Gives the elements of a collection to another key. */
-  public Request transfer(Key from, Key to, boolean moves, boolean onlyIfAbsent) {
-    return new Request.Transfer(register(from), register(to), moves, onlyIfAbsent,
-        random().nextLong(1L << 62));
-  }
-
-  private Register register(Key key) {
-    return new Register(key, levels.strong(key.bytes()).replicas());
-  }
-
   /** @param made makes the reply of an outcome that is no error */
   public void send(Request request, ConnectionTerms by, Consumer<RespValue> reply, Function<Outcome, RespValue> made) {
     ask(request, by, outcome -> reply
@@ -198,6 +194,65 @@ public final class KeyRequests {
   }
 
   public void ask(Request request, ConnectionTerms by, Consumer<Outcome> then) {
+    ask(request, false, by, then);
+  }
+
+  /**
+   * An ordered request asks a majority and takes no context. So it could miss a write of its client, or rank below it.
+   * Reads first bring such writes to a majority.
+   *
+   * @param usesAnyKey whether the request may use keys that it does not name
+   */
+  void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+    if (!mayLackMajority(by)) {
+      askNow(request, by, then);
+      return;
+    }
+    var named = SessionRules.orderedKeys(request);
+    var reads = readsBefore(named, usesAnyKey, by);
+    var error = new Outcome[1];
+    InParts.send(reads, sender(by), memory, (outcome, place) -> {
+      var key = reads.get(place).key();
+      if (!OutcomeReplies.isError(outcome)) {
+        by.writes().onMajority(key, ((Outcome.Found) outcome).record().version());
+      } else if (named.contains(key)) {
+        error[0] = outcome;
+      }
+    }, () -> {
+      if (error[0] == null) {
+        askNow(request, by, then);
+      } else {
+        then.accept(error[0]);
+      }
+    });
+  }
+
+  private static boolean mayLackMajority(ConnectionTerms by) {
+    return by.session().isPresent() || by.writes().hasWeak();
+  }
+
+  private List<Request.Read> readsBefore(List<Key> named, boolean usesAnyKey, ConnectionTerms by) {
+    if (named.isEmpty() && !usesAnyKey) {
+      return List.of();
+    }
+    var weak = by.writes().weak(Hlc.atMillis(SystemClock.wallMillis() - levels.maxTimeoutMillis()));
+    var keys = new LinkedHashSet<>(named);
+    if (usesAnyKey) {
+      keys.addAll(weak.keySet());
+    }
+    var reads = new ArrayList<Request.Read>();
+    for (var key : keys) {
+      var terms = levels.strong(key.bytes()).at(Level.QUORUM);
+      by.session().flatMap(session -> sessions.before(key, terms, session)).ifPresent(reads::add);
+      if (weak.containsKey(key)) {
+        var written = Context.of(VersionVector.of(weak.get(key)));
+        reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)));
+      }
+    }
+    return reads;
+  }
+
+  private void askNow(Request request, ConnectionTerms by, Consumer<Outcome> then) {
     Consumer<Outcome> learning = outcome -> {
       learn(request, outcome, by.writes());
       then.accept(outcome);
@@ -249,48 +304,49 @@ public final class KeyRequests {
 
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
       Runnable end) {
-    InParts.send(requests,
-        by.session().isEmpty()
-            ? shell::requestAll
-            : (part, outcomes) -> sessions.sendAll(part, by.session().get(), outcomes),
-        memory, (outcome, place) -> {
-          learn(requests.get(place), outcome, by.writes());
-          each.accept(outcome, place);
-        }, end);
+    if (mayLackMajority(by) && requests.stream().anyMatch(request -> !SessionRules.orderedKeys(request).isEmpty())) {
+      InParts.send(requests, (part, outcomes) -> IntStream.range(0, part.size())
+          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), memory, each, end);
+      return;
+    }
+    InParts.send(requests, sender(by), memory, (outcome, place) -> {
+      learn(requests.get(place), outcome, by.writes());
+      each.accept(outcome, place);
+    }, end);
+  }
+
+  private BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender(ConnectionTerms by) {
+    return by.session().isEmpty()
+        ? shell::requestAll
+        : (part, outcomes) -> sessions.sendAll(part, by.session().get(), outcomes);
   }
 
   private void learn(Request request, Outcome outcome, RecentWrites writes) {
-    if (events.isOn()) {
-      events(request, outcome).forEach(events::send);
-    }
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
       memory.sizes().saw(read.key().bytes(), found.record().valueBytes());
-    } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
-      writes.wrote(write.key(), written.dot(), written.replicas());
+      return;
+    }
+    if (events.isOn()) {
+      KeyEvent.of(request, outcome).forEach(events::send);
+    }
+    if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
+      onWritten(write.key(), write.terms(), written.dot(), written.replicas(), writes);
+    } else if (outcome instanceof Outcome.Executed executed) {
+      writes.wrote(executed);
     } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
-      replaced.written().ifPresent(written -> writes.wrote(write.key(), written.dot(), written.replicas()));
-    } else if (outcome instanceof Outcome.Changed changed && changed.version().size() > 0) {
-      var key = switch (request) {
-        case Request.Strong strong -> strong.key();
-        case Request.ChangeElement change -> change.key();
-        case Request.Write increment -> increment.key();
-        default -> null;
-      };
-      if (key != null) {
-        writes.wrote(key, changed.version().greatest(), changed.replicas());
-      }
+      replaced.written().ifPresent(it -> onWritten(write.key(), write.terms(), it.dot(), it.replicas(), writes));
+    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Write increment
+        && changed.version().size() > 0) {
+      onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
+    } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
+      writes.wrote(swap.key(), swapped.version().greatest(), Level.QUORUM.required(replicas(swap.terms())));
     }
   }
 
-  private static List<KeyEvent> events(Request request, Outcome outcome) {
-    return isProgram(request) && outcome instanceof Outcome.Changed changed
-        && changed.result() instanceof ChangeResult.Text text
-            ? ProgramReply.decode(text.text()).events()
-            : KeyEvent.of(request, outcome, SystemClock.wallMillis());
-  }
-
-  private static boolean isProgram(Request request) {
-    return request instanceof Request.Strong strong && strong.change() instanceof Change.Run
-        || request instanceof Request.StrongAll all && all.transaction() instanceof TransactionChange.Run;
+  private void onWritten(Key key, Terms terms, Dot dot, int acknowledged, RecentWrites writes) {
+    writes.wrote(key, dot, acknowledged);
+    if (2 * acknowledged <= replicas(terms)) {
+      writes.onWeak(key, dot);
+    }
   }
 }

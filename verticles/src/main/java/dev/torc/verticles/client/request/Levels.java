@@ -5,6 +5,7 @@ import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import java.util.Optional;
@@ -52,7 +53,7 @@ public final class Levels {
   }
 
   private static Terms terms(Policy policy, Optional<Level> ofConnection, Level ofPrefix) {
-    boolean strong = policy.strong().orElse(false);
+    boolean strong = policy.mode().orElse(Mode.NORMAL) == Mode.STRONG;
     return new Terms(ofConnection.orElse(strong ? Level.STRONG : ofPrefix), policy.replicas().orElse(0), 0);
   }
 
@@ -66,6 +67,15 @@ public final class Levels {
   public boolean latestOnly(Bytes key) {
     var policy = policies.get().resolve(key);
     return policy != Policy.NONE && policy.conflict().isPresent() && policy.conflict().get() == Conflict.LATEST;
+  }
+
+  /** Whether the commands on a key take the merged path at each level but STRONG. */
+  public boolean merges(Bytes key) {
+    return policies.get().resolve(key).mode().orElse(Mode.NORMAL) == Mode.MERGE;
+  }
+
+  long maxTimeoutMillis() {
+    return maxTimeoutMillis;
   }
 
   /** Whether the increments of a key are ordinary writes, which merge. */

@@ -1,14 +1,13 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
@@ -25,7 +24,6 @@ import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,11 +36,10 @@ import java.util.function.UnaryOperator;
 final class FunctionCommands {
   private static final Key RECORD = Key.of(Key.LAST_DATABASE, Bytes.of("functions"));
   private static final int MOST_ATTEMPTS = 20;
-  private static final RespValue TOO_OLD = OutcomeReplies.needsFormat("functions", Change.Run.FORMAT);
   private static final RespValue BUSY = ErrorCode.BUSY.error("too many scripts are waiting");
 
   private final Functions functions;
-  private final ProgramThreads threads;
+  private final ScriptThreads threads;
   private final Requests requests;
   private final Context context;
   private final int maxBytes;
@@ -51,7 +48,7 @@ final class FunctionCommands {
    * @param context the event loop
    * @param maxBytes the greatest size of a value, and so of all libraries together
    */
-  FunctionCommands(Functions functions, ProgramThreads threads, Requests requests, Context context, int maxBytes) {
+  FunctionCommands(Functions functions, ScriptThreads threads, Requests requests, Context context, int maxBytes) {
     this.functions = functions;
     this.threads = threads;
     this.requests = requests;
@@ -60,10 +57,6 @@ final class FunctionCommands {
   }
 
   void run(FunctionCommand command, Consumer<RespValue> reply) {
-    if (requests.format() < Change.Run.FORMAT) {
-      reply.accept(TOO_OLD);
-      return;
-    }
     switch (command) {
       case FunctionCommand.Call call -> throw new IllegalArgumentException("a program runs it");
       case FunctionCommand.Load load -> {
@@ -80,30 +73,20 @@ final class FunctionCommands {
       case FunctionCommand.Libraries asked -> read(reply, known -> listed(known.libraries(), asked));
       case FunctionCommand.Dump dump -> read(reply, known -> RespValue.bulk(dump(known.libraries())));
       case FunctionCommand.Stats stats -> read(reply, known -> stats(known.libraries()));
-      case FunctionCommand.Kill kill ->
-        reply.accept(threads.kill() ? RespValue.OK : RespValue.error(Errors.SCRIPT_NOT_BUSY));
+      case FunctionCommand.Kill kill -> throw new IllegalArgumentException("the interpreter answers it");
     }
   }
 
   /** Called once a second on one event loop. */
   void onSecond() {
-    if (requests.format() >= Change.Run.FORMAT) {
-      refresh(latest -> {});
-    }
+    refresh(error -> {}, record -> {});
   }
 
   /** Finds the function of a call that is allowed. */
   void find(FunctionCommand.Call call, Consumer<FunctionLibraries.Found> next, Consumer<RespValue> failed) {
-    if (requests.format() < Change.Run.FORMAT) {
-      failed.accept(TOO_OLD);
-      return;
-    }
-    functions.known().libraries().find(call.function()).ifPresentOrElse(
-        found -> check(call, found, next, failed),
-        () -> refresh(error -> error.ifPresentOrElse(failed,
-            () -> functions.known().libraries().find(call.function()).ifPresentOrElse(
-                found -> check(call, found, next, failed),
-                () -> failed.accept(RespValue.error(Errors.FUNCTION_NOT_FOUND))))));
+    functions.known().libraries().find(call.function()).ifPresentOrElse(found -> check(call, found, next, failed),
+        () -> refresh(failed, record -> functions.known().libraries().find(call.function()).ifPresentOrElse(
+            found -> check(call, found, next, failed), () -> failed.accept(RespValue.error(Errors.FUNCTION_NOT_FOUND)))));
   }
 
   private static void check(FunctionCommand.Call call, FunctionLibraries.Found found,
@@ -120,26 +103,27 @@ final class FunctionCommands {
   // ---- the record
 
   private void read(Consumer<RespValue> reply, Function<Functions.Known, RespValue> made) {
-    refresh(error -> reply.accept(error.orElseGet(() -> made.apply(functions.known()))));
+    refresh(reply, record -> reply.accept(made.apply(functions.known())));
   }
 
-  /** @param next gets the error if the record could not be read */
-  private void refresh(Consumer<Optional<RespValue>> next) {
+  /** @param next gets the record when this node knows its libraries */
+  private void refresh(Consumer<RespValue> failed, Consumer<StoredRecord> next) {
     requests.request(new Request.Read(RECORD, Level.QUORUM), outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
-        next.accept(Optional.of(OutcomeReplies.error(outcome)));
-        return;
-      }
-      var stored = found.record().latest().map(sibling -> sibling.content().value()).orElse(Bytes.EMPTY);
-      if (stored.equals(functions.known().stored())) {
-        next.accept(Optional.empty());
+        failed.accept(OutcomeReplies.error(outcome));
+      } else if (stored(found.record()).equals(functions.known().stored())) {
+        next.accept(found.record());
       } else {
         threads.submit(context, () -> {
-          functions.learn(stored, maxBytes);
-          return () -> next.accept(Optional.empty());
-        }, () -> next.accept(Optional.of(BUSY)));
+          functions.learn(stored(found.record()), maxBytes);
+          return () -> next.accept(found.record());
+        }, () -> failed.accept(BUSY));
       }
     });
+  }
+
+  private static Bytes stored(StoredRecord record) {
+    return record.latest().map(sibling -> sibling.content().value()).orElse(Bytes.EMPTY);
   }
 
   private void change(UnaryOperator<FunctionLibraries> edit, Consumer<RespValue> reply) {
@@ -150,38 +134,43 @@ final class FunctionCommands {
     change(edit, done, reply, MOST_ATTEMPTS);
   }
 
+  /** Another event loop may have learnt other libraries since the read. The edit needs those of its version. */
   private void change(UnaryOperator<FunctionLibraries> edit, Supplier<RespValue> done, Consumer<RespValue> reply,
       int attempts) {
-    refresh(error -> error.ifPresentOrElse(reply, () -> threads.submit(context, () -> {
+    if (attempts == 0) {
+      reply.accept(ErrorCode.TRYAGAIN.error("others change the libraries at the same time; nothing was changed"));
+      return;
+    }
+    Runnable again = () -> change(edit, done, reply, attempts - 1);
+    refresh(reply, record -> threads.submit(context, () -> {
       var before = functions.known();
+      if (!before.stored().equals(stored(record))) {
+        return again;
+      }
       try {
-        var stored = dump(edit.apply(before.libraries()));
-        return () -> store(before.stored(), stored, reply, done,
-            () -> change(edit, done, reply, attempts - 1), attempts);
+        var after = dump(edit.apply(before.libraries()));
+        return () -> store(record.version(), after, reply, done, again);
       } catch (ScriptException | IllegalArgumentException refused) {
         return () -> reply.accept(RespValue.error(refused.getMessage()));
       }
-    }, () -> reply.accept(BUSY))));
+    }, () -> reply.accept(BUSY)));
   }
 
-  private void store(Bytes before, Bytes after, Consumer<RespValue> reply, Supplier<RespValue> done, Runnable again,
-      int attempts) {
+  private void store(VersionVector before, Bytes after, Consumer<RespValue> reply, Supplier<RespValue> done,
+      Runnable again) {
     if (after.size() > maxBytes) {
       reply.accept(ErrorCode.ERR.error("all libraries together have at most " + maxBytes + " bytes, not "
           + after.size()));
       return;
     }
-    var isSame = before.size() == 0 ? Condition.NX : new Condition(Condition.Kind.IFEQ, before);
-    var swap = new Change.SetIf(Content.of(after), false, isSame, false);
-    requests.request(new Request.Strong(RECORD, swap, Terms.of(Level.STRONG)), outcome -> {
-      if (!(outcome instanceof Outcome.Changed changed)) {
+    var expected = dev.torc.cluster.version.Context.of(before);
+    requests.request(new Request.Swap(RECORD, expected, Content.of(after), false, Terms.of(Level.STRONG)), outcome -> {
+      if (!(outcome instanceof Outcome.Swapped swapped)) {
         reply.accept(OutcomeReplies.error(outcome));
-      } else if (changed.result() instanceof ChangeResult.Done swapped && swapped.isDone()) {
-        refresh(error -> reply.accept(done.get()));
-      } else if (attempts > 1) {
-        again.run();
+      } else if (swapped.isDone()) {
+        refresh(error -> reply.accept(done.get()), record -> reply.accept(done.get()));
       } else {
-        reply.accept(ErrorCode.TRYAGAIN.error("others change the libraries at the same time; nothing was changed"));
+        again.run();
       }
     });
   }

@@ -9,6 +9,7 @@ import dev.torc.script.FunctionLibrary;
 import dev.torc.script.ScriptException;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.host.ScriptHost;
+import dev.torc.script.value.Sha1;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -67,10 +68,8 @@ public final class Functions {
         new Loading(SystemClock.nanos() + MOST_LOADING_NANOS));
   }
 
-  /** The library with this text, which another node has sent. Most often, it is known already. */
-  FunctionLibrary find(Bytes text) {
-    return known.libraries.all().stream().filter(library -> library.text().equals(text)).findFirst()
-        .orElseGet(() -> load(text));
+  Optional<FunctionLibrary> find(String sha1) {
+    return known.libraries.all().stream().filter(library -> library.sha1().equals(sha1)).findFirst();
   }
 
   /** Takes over what the cluster has stored. */
@@ -78,7 +77,7 @@ public final class Functions {
     var libraries = FunctionLibraries.NONE;
     try {
       for (var text : stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, maxBytes)) {
-        libraries = libraries.with(find(text), false);
+        libraries = libraries.with(find(Sha1.of(text.array())).orElseGet(() -> load(text)), false);
       }
       known = new Known(stored, libraries);
     } catch (ScriptException | IllegalArgumentException ofAnotherRelease) {

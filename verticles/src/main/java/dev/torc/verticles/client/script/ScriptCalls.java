@@ -1,5 +1,7 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.Errors;
@@ -7,12 +9,18 @@ import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptFlag;
+import dev.torc.verticles.client.connection.AclLog;
+import dev.torc.verticles.client.connection.ClientConnection;
+import dev.torc.verticles.client.connection.ConnectionTerms;
 import java.util.function.Consumer;
 
 /** Finds the code that EVAL, EVALSHA and FCALL run, wherever the cluster has it. */
 final class ScriptCalls {
   private final StoredScripts scripts;
   private final FunctionCommands functions;
+
+  /** @param text of the script or the library, for an executor that lacks it */
+  record Found(Program.Call call, Bytes text) {}
 
   ScriptCalls(StoredScripts scripts, FunctionCommands functions) {
     this.scripts = scripts;
@@ -25,31 +33,38 @@ final class ScriptCalls {
 
   /**
    * @param command one of those that {@link #isCall} names
-   * @param user of the client
    * @param failed gets the error of the command
    */
-  void find(Command command, Bytes user, Consumer<Program.Script> next, Consumer<RespValue> failed) {
+  void find(Command command, Consumer<Found> next, Consumer<RespValue> failed) {
     switch (command) {
       case ScriptCommand.Eval eval when eval.isSha() ->
-        scripts.find(eval.script(), known -> check(eval, known, user, next, failed), failed);
-      case ScriptCommand.Eval eval ->
-        scripts.compile(eval.script(), known -> check(eval, known, user, next, failed), failed);
+        scripts.find(eval.script(), known -> check(eval, known, next, failed), failed);
+      case ScriptCommand.Eval eval -> scripts.compile(eval.script(), known -> check(eval, known, next, failed), failed);
       case FunctionCommand.Call call -> functions.find(call,
-          found -> next.accept(new Program.Script(found.function().flags().contains(ScriptFlag.NO_WRITES), user,
-              found.library().text(), Bytes.of(found.function().name()), call.keys(), call.arguments())),
+          found -> next.accept(new Found(new Program.Call(found.library().sha1(), found.function().name(),
+              found.function().flags().contains(ScriptFlag.NO_WRITES), call.keys(), call.arguments()),
+              found.library().text())),
           failed);
       default -> throw new IllegalArgumentException("it runs no script: " + command);
     }
   }
 
-  private static void check(ScriptCommand.Eval eval, Scripts.Known known, Bytes user, Consumer<Program.Script> next,
+  private static void check(ScriptCommand.Eval eval, Scripts.Known known, Consumer<Found> next,
       Consumer<RespValue> failed) {
     boolean writes = !known.script().flags().contains(ScriptFlag.NO_WRITES);
     if (eval.isReadOnly() && known.script().declaresFlags() && writes) {
       failed.accept(RespValue.error(Errors.SCRIPT_WRITES));
     } else {
-      next.accept(new Program.Script(eval.isReadOnly() || !writes, user, known.text(), Bytes.EMPTY, eval.keys(),
-          eval.arguments()));
+      next.accept(new Found(new Program.Call(known.script().sha1(), "", eval.isReadOnly() || !writes, eval.keys(),
+          eval.arguments()), known.text()));
+    }
+  }
+
+  /** Notes for ACL LOG what the scripts of a program were not allowed to use. */
+  static void logDenials(ProgramResult result, ClientConnection connection, ConnectionTerms by) {
+    for (var denied : result.denials()) {
+      connection.log(AclLog.Reason.valueOf(denied.subject().name()), AclLog.Moment.LUA, denied.object(),
+          by.identity().user().name());
     }
   }
 }

@@ -1,123 +1,105 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Access;
-import dev.torc.protocol.command.BlockingCommand;
-import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
-import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.ScriptCommand;
-import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
-import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.CommandRunner;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.request.Levels;
+import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
  * The commands about scripts and transactions. All others go on to the next handler. There is one for each event loop.
  */
 public final class ScriptCommands implements CommandHandler {
-  private final CommandHandler others;
-  private final Requests requests;
-  private final Levels levels;
-  private final ProgramThreads threads;
+  private final CommandRunner others;
+  private final KeyCommands keys;
+  private final NodeInterpreter interpreter;
   private final StoredScripts scripts;
   private final FunctionCommands functions;
   private final ScriptCalls calls;
-  private final ProgramRequests programs;
   private final Transactions transactions;
 
   /** @param context the event loop */
-  public ScriptCommands(CommandHandler others, NodeState node, Scripts scripts, ProgramThreads threads,
-      Requests requests, Context context) {
+  public ScriptCommands(CommandRunner others, NodeState node, NodeInterpreter interpreter, Requests requests,
+      Context context) {
     this.others = others;
-    this.requests = requests;
-    this.levels = node.levels();
-    this.threads = threads;
-    this.scripts = new StoredScripts(scripts, threads, requests, node.memory(), context);
-    this.functions = new FunctionCommands(threads.functions(), threads, requests, context,
+    this.keys = others.keys();
+    this.interpreter = interpreter;
+    this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.memory(), context);
+    this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, context,
         node.config().client().maxBulkBytes());
-    this.calls = new ScriptCalls(this.scripts, functions);
-    this.programs = new ProgramRequests(requests, KeyCommands.over(requests, node, node.notifications()), threads,
-        context, node.config());
-    this.transactions = new Transactions(this, new CommandParser(node.config().client().maxKeyBytes()),
-        new Watches(requests, levels, node.memory()), programs, calls);
+    this.calls = new ScriptCalls(scripts, functions);
+    this.transactions = new Transactions(this, keys, calls);
   }
 
-  /** At the level STRONG, a command on a collection is a transaction of its own. */
   @Override
-  public void run(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+  public boolean isOrdered(Command command, ConnectionTerms by) {
+    return command instanceof TransactionCommand.Exec exec
+        ? Transactions.isOrdered(exec, by)
+        : ScriptCalls.isCall(command) || others.isOrdered(command, by);
+  }
+
+  @Override
+  public boolean mayJoin(Command command, ConnectionTerms by) {
+    return others.mayJoin(command, by);
+  }
+
+  @Override
+  public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    if (mayUseElements(command) && isStrong(command, by) && requests.format() >= Change.Run.FORMAT) {
-      send(new Program.Words(words), command, connection, by, reply);
+    if (KeyCommands.accepts(command)) {
+      others.runOrdered(words, command, connection, by, reply);
     } else {
       run(command, connection, by, reply);
     }
   }
 
-  /** A command that waits is no program. It removes its element by a strong operation at each level. */
-  private static boolean mayUseElements(Command command) {
-    return command instanceof CollectionCommand && !BlockingCommand.waits(command)
-        || command instanceof DataCommand.Dump
-        || command instanceof DataCommand.MemoryUsage || command instanceof StrongCommand.Restore;
-  }
-
-  /** A command that writes may also read. */
-  private boolean isStrong(Command command, ConnectionTerms by) {
-    for (var key : command.keys()) {
-      if (levels.read(key, by).level() instanceof Level.Strong
-          || command.access() != Access.READ && levels.write(key, by).level() instanceof Level.Strong) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   @Override
   public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
+      case DataCommand data -> others.run(command, connection, by, reply);
       case ScriptCommand.Eval eval -> call(eval, connection, by, reply);
       case FunctionCommand.Call call -> call(call, connection, by, reply);
       case ScriptCommand.Load load -> scripts.load(load.script(), reply);
       case ScriptCommand.Exists exists -> scripts.exists(exists.shas(), reply);
       case ScriptCommand.Flush flush -> scripts.flush(reply);
-      case ScriptCommand.Kill kill ->
-        reply.accept(threads.kill() ? RespValue.OK : RespValue.error(Errors.SCRIPT_NOT_BUSY));
+      case ScriptCommand.Kill kill -> reply.accept(interpreter.kill());
+      case FunctionCommand.Kill kill -> reply.accept(interpreter.kill());
       case FunctionCommand function -> functions.run(function, reply);
       case TransactionCommand transaction -> transactions.run(transaction, connection, by, reply);
       default -> others.run(command, connection, by, reply);
     }
   }
 
-  private void call(Command call, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
-    calls.find(call, by.identity().user().name(), script -> send(script, call, connection, by, reply),
-        reply);
-  }
-
-  /** Has the nodes of the command's keys run a program of one step. */
-  private void send(Program.Step step, Command command, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
-    var keys = List.copyOf(new TreeSet<>(command.keys().stream().map(by::key).toList()));
-    programs.send(new Program(by.version(), by.database(), keys, false, List.of(step), Map.of(),
-        by.session().isPresent()), by, (answer, messages) -> {
-          messages.forEach(message -> run(message.publish(), connection, by, receivers -> {}));
-          reply.accept(answer);
-        });
+  /** The command takes its place before its code is found, which may take long. */
+  private void call(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+    var declared = KeyCommands.keys(command, by.database());
+    var refusal = keys.refusalOfSlots(declared);
+    if (refusal.isPresent()) {
+      reply.accept(RespValue.error(refusal.get()));
+      return;
+    }
+    keys.lines().enter(connection, by, reply, place -> calls.find(command, found -> {
+      var call = found.call();
+      place.send(keys.work(call, declared, Map.of(call.sha1(), found.text()), call.isReadOnly(), by), result -> {
+        ScriptCalls.logDenials(result, connection, by);
+        result.messages().forEach(message -> others.run(message.publish(), connection, by, receivers -> {}));
+        place.answer(ProgramReplies.of(result));
+      }, place::fail);
+    }, place::answer));
   }
 
   /** Called once a second on one event loop of the node. */

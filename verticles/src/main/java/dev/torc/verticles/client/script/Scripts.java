@@ -59,9 +59,14 @@ public final class Scripts {
     return added;
   }
 
+  /** @param sha as a client has written it */
   Optional<Known> find(Bytes sha) {
+    return find(sha.text().toLowerCase(Locale.ROOT));
+  }
+
+  Optional<Known> find(String sha1) {
     synchronized (known) {
-      return Optional.ofNullable(known.get(sha.text().toLowerCase(Locale.ROOT)));
+      return Optional.ofNullable(known.get(sha1));
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
@@ -12,6 +11,7 @@ import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptException;
+import dev.torc.script.value.Sha1;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.request.Facts;
 import dev.torc.verticles.client.request.InParts;
@@ -36,19 +36,19 @@ import java.util.stream.IntStream;
 final class StoredScripts {
   private static final int DATABASE = Key.LAST_DATABASE - 1;
   private static final Key MARK = Key.of(Key.LAST_DATABASE, Bytes.of("scripts"));
-  private static final RespValue TOO_OLD = OutcomeReplies.needsFormat("SCRIPT LOAD and SCRIPT FLUSH",
-      Change.Run.FORMAT);
   private static final int SHA_BYTES = 40;
+  /** A longer text is not hashed on the event loop. */
+  private static final int MOST_HASHED_BYTES = 64 << 10;
   private static final RespValue NO_SCRIPT = RespValue.error(Errors.NO_SCRIPT);
 
   private final Scripts scripts;
-  private final ProgramThreads threads;
+  private final ScriptThreads threads;
   private final Requests requests;
   private final NodeMemory memory;
   private final Context context;
 
   /** @param context the event loop */
-  StoredScripts(Scripts scripts, ProgramThreads threads, Requests requests, NodeMemory memory, Context context) {
+  StoredScripts(Scripts scripts, ScriptThreads threads, Requests requests, NodeMemory memory, Context context) {
     this.memory = memory;
     this.scripts = scripts;
     this.threads = threads;
@@ -58,6 +58,11 @@ final class StoredScripts {
 
   /** Adds the script to the cache of this node. */
   void compile(Bytes text, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
+    var cached = text.size() > MOST_HASHED_BYTES ? Optional.<Scripts.Known>empty() : scripts.find(Sha1.of(text.array()));
+    if (cached.isPresent() && cached.get().text().equals(text)) {
+      next.accept(cached.get());
+      return;
+    }
     threads.submit(context, () -> {
       try {
         var known = scripts.add(text);
@@ -72,7 +77,7 @@ final class StoredScripts {
     var known = scripts.find(sha);
     if (known.isPresent()) {
       next.accept(known.get());
-    } else if (isTooOld() || sha.size() != SHA_BYTES) {
+    } else if (sha.size() != SHA_BYTES) {
       failed.accept(NO_SCRIPT);
     } else {
       requests.request(read(sha), outcome -> {
@@ -86,10 +91,6 @@ final class StoredScripts {
   }
 
   void load(Bytes script, Consumer<RespValue> reply) {
-    if (isTooOld()) {
-      reply.accept(TOO_OLD);
-      return;
-    }
     compile(script, known -> {
       var sha = Bytes.of(known.script().sha1());
       requests.request(Request.Write.blind(key(sha), Content.of(script), Level.QUORUM),
@@ -104,7 +105,7 @@ final class StoredScripts {
     Arrays.setAll(exist, place -> scripts.find(shas.get(place)).isPresent() ? RespValue.ONE : RespValue.ZERO);
     var places = IntStream.range(0, exist.length)
         .filter(place -> exist[place] == RespValue.ZERO && shas.get(place).size() == SHA_BYTES).toArray();
-    if (places.length == 0 || isTooOld()) {
+    if (places.length == 0) {
       reply.accept(RespValue.array(exist));
       return;
     }
@@ -119,10 +120,6 @@ final class StoredScripts {
   }
 
   void flush(Consumer<RespValue> reply) {
-    if (isTooOld()) {
-      reply.accept(TOO_OLD);
-      return;
-    }
     requests.request(new Request.Flush(DATABASE), flushed -> {
       if (flushed instanceof Outcome.Flushed) {
         mark(reply);
@@ -148,16 +145,12 @@ final class StoredScripts {
 
   /** Called once a second on one event loop of the node. */
   void onSecond() {
-    if (!isTooOld()) {
-      requests.request(new Request.Read(MARK, Level.QUORUM), outcome -> {
-        if (outcome instanceof Outcome.Found found) {
-          scripts.clear(found.record().version().greatestHlc());
-        }
-      });
-    }
+    requests.request(new Request.Read(MARK, Level.QUORUM), outcome -> {
+      if (outcome instanceof Outcome.Found found) {
+        scripts.clear(found.record().version().greatestHlc());
+      }
+    });
   }
-
-  private boolean isTooOld() { return requests.format() < Change.Run.FORMAT; }
 
   private static Key key(Bytes sha) {
     return Key.of(DATABASE, Bytes.of(sha.text().toLowerCase(Locale.ROOT)));

@@ -1,20 +1,23 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.AclCommand;
-import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.KeyspaceCommand;
+import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
-import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.ServerCommand;
-import dev.torc.protocol.command.TableCommand;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
-import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.EncodedArray;
 import dev.torc.protocol.resp.RespValue;
@@ -24,46 +27,74 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.connection.KeyspaceScope;
-import dev.torc.verticles.client.connection.WatchedKey;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
-import dev.torc.verticles.client.request.ProgramReply;
+import dev.torc.verticles.client.reply.ProgramReplies;
+import dev.torc.verticles.client.request.Line;
 import dev.torc.verticles.loop.CommandScope;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /**
- * EXEC, WATCH and their relatives. The commands of a transaction run together on private copies of its keys. A command
- * that is alone in its transaction runs as if there was none.
+ * EXEC, WATCH and their relatives. The commands of a transaction are one program. Those that need the connection or the
+ * node run here after its commit. A transaction that uses no key is no program.
  */
 final class Transactions {
   private final CommandHandler others;
-  private final CommandParser parser;
-  private final Watches watches;
-  private final ProgramRequests programs;
+  private final KeyCommands keys;
   private final ScriptCalls calls;
 
   /** @param others runs all commands but those of this class */
-  Transactions(CommandHandler others, CommandParser parser, Watches watches, ProgramRequests programs,
-      ScriptCalls calls) {
+  Transactions(CommandHandler others, KeyCommands keys, ScriptCalls calls) {
     this.others = others;
-    this.parser = parser;
-    this.watches = watches;
-    this.programs = programs;
+    this.keys = keys;
     this.calls = calls;
+  }
+
+  /** Whether the transaction is a program that leaves the connection as it is, so that later commands may follow it. */
+  static boolean isOrdered(TransactionCommand.Exec exec, ConnectionTerms by) {
+    for (var command : exec.commands()) {
+      if (command instanceof ConnectionCommand.Select
+          || !(isStep(command) || command instanceof PubSubCommand.Publish)) {
+        return false;
+      }
+    }
+    return usesKeys(exec.commands(), by);
+  }
+
+  private static boolean usesKeys(List<Command> commands, ConnectionTerms by) {
+    return !by.watched().isEmpty()
+        || commands.stream().anyMatch(command -> !command.keys().isEmpty() || ScriptCalls.isCall(command));
+  }
+
+  /** Whether the executor runs the command. */
+  private static boolean isStep(Command command) {
+    return CommandInterpreter.executes(command) || ScriptCalls.isCall(command)
+        || command instanceof ConnectionCommand.Ping || command instanceof ConnectionCommand.Echo
+        || command instanceof ConnectionCommand.Select || command instanceof ServerCommand.Time;
+  }
+
+  /** Whether this node runs the command after the commit. So a client that gets a message sees the change. */
+  private static boolean isLater(Command command) {
+    return switch (command) {
+      case Command.Refused it -> true;
+      case PubSubCommand it -> !(it instanceof PubSubCommand.Subscribe || it instanceof PubSubCommand.Unsubscribe);
+      case TransactionCommand it -> true;
+      default -> !isStep(command) && !(command instanceof KvCommand || command instanceof KeyspaceCommand
+          || command instanceof StrongCommand.KvCas);
+    };
   }
 
   void run(TransactionCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case TransactionCommand.Exec exec -> exec(exec, connection, by, reply);
-      case TransactionCommand.Watch watch ->
-        watches.watch(watch.keys().stream().map(by::key).toList(), by.watched(), connection.session()::watch, reply);
+      case TransactionCommand.Watch watch -> watch(watch, connection, by, reply);
       // The connection has dropped its watched keys at the place of the command.
       case TransactionCommand.Discard discard -> reply.accept(RespValue.OK);
       case TransactionCommand.Unwatch unwatch -> reply.accept(RespValue.OK);
@@ -71,74 +102,66 @@ final class Transactions {
     }
   }
 
+  /** Each key is remembered as it was when it was watched first. */
+  private void watch(TransactionCommand.Watch watch, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    var added = watch.keys().stream().distinct().map(by::key).filter(key -> !by.watched().containsKey(key)).toList();
+    connection.session().checkRoomToWatch(added);
+    var program = new Program.Watch(added.stream().map(Key::bytes).toList());
+    keys.lines().enter(connection, by, reply, place -> place.send(keys.work(program, added, Map.of(), true, by),
+        result -> {
+          var all = new LinkedHashMap<>(by.watched());
+          for (int i = 0; i < result.fingerprints().size(); i++) {
+            all.put(added.get(i), result.fingerprints().get(i));
+          }
+          connection.session().watch(all);
+          place.answer(ProgramReplies.of(result));
+        }, place::fail));
+  }
+
   private void exec(TransactionCommand.Exec exec, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    var watched = by.watched();
-    var commands = exec.commands().stream().map(words -> command(words, connection, by)).toList();
+    var commands = new ArrayList<Command>(exec.commands().size());
+    int foreign = -1;
+    for (int i = 0; i < exec.commands().size(); i++) {
+      var command = allowed(exec.words().get(i), exec.commands().get(i), connection, by);
+      commands.add(command);
+      foreign = foreign < 0 && !isStep(command) && !isLater(command) ? i : foreign;
+    }
     if (connection.session().scope() == KeyspaceScope.NODE
         && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
       reply.accept(RespValue.error(Errors.SELECT_IN_CLUSTER));
-      return;
-    }
-    var used = new TreeSet<>(watched.keySet());
-    var terms = by;
-    for (var command : commands) {
-      command.keys().stream().map(terms::key).forEach(used::add);
-      terms = KeyCommands.after(command, terms);
-    }
-    boolean mayUseKeys = !used.isEmpty() || commands.stream().anyMatch(ScriptCalls::isCall);
-    var foreign = IntStream.range(0, commands.size()).filter(place -> !isForPrograms(commands.get(place))).findFirst();
-    if (watched.isEmpty() && commands.size() == 1 || !mayUseKeys || used.isEmpty() && foreign.isPresent()) {
-      runInTurn(exec.commands(), commands, connection, by, reply);
-    } else if (foreign.isPresent()) {
-      reply.accept(RespValue.error("EXECABORT Transaction discarded: "
-          + exec.commands().get(foreign.getAsInt()).getFirst().text()
+    } else if (!usesKeys(exec.commands(), by) || foreign >= 0 && commands.size() == 1 && by.watched().isEmpty()) {
+      runInTurn(commands, connection, by, reply);
+    } else if (foreign >= 0) {
+      reply.accept(RespValue.error("EXECABORT Transaction discarded: " + exec.words().get(foreign).getFirst().text()
           + " runs in no transaction with others. None of its commands was applied"));
     } else {
-      new Together(exec.commands(), commands, connection, by, terms.database(), reply).begin(List.copyOf(used),
-          watched);
+      keys.lines().enter(connection, by, reply, new Together(exec.words(), commands, connection, by)::begin);
     }
   }
 
   /** The rights of the user may have changed since the command was queued. */
-  private Command command(List<Bytes> words, ClientConnection connection, ConnectionTerms by) {
-    return connection.denial(by.identity(), CommandTable.find(words), words, AclLog.Moment.MULTI)
-        .<Command>map(denial -> new Command.Refused(denial.errorAtExec())).orElseGet(() -> parser.parse(words));
+  private static Command allowed(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by) {
+    var refusal = by.identity().isUnrestricted()
+        ? Optional.<String>empty()
+        : connection.denial(by.identity(), CommandTable.find(words), words, AclLog.Moment.MULTI)
+            .map(Denial::errorAtExec);
+    return refusal.or(() -> KeyCommands.refusalAtPort(command, connection)).<Command>map(Command.Refused::new)
+        .orElse(command);
   }
 
   private static boolean leavesDatabaseZero(Command command) {
     return command instanceof ConnectionCommand.Select select && select.database() != 0;
   }
 
-  private static boolean isForPrograms(Command command) {
-    return KeyCommands.accepts(command) || ScriptCalls.isCall(command) || isLater(command);
-  }
-
   /**
-   * Whether the client's node runs the command once the keys have changed. So a client that gets a message sees the
-   * change.
-   */
-  private static boolean isLater(Command command) {
-    return switch (command) {
-      case Command.Refused it -> true;
-      case PubSubCommand it -> !(it instanceof PubSubCommand.Subscribe || it instanceof PubSubCommand.Unsubscribe);
-      case ConnectionCommand it -> !KeyCommands.accepts(it);
-      case ServerCommand it -> !KeyCommands.accepts(it);
-      case ScriptCommand it -> !ScriptCalls.isCall(it);
-      case FunctionCommand it -> !ScriptCalls.isCall(it);
-      case AclCommand it -> true;
-      case TableCommand it -> true;
-      default -> false;
-    };
-  }
-
-  /**
-   * A command that this node runs after the decision.
+   * A command that this node runs after the commit.
    *
-   * @param place of its reply in that of EXEC
+   * @param step the place of its reply in that of EXEC
    * @param isOfScript whether it is a message of the script at this place, whose reply the script has got already
    */
-  private record Later(int place, boolean isOfScript, Command command) {}
+  private record Later(int step, boolean isOfScript, Command command) {}
 
   /** A transaction whose commands form one program. */
   private final class Together {
@@ -146,72 +169,84 @@ final class Transactions {
     private final List<Command> commands;
     private final ClientConnection connection;
     private final ConnectionTerms by;
-    private final int selected;
-    private final Consumer<RespValue> reply;
     private final List<Program.Step> steps = new ArrayList<>();
     private final List<Later> later = new ArrayList<>();
+    private final List<Key> declared = new ArrayList<>();
+    private final Map<String, Bytes> texts = new HashMap<>();
+    private Line.Place place;
+    private int database;
+    private boolean onlyReads = true;
 
-    /** @param selected the database after the last command */
-    Together(List<List<Bytes>> words, List<Command> commands, ClientConnection connection, ConnectionTerms by,
-        int selected, Consumer<RespValue> reply) {
+    Together(List<List<Bytes>> words, List<Command> commands, ClientConnection connection, ConnectionTerms by) {
       this.words = words;
       this.commands = commands;
       this.connection = connection;
       this.by = by;
-      this.selected = selected;
-      this.reply = reply;
+      this.database = by.database();
     }
 
-    void begin(List<Key> keys, Map<Key, WatchedKey> watched) {
-      InTurn.run(commands.size(), this::prepare, () -> programs.send(
-          new Program(by.version(), by.database(), keys, true, steps, watched,
-              by.session().isPresent()),
-          by, this::onAnswer));
+    void begin(Line.Place inLine) {
+      place = inLine;
+      InTurn.run(commands.size(), this::prepare, this::send);
     }
 
-    private void prepare(int place, Runnable next) {
-      var command = commands.get(place);
+    private void prepare(int step, Runnable next) {
+      var command = commands.get(step);
+      declared.addAll(KeyCommands.keys(command, database));
       if (ScriptCalls.isCall(command)) {
-        calls.find(command, by.identity().user().name(), script -> {
-          steps.add(script);
+        calls.find(command, found -> {
+          steps.add(found.call());
+          texts.put(found.call().sha1(), found.text());
+          onlyReads &= found.call().isReadOnly();
           next.run();
         }, error -> {
-          runLater(place, new Command.Answered(error));
+          runLater(step, new Command.Answered(error));
           next.run();
         });
-      } else {
-        if (isLater(command)) {
-          runLater(place, command);
-        } else {
-          steps.add(new Program.Words(words.get(place)));
-        }
-        next.run();
+        return;
       }
+      if (isLater(command)) {
+        runLater(step, command);
+      } else {
+        steps.add(new Program.Words(words.get(step)));
+        onlyReads &= command.access() == Access.READ || command.access() == Access.NONE;
+      }
+      if (command instanceof ConnectionCommand.Select select && KeyspaceCommand.isDatabase(select.database())) {
+        database = select.database();
+      }
+      next.run();
     }
 
-    private void runLater(int place, Command command) {
-      later.add(new Later(place, false, command));
+    private void runLater(int step, Command command) {
+      later.add(new Later(step, false, command));
       steps.add(new Program.Later());
     }
 
-    private void onAnswer(RespValue answer, List<ProgramReply.Message> messages) {
-      if (later.isEmpty() && messages.isEmpty() && selected == by.database()) {
-        reply.accept(answer);
-        return;
-      }
-      var elements = answer instanceof RespValue.Encoded encoded
-          ? EncodedArray.elements(encoded.bytes())
-          : Optional.<List<RespValue>>empty();
-      // An error, or nil after a change of a watched key.
+    private void send() {
+      var watched = new ArrayList<Program.Watched>(by.watched().size());
+      by.watched().forEach((key, fingerprint) -> {
+        declared.add(key);
+        watched.add(new Program.Watched(new KeyName(key.database(), key.bytes()), fingerprint));
+      });
+      keys.refusalOfSlots(declared).ifPresentOrElse(error -> place.answer(RespValue.error(error)),
+          () -> place.send(keys.work(new Program.Transaction(watched, steps), declared, texts, onlyReads, by),
+              this::onResult, place::fail));
+    }
+
+    private void onResult(ProgramResult result) {
+      ScriptCalls.logDenials(result, connection, by);
+      boolean isComplete = later.isEmpty() && result.messages().isEmpty() && database == by.database();
+      // There are no elements after an error, or after a change of a watched key.
+      var elements = isComplete ? Optional.<List<RespValue>>empty() : EncodedArray.elements(result.reply());
       if (elements.isEmpty()) {
-        reply.accept(answer);
+        place.answer(ProgramReplies.of(result));
         return;
       }
-      if (selected != by.database()) {
-        connection.session().terms(connection.session().terms().withDatabase(selected));
+      if (database != by.database()) {
+        connection.session().terms(connection.session().terms().withDatabase(database));
       }
-      messages.forEach(message -> later.add(new Later(message.place(), true, message.publish())));
-      later.sort(Comparator.comparingInt(Later::place));
+      result.messages().forEach(message -> later.add(new Later(message.step(), true, message.publish())));
+      later.sort(Comparator.comparingInt(Later::step));
       runLater(new ArrayList<>(elements.get()));
     }
 
@@ -220,11 +255,11 @@ final class Transactions {
         var it = later.get(number);
         runAlone(own -> others.run(it.command, connection, by, own), answer -> {
           if (!it.isOfScript) {
-            replies.set(it.place, counted(answer, by));
+            replies.set(it.step, counted(answer, by));
           }
           next.run();
         });
-      }, () -> reply.accept(RespValue.array(replies)));
+      }, () -> place.answer(RespValue.array(replies)));
     }
   }
 
@@ -268,13 +303,13 @@ final class Transactions {
     }
   }
 
-  /** Commands without keys, or a single one. */
-  private void runInTurn(List<List<Bytes>> words, List<Command> commands, ClientConnection connection,
-      ConnectionTerms by, Consumer<RespValue> reply) {
+  /** Commands without keys, or a single one that no program can run. */
+  private void runInTurn(List<Command> commands, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
     var terms = new ConnectionTerms[] {by};
     var replies = new ArrayList<RespValue>();
-    InTurn.run(commands.size(), (place, next) -> runAlone(own -> others.run(words.get(place),
-        BlockingCommand.inTransaction(commands.get(place)), connection, terms[0], own), answer -> {
+    InTurn.run(commands.size(),
+        (step, next) -> runAlone(own -> others.run(commands.get(step), connection, terms[0], own), answer -> {
           replies.add(commands.size() == 1 ? answer : counted(answer, by));
           // The connection reads no command before the reply to EXEC. So only this transaction has changed its terms.
           terms[0] = connection.session().terms().withMemory(by.memory());

@@ -1,9 +1,9 @@
 /**
- * Scripts and transactions. Each is a program on private copies of its keys. It runs on the node that proposes the
- * strong operation of its first key, in a thread of its own.
+ * Scripts and transactions: how the client's node makes programs of them, and what an executor needs to run programs.
+ * The nodes also keep the texts of scripts and libraries here.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.script.Program},
- * {@link dev.torc.verticles.client.script.ScriptCommands}, {@link dev.torc.verticles.client.script.ProgramRunner}.
+ * Read first: {@link dev.torc.verticles.client.script.ScriptCommands},
+ * {@link dev.torc.verticles.client.script.NodeInterpreter}.
  */
 package dev.torc.verticles.client.script;
