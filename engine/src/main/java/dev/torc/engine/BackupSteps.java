@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.concurrent.locks.LockSupport;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * <ol>
  * <li>{@link #prepare} writes what is in memory to files. This may take long.
  * <li>{@link #hold} stops what would make the copies of the nodes contradict each other
- * ({@link dev.torc.cluster.storage.StepContext#keepsAll}).
+ * ({@link dev.torc.cluster.storage.StepContext#keepsAll}), and waits until the locks of batches have ended. So the
+ * writes of each batch are in the records of a majority, or in none.
  * <li>{@link #take} copies the database. Its files are hard links, so this takes a moment.
  * <li>{@link #finish} ends the hold, and gives the copy its name.
  * </ol>
@@ -29,16 +31,20 @@ public final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
   /** After this time a node continues as usual, because the program that asked for the backup may have ended. */
   public static final long HOLD_MILLIS = 10_000;
+  private static final long LOCKS_MILLIS = HOLD_MILLIS / 2;
+  private static final long LOOK_NANOS = 2_000_000;
 
   /** The name of a copy until it is complete. No name of a backup begins with a dot. */
   private static final String UNFINISHED = ".unfinished";
   private static final String DEVICE = "unix:dev";
 
   private final Database database;
+  private final LedgerWorker ledger;
   private final Path data;
   private final Path backups;
 
-  BackupSteps(Database database) {
+  BackupSteps(Database database, LedgerWorker ledger) {
+    this.ledger = ledger;
     this.database = database;
     this.data = database.config().directory().toAbsolutePath();
     this.backups = data.resolve(DiskSpace.BACKUPS);
@@ -65,8 +71,20 @@ public final class BackupSteps {
     });
   }
 
+  /** @throws EngineException if a batch still locks a key after half of the hold */
   public void hold() {
+    long untilMillis = database.now().steadyMillis() + LOCKS_MILLIS;
     database.keepAll(HOLD_MILLIS);
+    // A vote that began before the hold has its lock after this call.
+    ledger.performWaiting();
+    while (ledger.hasLocks()) {
+      if (database.now().steadyMillis() >= untilMillis) {
+        database.keepAll(0);
+        throw new EngineException("an ordered command was not decided within " + LOCKS_MILLIS / 1000
+            + " s; try again when a majority of the replicas of each key is up");
+      }
+      LockSupport.parkNanos(LOOK_NANOS);
+    }
   }
 
   /** @throws EngineException if the database cannot be copied, or if it was not held all the time */

@@ -13,7 +13,6 @@ import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.SetAside;
 import dev.torc.engine.files.DatabaseIds;
-import dev.torc.engine.files.DirectoryInUseException;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.ForgottenMark;
 import dev.torc.engine.files.LeftFiles;
@@ -287,7 +286,7 @@ public final class RocksEngine implements AutoCloseable {
 
   /** For a copy of the database while it is in use. */
   public BackupSteps backup() {
-    return new BackupSteps(database);
+    return new BackupSteps(database, ledger);
   }
 
   /** The value that {@link #save} stored under the name. Blocks while it reads the disk. */

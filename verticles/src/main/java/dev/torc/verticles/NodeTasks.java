@@ -89,8 +89,7 @@ final class NodeTasks {
     var engine = node.engine();
     var config = CatchUpConfig.of(node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
         node.config().antiEntropy().maxBytesPerSecond(), node.config().topology().maxBytesPerSecond());
-    return new CatchUp(config, engine.slots(), engine.trees(), () -> replicas(node), engine.clockFloor(),
-        new CatchUpReport(node.upkeep()));
+    return new CatchUp(config, engine.slots(), engine.trees(), () -> replicas(node), new CatchUpReport(node.upkeep()));
   }
 
   /** The numbers of replicas that keys may have: those of the policies, and 0 for the cluster's own. */

@@ -14,8 +14,10 @@ import dev.torc.cluster.upkeep.TaskContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * Makes a replica whole again that may have lost acknowledged writes. Causes are a power cut with unsynced data, a
@@ -27,7 +29,7 @@ import java.util.function.Supplier;
  * again. If the trees of hashes show that a slot is equal everywhere, no record is copied.
  *
  * <p>
- * If the replica may have lost its promises as an acceptor as well, {@link Restoring} gets those back first.
+ * If the replica may have lost its votes on batches as well, or is to own the slot, {@link Fencing} comes first.
  *
  * <p>
  * Neighbouring slots with the same replicas form a {@link Stretch}. A few stretches are open at a time, and all share
@@ -37,16 +39,6 @@ import java.util.function.Supplier;
 public final class CatchUp implements BackgroundTask {
   /** The slots that move at a time are enough for many such stretches, which wait for their answers together. */
   private static final int LONGEST_STRETCH = 16;
-  /**
-   * The longest stretch that lacks only promises. Each slot needs a synced step on all its replicas, and the steps of a
-   * stretch share one sync.
-   */
-  private static final int LONGEST_RAISED = 64;
-  /**
-   * The length of the first such stretch; each later one is twice as long. The first steps run code that is not
-   * compiled yet and takes a hundred times as long, and requests would wait behind them.
-   */
-  private static final int FIRST_RAISED = 8;
   private static final long AFTER_FAILURE_MILLIS = 1_000;
   private static final long LOOK_MILLIS = 1_000;
   /** After this time, slots are looked for again if the others are being worked on. */
@@ -57,19 +49,20 @@ public final class CatchUp implements BackgroundTask {
   private final Trees trees;
   private final Supplier<List<Integer>> replicas;
   private final Consumer<CatchUpState> listener;
-  private final Ballots ballots;
-  private final PromiseLosses losses;
   private final Pace pace;
   /** For the slots that this node is to own. */
   private final Pace movingPace;
   private final List<Stretch> open = new ArrayList<>();
   private final PageSize pageSize;
   private int cursor;
-  private int raised = FIRST_RAISED;
   private boolean isStarted;
   /** The era of the last loss that was seen. */
   private long era;
   private long lostMillis;
+  /** The latest era in which a slot was seen to lack something, by a loss or by a gain. */
+  private long latestEra;
+  /** Above the stamp of each batch for which this node has voted before the last loss, or in an earlier process. */
+  private long stampMillis;
   private long sinceMillis;
   private long notBeforeMillis;
   private long nextLookMillis;
@@ -82,17 +75,14 @@ public final class CatchUp implements BackgroundTask {
    * @param replicas every N that keys may have: 0 for the ring's, and those of the policies; called at most once in a
    *   tick
    * @param listener gets the state about once a second
-   * @param hlcFloor the new ballots are above this reading
    */
   public CatchUp(CatchUpConfig config, SlotStates slots, Trees trees, Supplier<List<Integer>> replicas,
-      long hlcFloor, Consumer<CatchUpState> listener) {
+       Consumer<CatchUpState> listener) {
     this.config = config;
     this.slots = slots;
     this.trees = trees;
     this.replicas = replicas;
     this.listener = listener;
-    this.ballots = new Ballots(hlcFloor);
-    this.losses = new PromiseLosses(slots);
     this.pageSize = new PageSize(config, open::size);
     this.pace = new Pace(config.maxBytesPerSecond());
     this.movingPace = new Pace(config.maxMovedBytesPerSecond());
@@ -103,11 +93,10 @@ public final class CatchUp implements BackgroundTask {
     long now = context.now().steadyMillis();
     if (!isStarted) {
       isStarted = true;
-      losses.look(now);
+      stampMillis = context.now().wallMillis() + config.maxSkewMillis();
     }
     if (now >= nextLookMillis && !context.ring().isEmpty()) {
       nextLookMillis = now + LOOK_MILLIS;
-      losses.look(now);
       listener.accept(state(context));
     }
     List.copyOf(open).forEach(stretch -> stretch.onTick(context));
@@ -170,7 +159,7 @@ public final class CatchUp implements BackgroundTask {
 
   private Sources sources(int slot, List<Integer> factors, TaskContext context) {
     long now = context.now().steadyMillis();
-    boolean isLate = now - Math.max(lostMillis, losses.sinceMillis(slot, now)) >= config.settleMillis();
+    boolean isLate = now - lostMillis >= config.settleMillis();
     var needed = isGaining(slot, factors, context)
         ? Needed.HALF_OF_OWNERS
         : slots.wholeness(slot).wasAway()
@@ -202,23 +191,28 @@ public final class CatchUp implements BackgroundTask {
     if (lacking.isWhole()) {
       return false;
     }
-    boolean isGaining = isGaining(slot, factors, context);
-    if (lacking.since() > era && !isGaining) {
-      era = lacking.since();
-      lostMillis = context.now().steadyMillis();
+    // A loss concerns all slots, so those that this node does not gain show it.
+    if (lacking.since() > latestEra) {
+      latestEra = lacking.since();
+      IntStream.range(0, Slot.COUNT).forEach(other -> noteLoss(other, factors, context));
     }
-    long now = context.now().steadyMillis();
-    boolean mayRaise = isGaining
-        || now - losses.sinceMillis(slot, now) >= Ballots.waitMillis(config.maxSkewMillis());
-    return !slots.awaitsSalvage(slot) && (lacking.isCatchingUp() || lacking.lacksPromises() && mayRaise)
-        && open.stream().noneMatch(stretch -> stretch.range().covers(slot));
+    noteLoss(slot, factors, context);
+    return !slots.awaitsSalvage(slot) && open.stream().noneMatch(stretch -> stretch.range().covers(slot));
+  }
+
+  private void noteLoss(int slot, List<Integer> factors, TaskContext context) {
+    long since = slots.lacking(slot).since();
+    if (since > era && !isGaining(slot, factors, context)) {
+      era = since;
+      lostMillis = context.now().steadyMillis();
+      stampMillis = Math.max(stampMillis, context.now().wallMillis() + config.maxSkewMillis());
+    }
   }
 
   /** The end of the stretch that starts at the slot, exclusive. */
   private int end(int slot, Sources sources, List<Integer> factors, TaskContext context) {
-    int most = slots.lacking(slot).isCatchingUp() ? LONGEST_STRETCH : raised;
     int end = slot + 1;
-    while (end < Math.min(Slot.COUNT, slot + most) && slots.lacking(end).equals(slots.lacking(slot))
+    while (end < Math.min(Slot.COUNT, slot + LONGEST_STRETCH) && slots.lacking(end).equals(slots.lacking(slot))
         && mayBegin(end, factors, context) && sources(end, factors, context).equals(sources)) {
       end++;
     }
@@ -226,15 +220,15 @@ public final class CatchUp implements BackgroundTask {
   }
 
   private void open(int from, int end, Sources sources, TaskContext context) {
-    var stretch = new Stretch(config, new SlotRange(from, end - 1), slots.lacking(from), sources, ballots, trees,
+    var stretch = new Stretch(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
         sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, pageSize, context.ring().epoch(), this::onEnded);
     open.add(stretch);
-    stretch.begin(context);
+    boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
+    stretch.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), context);
   }
 
   private void onEnded(Stretch stretch, boolean isWhole, TaskContext context) {
     records += stretch.records();
-    raised = isWhole && !stretch.isCatchingUp() ? Math.min(LONGEST_RAISED, 2 * raised) : raised;
     if (open.remove(stretch) && !isWhole) {
       notBeforeMillis = context.now().steadyMillis() + AFTER_FAILURE_MILLIS;
     }

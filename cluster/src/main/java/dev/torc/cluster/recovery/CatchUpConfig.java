@@ -9,8 +9,7 @@ package dev.torc.cluster.recovery;
  * @param timeoutMillis for one request to a store
  * @param requestMillis how long a client's request may take; an acknowledgement from before the loss may count in a
  *   request until then
- * @param maxSkewMillis how far clocks may differ; a replica that lost its promises waits for twice as long, until its
- *   ballots are above all earlier ones
+ * @param maxSkewMillis how far clocks may differ
  * @param maxBytesPerSecond of the records that are copied
  * @param maxMovedBytesPerSecond the same for slots that this node is to own
  */

@@ -36,7 +36,7 @@ final class Comparing {
   }
 
   void begin(TaskContext context) {
-    for (var source : stretch.sources().all()) {
+    for (var source : stretch.sources()) {
       if (context.isLive(source)) {
         stretch.compare(source, scope, held, context, answer -> onCompared(source, answer));
       }
@@ -55,7 +55,7 @@ final class Comparing {
   }
 
   private void end(TaskContext context) {
-    boolean areEnough = stretch.sources().areEnough(compared::contains, catchingUp::contains);
+    boolean areEnough = stretch.areEnough(compared::contains, catchingUp::contains);
     var lacking = areEnough ? held.differing(differing) : List.<SlotRange>of(stretch.range());
     if (lacking.isEmpty()) {
       stretch.complete(context);

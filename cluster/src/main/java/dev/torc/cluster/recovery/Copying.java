@@ -4,7 +4,6 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
-import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
@@ -71,7 +70,7 @@ final class Copying {
   }
 
   void begin(TaskContext context) {
-    var live = new ArrayList<>(stretch.sources().all().stream().filter(context::isLive).toList());
+    var live = new ArrayList<>(stretch.sources().stream().filter(context::isLive).toList());
     Collections.rotate(live, -stretch.range().from() / SLOTS_A_TURN);
     fullSources.addAll(live);
     startFullCopy(context);
@@ -164,7 +163,7 @@ final class Copying {
    */
   private void compare(NodeId fullSource, TaskContext context) {
     fullSources.clear();
-    var others = stretch.sources().all().stream().filter(it -> !it.equals(fullSource) && context.isLive(it)).toList();
+    var others = stretch.sources().stream().filter(it -> !it.equals(fullSource) && context.isLive(it)).toList();
     var scope = stretch.scope(context);
     if (others.isEmpty()) {
       end(context);
@@ -189,7 +188,7 @@ final class Copying {
   }
 
   private void end(TaskContext context) {
-    if (stretch.sources().areEnough(remaining::containsKey, catchingUp::contains)) {
+    if (stretch.areEnough(remaining::containsKey, catchingUp::contains)) {
       stretch.complete(context);
     } else {
       stretch.fail(context);

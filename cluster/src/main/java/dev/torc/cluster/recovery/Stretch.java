@@ -1,11 +1,11 @@
 package dev.torc.cluster.recovery;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
@@ -18,12 +18,14 @@ import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Neighbouring slots with the same replicas, which are made whole together. First they get their records or their
- * acceptor state back, and then this node's store marks them as whole. Each request waits for the answer to the one
+ * Neighbouring slots with the same replicas, which are made whole together. First the sources are fenced, if that is
+ * needed. Then the slots get their records, and this node's store marks them as whole. Each request waits for the answer to the one
  * before, then for a pause of the same length, and then for the shared {@link Pace}.
  */
 final class Stretch {
@@ -40,13 +42,15 @@ final class Stretch {
   private final SlotRange range;
   private final Wholeness wholeness;
   private final Sources sources;
-  private final Ballots ballots;
   private final Trees trees;
   private final Pace pace;
   private final PageSize pageSize;
   /** The epoch by which the sources were chosen. */
   private final long epoch;
   private final Ended ended;
+  /** Null if the slots need no fence. */
+  private Fencing fencing;
+  private boolean withPromises;
   private Consumer<TaskContext> next;
   private long askedMillis;
   private long restUntilMillis;
@@ -56,13 +60,12 @@ final class Stretch {
   private boolean isSynced;
   private long records;
 
-  Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources, Ballots ballots, Trees trees,
+  Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources,  Trees trees,
       Pace pace, PageSize pageSize, long epoch, Ended ended) {
     this.config = config;
     this.range = range;
     this.wholeness = wholeness;
     this.sources = sources;
-    this.ballots = ballots;
     this.trees = trees;
     this.pace = pace;
     this.pageSize = pageSize;
@@ -70,12 +73,23 @@ final class Stretch {
     this.ended = ended;
   }
 
-  void begin(TaskContext context) {
-    if (wholeness.isCatchingUp()) {
+  /** @param stampMillis of the fence; empty if this node has all its votes and outcomes for the slots */
+  void begin(OptionalLong stampMillis, TaskContext context) {
+    withPromises = stampMillis.isPresent();
+    // An earlier format has no batches, and a slot that this node does not hold has no sources.
+    if (stampMillis.isEmpty() || context.format() < Format.CURRENT || sources.groups().isEmpty()) {
       bringRecords(context);
-    } else {
-      new Restoring(this, ballots).begin(context);
+      return;
     }
+    var begun = new Fencing(stampMillis.getAsLong());
+    begun.begin(this, context, later -> {
+      fencing = begun;
+      if (areEnough(source -> true, source -> false)) {
+        bringRecords(later);
+      } else {
+        fail(later);
+      }
+    });
   }
 
   /** Compares trees first, if this node holds any record of the slots. If it holds none, all is copied. */
@@ -116,10 +130,16 @@ final class Stretch {
         || IntStream.rangeClosed(range.from(), range.to()).anyMatch(slot -> ring.since(slot) > epoch);
   }
 
-  boolean isCatchingUp() { return wholeness.isCatchingUp(); }
+  /** The replicas whose records count. */
+  List<NodeId> sources() {
+    return sources.all().stream().filter(source -> fencing == null || fencing.isFenced(source)).toList();
+  }
 
-  Sources sources() {
-    return sources;
+  /** As {@link Sources#areEnough}, among the sources that are fenced. */
+  boolean areEnough(Predicate<NodeId> hasAnswered, Predicate<NodeId> isCatchingUp) {
+    return fencing == null
+        ? sources.areEnough(hasAnswered, isCatchingUp)
+        : sources.areEnough(hasAnswered.and(fencing::isFenced), isCatchingUp.or(fencing::mayLackRows));
   }
 
   /** How the keys are compared. Empty if they have different N, because then each N has its own tree. */
@@ -129,10 +149,6 @@ final class Stretch {
         ? Optional.of(
             new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), counts.getFirst()))
         : Optional.empty();
-  }
-
-  CatchUpConfig config() {
-    return config;
   }
 
   /** How many records were copied. */
@@ -194,8 +210,13 @@ final class Stretch {
    * The next requests wait for the disk. While a slot is moving, each request of a client needs more replicas. So the
    * move does not slow down for the time of a disk.
    */
-  void syncs() {
+  private void syncs() {
     isSynced = sources.needed() == Sources.Needed.HALF_OF_OWNERS;
+  }
+
+  /** The time of the next requests does not tell how busy the stores are. */
+  void waitsForLocks() {
+    isSynced = true;
   }
 
   private void onAllAnswered(long now) {
@@ -225,14 +246,35 @@ final class Stretch {
     ended.on(this, false, context);
   }
 
-  /** The slots have everything, so the store marks them as whole. */
+  /** The slots have their records. The ledger gets the outcomes, and then the store marks the slots as whole. */
   void complete(TaskContext context) {
+    if (fencing == null) {
+      mark(context);
+      return;
+    }
+    var isAdopted = new boolean[1];
+    waitsForLocks();
+    ask(context.self(), fencing.adoption(range), context, answer -> isAdopted[0] = isConfirmed(answer));
+    then(later -> {
+      if (isAdopted[0]) {
+        mark(later);
+      } else {
+        fail(later);
+      }
+    });
+  }
+
+  private void mark(TaskContext context) {
     var refused = new boolean[1];
     syncs();
     for (int slot = range.from(); slot <= range.to(); slot++) {
-      ask(context.self(), new SlotStep.Complete(slot, wholeness.since(), !wholeness.isCatchingUp()), context,
-          answer -> refused[0] |= !(answer instanceof AcceptorAnswer.Accepted));
+      ask(context.self(), new SlotStep.Complete(slot, wholeness.since(), withPromises), context,
+          answer -> refused[0] |= !isConfirmed(answer));
     }
     then(later -> ended.on(this, !refused[0], later));
+  }
+
+  private static boolean isConfirmed(StoreAnswer answer) {
+    return answer instanceof StoreAnswer.Confirmed confirmed && confirmed.holds();
   }
 }

@@ -111,13 +111,15 @@ public sealed interface SlotStep extends StoreStep {
   }
 
   /**
-   * Marks the slot as complete: it has the records, or the promises, that it lacked since that era. The answer is
-   * {@link AcceptorAnswer.Accepted}, or {@link AcceptorAnswer.Stale} if the slot has lost something since. Only for a
+   * Marks the slot as complete: it has the records that it lacked since that era. The answer is
+   * {@link StoreAnswer.Confirmed}, which does not hold if the slot has lost something since. Only for a
    * node's own store.
    *
    * <p>
    * This step needs no sync. The store has one log, so the mark survives a power cut only together with the earlier
    * records. Otherwise the slot is still catching up.
+   *
+   * @param promises whether the ledger has the outcomes of the sources as well
    */
   record Complete(int slot, long since, boolean promises) implements OnSlot {
 
@@ -126,13 +128,11 @@ public sealed interface SlotStep extends StoreStep {
       if (wholeness.since() != since) {
         return wholeness.isWhole() ? Optional.of(wholeness) : Optional.empty();
       }
-      boolean records = promises && wholeness.isCatchingUp();
-      boolean remembered = !promises && wholeness.lacksPromises();
-      return Optional.of(records || remembered ? new Wholeness(since, records, remembered) : Wholeness.WHOLE);
+      return Optional.of(!promises && wholeness.lacksPromises() ? new Wholeness(since, false, true) : Wholeness.WHOLE);
     }
 
     /**
-     * The same for what an owner that stays takes from the others ({@link Gain}): first records, then promises.
+     * The same for what an owner that stays takes from the others ({@link Gain}).
      *
      * @param wanted what it still has to take
      */
@@ -140,9 +140,7 @@ public sealed interface SlotStep extends StoreStep {
       if (wanted.isWhole()) {
         return Optional.of(wanted);
       }
-      return wanted.since() != since || wanted.isCatchingUp() == promises
-          ? Optional.empty()
-          : Optional.of(promises ? Wholeness.WHOLE : new Wholeness(since, false, true));
+      return wanted.since() == since && promises ? Optional.of(Wholeness.WHOLE) : Optional.empty();
     }
   }
 

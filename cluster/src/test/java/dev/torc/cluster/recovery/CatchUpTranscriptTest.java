@@ -2,20 +2,13 @@ package dev.torc.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.topology.OperatorChange;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -103,48 +96,6 @@ class CatchUpTranscriptTest extends RecoveryTranscript {
     var asked = tick();
     assertThat(asked).hasSize(2);
     assertThat(asked.toString()).contains(range.toString(), next.toString());
-  }
-
-  @Test
-  void slotsAreRaisedAFewAtFirstAndThenManyTogether() {
-    for (int slot = 0; slot < 1_000; slot++) {
-      slots.put(slot, LACKS_PROMISES);
-    }
-    start(TWO, B);
-    tick();
-    pass(2 * SKEW);
-    var raised = new ArrayList<Integer>();
-    while (raised.size() < 6) {
-      var asked = tickAfter(AGAIN);
-      int of = Math.toIntExact(asked.stream()
-          .filter(effect -> effect instanceof Effect.Store store && store.step() instanceof SlotStep.Raise).count());
-      if (of > 0) {
-        raised.add(of);
-      }
-      asked.forEach(this::answerWell);
-    }
-    assertThat(raised).startsWith(2 * 8, 2 * 32, 2 * 64, 2 * 64);
-  }
-
-  private void answerWell(Effect asked) {
-    switch (asked) {
-      case Effect.Store store -> upkeep.onStored(new long[] {store.ticket()}, List.of(well(store.step())), now());
-      case Effect.Send send -> parts(send.message()).forEach(part -> {
-        var perform = (PeerMessage.Perform) part;
-        upkeep.onPeerMessage(new PeerMessage.Performed(perform.id(), 0, well(perform.step())), now());
-      });
-      default -> throw new AssertionError(asked);
-    }
-  }
-
-  private static List<? extends PeerMessage.Single> parts(PeerMessage message) {
-    return message instanceof PeerMessage.Together together
-        ? together.parts()
-        : List.of((PeerMessage.Single) message);
-  }
-
-  private static StoreAnswer well(StoreStep step) {
-    return step instanceof SlotStep.Acceptors ? new SlotAnswer.Acceptors(List.of(), ScanPoint.END) : accepted();
   }
 
   @Test

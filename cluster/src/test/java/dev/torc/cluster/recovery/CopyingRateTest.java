@@ -8,7 +8,6 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.MemoryTrees;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
@@ -90,7 +89,7 @@ class CopyingRateTest {
         Content.of(Bytes.of("x".repeat(bytes))));
     var kept = new SlotAnswer.Kept(Key.of(Bytes.of("key")), Bytes.of(RecordCodec.encode(value)));
     var config = CatchUpConfig.of(1_000, 0, maxBytesPerSecond, maxBytesPerSecond);
-    var task = new CatchUp(config, new Moving(), new MemoryTrees(), () -> List.of(0), 0, state -> {});
+    var task = new CatchUp(config, new Moving(), new MemoryTrees(), () -> List.of(0), state -> {});
     upkeep = new Upkeep(SELF, new HybridClock(0, 0), () -> 0, List.of(task));
     upkeep.onRing(RING, now());
     upkeep.onPeerUp(new NodeId(2), now());
@@ -145,7 +144,7 @@ class CopyingRateTest {
       case SlotStep.Records asked -> new SlotAnswer.Records(
           Collections.nCopies(Math.ceilDiv(asked.maxBytes(), kept.record().size()), kept), new ScanPoint(0, 1));
       case TreeStep.Compare asked -> new TreeAnswer.Compared(List.of());
-      case SlotStep.Complete asked -> new AcceptorAnswer.Accepted();
+      case SlotStep.Complete asked -> new StoreAnswer.Confirmed(true);
       case StoreStep.Merge merge -> {
         records++;
         yield new StoreAnswer.Merged(StoreAnswer.Before.NOTHING);

@@ -7,7 +7,6 @@ import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -276,7 +275,7 @@ class CopyingTranscriptTest extends RecoveryTranscript {
     answers(1, same());
     says(tick(), store(2, complete(false)));
     slots.put(SLOT, new Wholeness(3, true, false));
-    stores(2, new AcceptorAnswer.Stale());
+    stores(2, new StoreAnswer.Confirmed(false));
     says(tick());
     says(tickAfter(AGAIN), asks(C, 3, records(FROM)));
   }

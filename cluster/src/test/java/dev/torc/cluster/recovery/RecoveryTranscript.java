@@ -10,7 +10,6 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.MemoryTrees;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
@@ -22,7 +21,6 @@ import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.Wholeness;
-import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.Upkeep;
@@ -100,7 +98,7 @@ abstract class RecoveryTranscript {
   /** Starts a process that can reach these peers. */
   void start(Ring ring, NodeId... live) {
     var config = new CatchUpConfig(2, PAGE, PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
-    var task = new CatchUp(config, new Slots(), trees, () -> replicas, Hlc.atMillis(NOON), told::add);
+    var task = new CatchUp(config, new Slots(), trees, () -> replicas, told::add);
     upkeep = new Upkeep(SELF, new HybridClock(0, SKEW), () -> FIRST, List.of(task));
     says(upkeep.onRing(ring, now()));
     for (var peer : live) {
@@ -198,7 +196,7 @@ abstract class RecoveryTranscript {
   }
 
   static StoreAnswer accepted() {
-    return new AcceptorAnswer.Accepted();
+    return new StoreAnswer.Confirmed(true);
   }
 
   static StoreAnswer failed() {

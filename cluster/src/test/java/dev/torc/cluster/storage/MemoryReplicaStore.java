@@ -201,6 +201,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
             case HintStep hint -> hints.perform(hint, this);
             case ReapStep reap -> reap(reap);
+            case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
             case StoreStep.Leftovers left -> leftovers(left);
             case TreeStep.Compare compare -> slots.isCatchingUp()
                 ? compare.marked(compare.apply(trees), slots::wholeness)

@@ -179,7 +179,7 @@ final class MemorySlots implements SlotStates {
     }
     become(gain.slot(), gain.apply(wholeness(gain.slot()), era));
     want(gain.slot(), gain.wanted(era));
-    return new AcceptorAnswer.Accepted();
+    return new StoreAnswer.Confirmed(true);
   }
 
   private void become(int slot, Wholeness now) {
@@ -196,13 +196,13 @@ final class MemorySlots implements SlotStates {
     if (wholeness(complete.slot()).isWhole()) {
       var left = complete.applyToStaying(lacking(complete.slot()));
       left.ifPresent(more -> want(complete.slot(), more));
-      return left.isPresent() ? new AcceptorAnswer.Accepted() : new AcceptorAnswer.Stale();
+      return new StoreAnswer.Confirmed(left.isPresent());
     }
     var then = complete.apply(wholeness(complete.slot()));
     if (then.isPresent()) {
       become(complete.slot(), then.get());
-      return new AcceptorAnswer.Accepted();
+      return new StoreAnswer.Confirmed(true);
     }
-    return new AcceptorAnswer.Stale();
+    return new StoreAnswer.Confirmed(false);
   }
 }

@@ -13,10 +13,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.AcceptorAnswer.Abstained;
-import dev.torc.cluster.storage.AcceptorAnswer.Accepted;
 import dev.torc.cluster.storage.AcceptorAnswer.Nacked;
 import dev.torc.cluster.storage.AcceptorAnswer.Promised;
-import dev.torc.cluster.storage.AcceptorAnswer.Stale;
 import dev.torc.cluster.storage.StoreAnswer.CatchingUp;
 import dev.torc.cluster.storage.StoreAnswer.Confirmed;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
@@ -50,8 +48,7 @@ public abstract class MoveContract extends SlotContract {
   }
 
   private static void complete(ReplicaStore store, int slot) {
-    assertThat(one(store, new SlotStep.Complete(slot, ERA, false))).isEqualTo(new Accepted());
-    assertThat(one(store, new SlotStep.Complete(slot, ERA, true))).isEqualTo(new Accepted());
+    assertThat(one(store, new SlotStep.Complete(slot, ERA, true))).isEqualTo(new StoreAnswer.Confirmed(true));
   }
 
   @Test
@@ -87,7 +84,7 @@ public abstract class MoveContract extends SlotContract {
   void aSlotThatANodeGainsLacksRecordsAndPromisesUntilItIsComplete() {
     var store = store();
     var record = ((Stored) one(store, put("a", "1"))).record();
-    assertThat(one(store, new SlotStep.Gain(SLOT, true, 5))).isEqualTo(new Accepted());
+    assertThat(one(store, new SlotStep.Gain(SLOT, true, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new CatchingUp(new Held(record)));
     assertThat(one(store, prepare("a", B1))).isEqualTo(new Abstained());
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
@@ -140,8 +137,7 @@ public abstract class MoveContract extends SlotContract {
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));
     assertThat(one(store, prepare("a", B1))).isInstanceOf(Promised.class);
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
-    assertThat(one(store, new SlotStep.Complete(SLOT, ERA, true))).as("records come first").isEqualTo(new Stale());
-    one(store, new SlotStep.Complete(SLOT, ERA, false));
+    assertThat(one(store, new SlotStep.Complete(SLOT, ERA, false))).as("without a fence").isEqualTo(new StoreAnswer.Confirmed(false));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     one(store, new SlotStep.Complete(SLOT, ERA, true));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Confirmed(true));
@@ -181,7 +177,7 @@ public abstract class MoveContract extends SlotContract {
       int neighbour = Math.abs(slot - 1);
       one(store, prepare(keyOf(neighbour), B2));
       one(store, prepare(keyOf(slot), B2));
-      assertThat(one(store, new SlotStep.Gain(slot, true, 5))).isEqualTo(new Accepted());
+      assertThat(one(store, new SlotStep.Gain(slot, true, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
       complete(store, slot);
       assertThat(one(store, prepare(keyOf(slot), B1))).isEqualTo(NOTHING_ACCEPTED);
       assertThat(one(store, prepare(keyOf(neighbour), B1))).isEqualTo(new Nacked(B2));

@@ -9,7 +9,6 @@ import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.AcceptorAnswer.Accepted;
 import dev.torc.cluster.storage.AcceptorAnswer.Nacked;
 import dev.torc.cluster.storage.AcceptorAnswer.Queried;
-import dev.torc.cluster.storage.AcceptorAnswer.Stale;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.cluster.version.StoredRecord;
@@ -106,8 +105,8 @@ public abstract class SlotContract extends AcceptorContract {
     var written = (Stored) one(store, put("a", "1"));
     store = afterForgetting(store);
     assertThat(one(store, fetch("a"))).isEqualTo(new StoreAnswer.CatchingUp(new Held(written.record())));
-    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 1, false))).isEqualTo(new Stale());
-    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 2, false))).isEqualTo(new Accepted());
+    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 1, false))).isEqualTo(new StoreAnswer.Confirmed(false));
+    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 2, false))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(written.record()));
     assertThat(one(store, query("a"))).isInstanceOf(Queried.class);
   }

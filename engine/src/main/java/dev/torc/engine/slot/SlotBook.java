@@ -141,10 +141,10 @@ public final class SlotBook implements SlotStates {
     return wholeness.isWhole() ? wanted(slot) : wholeness;
   }
 
-  /** What an owner that stays has to take from the others. It takes records first, and has lost none itself. */
+  /** What an owner that stays has to take from the others. It has lost nothing itself. */
   public Wholeness wanted(int slot) {
     var more = parse(wanted.get(slot));
-    return more.isCatchingUp() ? Wholeness.WHOLE.miss(more.since()) : more;
+    return more.isWhole() ? more : Wholeness.WHOLE.miss(more.since());
   }
 
   public void setWanted(int slot, Wholeness more) {

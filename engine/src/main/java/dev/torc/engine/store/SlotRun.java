@@ -129,7 +129,7 @@ final class SlotRun {
         completed.put(gain.slot(), then);
         gained.put(gain.slot(), gain.since());
         wanted.put(gain.slot(), gain.wanted(database.incarnation().era()));
-        yield new AcceptorAnswer.Accepted();
+        yield new StoreAnswer.Confirmed(true);
       }
       case SlotStep.IsReady ready -> ready.apply(
           gained.getOrDefault(ready.slot(), database.book().gainedIn(ready.slot())),
@@ -138,7 +138,7 @@ final class SlotRun {
       case SlotStep.Complete complete when wholeness(complete.slot()).isWhole() -> {
         var then = complete.applyToStaying(lacking(complete.slot()));
         then.ifPresent(more -> wanted.put(complete.slot(), more));
-        yield then.isPresent() ? new AcceptorAnswer.Accepted() : new AcceptorAnswer.Stale();
+        yield new StoreAnswer.Confirmed(then.isPresent());
       }
       case SlotStep.Complete complete -> {
         var now = wholeness(complete.slot());
@@ -147,7 +147,7 @@ final class SlotRun {
           SlotBook.write(tables, batch, complete.slot(), then.get());
           completed.put(complete.slot(), then.get());
         }
-        yield then.isPresent() ? new AcceptorAnswer.Accepted() : new AcceptorAnswer.Stale();
+        yield new StoreAnswer.Confirmed(then.isPresent());
       }
     };
   }

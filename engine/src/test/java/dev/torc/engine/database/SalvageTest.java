@@ -7,7 +7,6 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ScanPoint;
@@ -103,9 +102,9 @@ class SalvageTest {
       database.onSecond();
       int slot = Rot.slot("k1");
       var complete = new SlotStep.Complete(slot, database.book().wholeness(slot).since(), false);
-      assertThat(Scratch.one(store, complete)).isEqualTo(new AcceptorAnswer.Stale());
+      assertThat(Scratch.one(store, complete)).isEqualTo(new StoreAnswer.Confirmed(false));
       database.book().giveUpSalvage();
-      assertThat(Scratch.one(store, complete)).isEqualTo(new AcceptorAnswer.Accepted());
+      assertThat(Scratch.one(store, complete)).isEqualTo(new StoreAnswer.Confirmed(true));
     }
   }
 

@@ -32,7 +32,7 @@ final class SimTasks {
   static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress) {
     var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
-    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), ceiling, state -> {});
+    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), state -> {});
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
         new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}),
