@@ -1,7 +1,9 @@
-// Bull at its usual job: node bull.js NODES PORT
-// The arguments are those of jobs.js, and the program ends each half as jobs.js does.
+// Bull with 10,000 jobs: node bull.js NODES PORT
+// The arguments are those of jobs.js. The program prints "half" after a fifth of the jobs, and waits for a line. Then it
+// goes on, prints "busy" while jobs wait and run, and at last a summary.
 'use strict';
 const readline = require('node:readline');
+const { setTimeout: sleep } = require('node:timers/promises');
 const Queue = require('bull');
 const Redis = require('ioredis');
 
@@ -9,8 +11,11 @@ const startNodes = process.argv[2].split(',').map(node => node.split(':'))
   .map(([host, port]) => ({ host, port: Number(port) }));
 // All keys of a queue are in one slot, as a cluster client needs it. Different queues are on different nodes.
 const QUEUES = 3;
-const JOBS = 5;
-const WORKERS = 2;
+const JOBS = 10_000;
+const OPEN_JOBS = 200;
+const WORKERS = 4;
+const done = new Set();
+const results = [];
 
 /** ioredis 5.9 may ask a new connection for INFO after it has subscribed. Without the ready check it does not. */
 function createClient(type) {
@@ -21,49 +26,63 @@ function createClient(type) {
   return client;
 }
 
+/** A job whose reply is lost with the node is stalled, until a check finds it. */
 function open(number) {
-  const queue = new Queue('greetings', { createClient, prefix: `{bull-${number}}` });
+  const settings = { stalledInterval: 3000, maxStalledCount: 100 };
+  const queue = new Queue('greetings', { createClient, prefix: `{bull-${number}}`, settings });
   queue.on('error', () => {});
   queue.process(WORKERS, async job => {
     if (job.data.fails && job.attemptsMade === 0) {
       throw new Error('the first attempt fails, as it should');
     }
-    return `done ${job.data.name}`;
+    done.add(job.data.number);
+    return `done ${job.data.number}`;
   });
   return queue;
 }
 
-/** Jobs for now, for later, with a priority, and one that fails at first. */
-function push(queue, half) {
-  return Promise.all([
-    ...Array.from({ length: JOBS }, (_, number) => queue.add({ name: `${half} ${number}` })),
-    queue.add({ name: `${half} later` }, { delay: 500 }),
-    queue.add({ name: `${half} first` }, { priority: 1 }),
-    queue.add({ name: `${half} failing`, fails: true }, { attempts: 5, backoff: 100 }),
-  ]);
+async function until(condition) {
+  while (!await condition()) {
+    await sleep(20);
+  }
 }
 
-/** How many jobs have the right result. */
-async function finish(pushed) {
-  const jobs = (await Promise.all(pushed)).flat();
-  const results = await Promise.all(jobs.map(job => job.finished()));
-  return results.filter((result, i) => result === `done ${jobs[i].data.name}`).length;
+/** Of each 1,000 jobs, one is for later, one has a priority, and one fails at first. */
+async function push(queues, from, to) {
+  let next = from;
+  await Promise.all(Array.from({ length: 8 }, async () => {
+    while (next < to) {
+      const number = next++;
+      const special = [{ delay: 500 }, { priority: 1 }, { attempts: 5, backoff: 100 }][number % 1000];
+      await until(() => number - done.size < OPEN_JOBS);
+      const job = await queues[number % QUEUES].add({ number, fails: number % 1000 === 2 },
+        special ?? { removeOnComplete: true });
+      if (special) {
+        results.push(job.finished().then(result => result === `done ${number}`));
+      }
+    }
+  }));
+}
+
+async function left(queues) {
+  const counts = await Promise.all(queues.map(queue => queue.getJobCounts()));
+  return counts.reduce((sum, it) => sum + it.waiting + it.active + it.delayed + it.failed, 0);
 }
 
 async function main() {
   setTimeout(() => {
-    console.error('the jobs take too long');
+    console.error(`only ${done.size} jobs are done`);
     process.exit(1);
-  }, 600_000).unref();
+  }, 480_000).unref();
   const queues = Array.from({ length: QUEUES }, (_, number) => open(number));
-  const start = half => queues.map(queue => push(queue, half));
-  const first = await finish(start('first'));
-  const between = await Promise.all(start('between'));
+  await push(queues, 0, JOBS / 5);
   console.log('half');
   await new Promise(resolve => readline.createInterface({ input: process.stdin }).once('line', resolve));
-  const right = { first, between: await finish(between), second: await finish(start('second')) };
-  const counts = await Promise.all(queues.map(queue => queue.getJobCounts()));
-  console.log(JSON.stringify({ ...right, left: counts.map(it => it.waiting + it.active + it.delayed + it.failed) }));
+  await push(queues, JOBS / 5, JOBS / 5 + OPEN_JOBS);
+  console.log('busy');
+  await push(queues, JOBS / 5 + OPEN_JOBS, JOBS);
+  await until(async () => done.size === JOBS && await left(queues) === 0);
+  console.log(JSON.stringify({ jobs: done.size, results: (await Promise.all(results)).filter(Boolean).length }));
   process.exit(0);
 }
 

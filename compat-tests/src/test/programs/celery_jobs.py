@@ -1,23 +1,31 @@
-"""Celery at its usual job, with Redis as its broker and for its results: python3 celery_jobs.py PORT
+"""Celery with 10,000 jobs, with Redis as its broker and for its results: python3 celery_jobs.py PORT PORT
 
-PORT is the client port of a node that stays up. The program ends each half as jobs.js does. Its workers run in another
-process, which Celery's own command starts.
+The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has a
+worker in a process of its own, which Celery's command starts.
 """
 import json
 import os
 import subprocess
 import sys
-import threading
+import tempfile
+import time
 
 from celery import Celery, chord, group
 
-PATIENCE = 120
-JOBS = 10
+PATIENCE = 480
+JOBS = 10_000
+SQUARES = 10
 port = sys.argv[1] if __name__ == '__main__' else os.environ['PORT']
 redis = f'redis://127.0.0.1:{port}/0'
 app = Celery('celery_jobs', broker=redis, backend=redis)
-app.conf.update(broker_connection_retry_on_startup=True, task_acks_late=True, worker_hijack_root_logger=False,
-                broker_transport_options={'visibility_timeout': 15})
+app.conf.update(broker_connection_retry_on_startup=True, task_acks_late=True, worker_hijack_root_logger=False)
+
+
+@app.task(ignore_result=True)
+def note(number):
+    """Notes each run in a file, which all processes share."""
+    with open(os.environ['RUNS'], 'a') as runs:
+        runs.write(f'{number}\n')
 
 
 @app.task
@@ -37,42 +45,57 @@ def second_attempt(self):
     return self.request.retries
 
 
-def push():
+def with_results():
     """Jobs at once, one after all of a group, one that repeats itself, and one for later."""
-    return {
-        'squares': group(square.s(number) for number in range(JOBS)).apply_async(),
-        'total': chord((square.s(number) for number in range(JOBS)), total.s()).apply_async(),
+    results = {
+        'squares': group(square.s(number) for number in range(SQUARES)).apply_async(),
+        'total': chord((square.s(number) for number in range(SQUARES)), total.s()).apply_async(),
         'retries': second_attempt.delay(),
         'later': square.apply_async((7,), countdown=1),
     }
-
-
-def finish(results):
     return {name: result.get(timeout=PATIENCE) for name, result in results.items()}
 
 
-def supervise(workers, ended):
-    """Starts the workers again when they end, as systemd does. An error that Celery does not know ends them."""
-    while not ended.is_set():
-        workers.append(subprocess.Popen(
-            [sys.executable, '-W', 'ignore', '-m', 'celery', '--quiet', '--app', 'celery_jobs', 'worker',
-             '--pool', 'threads', '--concurrency', '3', '--loglevel', 'ERROR'],
-            env={**os.environ, 'PORT': port}, cwd=os.path.dirname(os.path.abspath(__file__)), stdout=sys.stderr))
-        workers[-1].wait()
+def start_worker(port, runs):
+    return subprocess.Popen(
+        [sys.executable, '-W', 'ignore', '-m', 'celery', '--quiet', '--app', 'celery_jobs', 'worker',
+         '--pool', 'solo', '--hostname', port, '--loglevel', 'ERROR'],
+        env={**os.environ, 'PORT': port, 'RUNS': runs, 'PYTHONDONTWRITEBYTECODE': '1'},
+        cwd=os.path.dirname(os.path.abspath(__file__)), stdout=sys.stderr)
+
+
+def push(first, end):
+    for number in range(first, end):
+        note.delay(number)
+
+
+def await_jobs(runs, count, workers):
+    deadline = time.monotonic() + PATIENCE
+    while True:
+        runs.seek(0)
+        numbers = runs.read().split()
+        if len(set(numbers)) >= count:
+            return {'jobs': len(set(numbers)), 'runs': len(numbers)}
+        if time.monotonic() > deadline or any(worker.poll() is not None for worker in workers):
+            raise RuntimeError(f'a worker has ended, or the time is over: {len(numbers)} of {count} jobs are done')
+        time.sleep(0.2)
 
 
 def main():
-    workers, ended = [], threading.Event()
-    threading.Thread(target=supervise, args=(workers, ended), daemon=True).start()
-    try:
-        first = finish(push())
-        between = push()
-        print('half', flush=True)
-        sys.stdin.readline()
-        print(json.dumps({'first': first, 'between': finish(between), 'second': finish(push())}), flush=True)
-    finally:
-        ended.set()
-        workers[-1].kill()
+    with tempfile.NamedTemporaryFile('r') as runs:
+        workers = [start_worker(port, runs.name) for port in sys.argv[1:]]
+        try:
+            push(0, JOBS // 5)
+            await_jobs(runs, JOBS // 5, workers)
+            print('half', flush=True)
+            sys.stdin.readline()
+            push(JOBS // 5, JOBS // 5 + 200)
+            print('busy', flush=True)
+            push(JOBS // 5 + 200, JOBS)
+            print(json.dumps({**await_jobs(runs, JOBS, workers), **with_results()}), flush=True)
+        finally:
+            for worker in workers:
+                worker.kill()
 
 
 if __name__ == '__main__':

@@ -1,6 +1,6 @@
 <?php
-// The queue of Laravel in Redis, from Debian's packages of its components, at its usual job: php laravel_queue.php PORT
-// PORT is the client port of a node that stays up. The program ends each half as jobs.js does.
+// The queue of Laravel, from Debian's packages of its components, with 10,000 jobs: php laravel_queue.php PORT PORT
+// The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does.
 error_reporting(E_ALL & ~E_DEPRECATED);
 
 require 'Illuminate/Queue/autoload.php';
@@ -15,17 +15,19 @@ use Illuminate\Queue\Worker;
 use Illuminate\Queue\WorkerOptions;
 use Illuminate\Redis\RedisManager;
 
-const WORKERS = 2;
-const JOBS = 10;
-const PATIENCE = 120;
+const WORKERS = 4;
+const JOBS = 10_000;
+const FAILING = [1, JOBS / 5 + 1];
+const LARGE = 5_000;
+const PATIENCE = 480;
 
 /** Notes each run in a file, which all processes read. */
 class Greeting
 {
     public function fire($job, array $data): void
     {
-        file_put_contents($data['runs'], $data['name'] . "\n", FILE_APPEND | LOCK_EX);
-        if ($data['fails'] && $job->attempts() === 1) {
+        file_put_contents($data['runs'], $data['number'] . "\n", FILE_APPEND | LOCK_EX);
+        if (in_array($data['number'], FAILING) && $job->attempts() === 1) {
             throw new RuntimeException('the first attempt fails, as it should');
         }
         $job->delete();
@@ -56,22 +58,21 @@ class Reports implements ExceptionHandler
     }
 }
 
-function queue(): Manager
+function queue(string $port): Manager
 {
-    global $argv;
     $container = new Container();
     $container->instance('redis', new RedisManager(null, 'phpredis', [
-        'default' => ['host' => '127.0.0.1', 'port' => (int) $argv[1], 'database' => 0, 'read_write_timeout' => 30],
+        'default' => ['host' => '127.0.0.1', 'port' => (int) $port, 'database' => 0, 'read_write_timeout' => 30],
     ]));
     $container->instance('events', new Dispatcher($container));
     $queue = new Manager($container);
-    $queue->addConnection(['driver' => 'redis', 'queue' => 'job:laravel', 'retry_after' => 15, 'block_for' => 1]);
+    $queue->addConnection(['driver' => 'redis', 'queue' => 'job:laravel', 'retry_after' => PATIENCE, 'block_for' => 1]);
     return $queue;
 }
 
-function work(): void
+function work(string $port): void
 {
-    $queue = queue();
+    $queue = queue($port);
     $worker = new Worker($queue->getQueueManager(), $queue->getContainer()['events'], new Reports(), fn () => false);
     $options = new WorkerOptions('default', 0, 128, 60, 0, 5);
     while (true) {
@@ -79,30 +80,31 @@ function work(): void
     }
 }
 
-/** Jobs for now, one for later, and one that fails at first. */
-function push(Manager $queue, string $runs, string $half): void
+/** Jobs with a time are due at that time, all at once. */
+function push(Manager $queue, string $runs, int $first, int $end, ?DateTimeInterface $time = null): void
 {
-    $job = fn ($name, $fails = false) => ['runs' => $runs, 'name' => "$half $name", 'fails' => $fails];
-    for ($number = 0; $number < JOBS; $number++) {
-        $queue->getConnection()->push(Greeting::class, $job($number));
+    for ($number = $first; $number < $end; $number++) {
+        $job = ['runs' => $runs, 'number' => $number, 'text' => str_repeat('x', $number === LARGE ? 70_000 : 10)];
+        if ($time === null) {
+            $queue->getConnection()->push(Greeting::class, $job);
+        } else {
+            $queue->getConnection()->later($time, Greeting::class, $job);
+        }
     }
-    $queue->getConnection()->later(1, Greeting::class, $job('later'));
-    $queue->getConnection()->push(Greeting::class, $job('failing', true));
 }
 
-/** How many jobs have run, which ones more than once, and how many the queue still holds. */
-function finish(Manager $queue, string $runs, string $half): array
+/** Waits until the queue is empty. Returns how many jobs have run, and which ones more than once. */
+function finish(Manager $queue, string $runs): array
 {
     $deadline = hrtime(true) + PATIENCE * 1_000_000_000;
-    do {
+    while (($left = $queue->getConnection()->size()) > 0) {
         if (hrtime(true) > $deadline) {
-            throw new RuntimeException("the jobs $half are not done within " . PATIENCE . ' s');
+            throw new RuntimeException("$left jobs are not done within " . PATIENCE . ' s');
         }
         usleep(200_000);
-        $done = array_filter(file($runs, FILE_IGNORE_NEW_LINES), fn ($name) => str_starts_with($name, "$half "));
-        $times = array_count_values($done);
-        $left = $queue->getConnection()->size();
-    } while (count($times) < JOBS + 2 || $times["$half failing"] < 2 || $left > 0);
+    }
+    $times = array_count_values(file($runs, FILE_IGNORE_NEW_LINES));
+    ksort($times);
     return ['jobs' => count($times), 'repeated' => array_keys(array_filter($times, fn ($count) => $count > 1))];
 }
 
@@ -111,20 +113,21 @@ $workers = [];
 for ($worker = 0; $worker < WORKERS; $worker++) {
     $process = pcntl_fork();
     if ($process === 0) {
-        work();
+        work($argv[1 + $worker % 2]);
     }
     $workers[] = $process;
 }
 try {
-    $queue = queue();
-    push($queue, $runs, 'first');
-    $first = finish($queue, $runs, 'first');
-    push($queue, $runs, 'between');
+    $queue = queue($argv[1]);
+    push($queue, $runs, 0, JOBS / 5);
+    finish($queue, $runs);
     echo "half\n";
     fgets(STDIN);
-    $between = finish($queue, $runs, 'between');
-    push($queue, $runs, 'second');
-    echo json_encode(['first' => $first, 'between' => $between, 'second' => finish($queue, $runs, 'second')]), "\n";
+    push($queue, $runs, JOBS / 5, JOBS / 5 + 200);
+    echo "busy\n";
+    push($queue, $runs, JOBS / 5 + 200, JOBS / 5 + 400, new DateTimeImmutable('+10 seconds'));
+    push($queue, $runs, JOBS / 5 + 400, JOBS);
+    echo json_encode(finish($queue, $runs)), "\n";
 } finally {
     foreach ($workers as $process) {
         posix_kill($process, SIGKILL);

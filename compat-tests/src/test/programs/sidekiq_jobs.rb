@@ -1,13 +1,15 @@
-# Sidekiq at its usual job: ruby sidekiq_jobs.rb PORT
+# Sidekiq with 10,000 jobs: ruby sidekiq_jobs.rb PORT PORT
 #
-# PORT is the client port of a node that stays up. The program ends each half as jobs.js does. Its workers run in a
-# process of their own, with the command line of Sidekiq.
+# The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has
+# workers in a process of their own, with the command line of Sidekiq.
 require 'sidekiq'
 require 'sidekiq/api'
 require 'json'
 require 'tempfile'
 
-JOBS = 10
+JOBS = 10_000
+FAILING = [1, JOBS / 5 + 1].freeze
+PATIENCE = 480
 RUNS = ENV['RUNS'] || Tempfile.create('sidekiq').path
 Redis.silence_deprecations = true
 REDIS = { url: "redis://127.0.0.1:#{ENV['PORT'] || ARGV[0]}/0", timeout: 30, reconnect_attempts: 5 }.freeze
@@ -18,61 +20,60 @@ Sidekiq.configure_server do |config|
   config.options[:poll_interval_average] = 1
 end
 
-# Notes each run in a file, which both processes read.
+# Notes each run in a file, which all processes share.
 class Greeting
   include Sidekiq::Job
   sidekiq_options retry: 3
   sidekiq_retry_in { 0 }
 
-  def perform(name, fails)
-    File.write(RUNS, "#{name}\n", mode: 'a')
-    raise 'the first attempt fails, as it should' if fails && File.readlines(RUNS, chomp: true).count(name) == 1
+  def perform(number)
+    File.write(RUNS, "#{number}\n", mode: 'a')
+    raise 'the first attempt fails, as it should' if FAILING.include?(number) && runs[number] == 1
   end
 end
 
 def await(what)
-  deadline = Process.clock_gettime(Process::CLOCK_MONOTONIC) + 120
+  deadline = Process.clock_gettime(Process::CLOCK_MONOTONIC) + PATIENCE
   until yield
-    raise "#{what}: not within 120 s" if Process.clock_gettime(Process::CLOCK_MONOTONIC) > deadline
+    raise "#{what}: not within #{PATIENCE} s" if Process.clock_gettime(Process::CLOCK_MONOTONIC) > deadline
 
-    sleep 0.05
+    sleep 0.2
   end
 end
 
-def runs(half)
-  File.readlines(RUNS, chomp: true).tally.select { |name, _| name.start_with?("#{half} ") }
+def runs
+  File.readlines(RUNS).map(&:to_i).tally
 end
 
-# Jobs for now, for later, and one that fails at first.
-def push(half)
-  JOBS.times { |number| Greeting.perform_async("#{half} #{number}", false) }
-  Greeting.perform_in(1, "#{half} later", false)
-  Greeting.perform_async("#{half} failing", true)
+# Of each 1,000 jobs, one is for later.
+def push(numbers)
+  numbers.each { |number| (number % 1000).zero? ? Greeting.perform_in(1, number) : Greeting.perform_async(number) }
 end
 
-def finish(half)
-  await("the jobs #{half} run") { runs(half).size == JOBS + 2 && runs(half)["#{half} failing"] >= 2 }
+def finish
+  await('the jobs run') { runs.then { |times| times.size == JOBS && FAILING.all? { |number| times[number] > 1 } } }
   await('all queues are empty') do
     [Sidekiq::Queue.new, Sidekiq::RetrySet.new, Sidekiq::ScheduledSet.new].all? { |set| set.size.zero? }
   end
-  await('the process reports its state') { Sidekiq::ProcessSet.new.size == 1 }
-  { 'jobs' => runs(half).size, 'repeated' => runs(half).select { |_, times| times > 1 }.keys }
+  await('the processes report their state') { Sidekiq::ProcessSet.new.size == ARGV.size }
+  { 'jobs' => runs.size, 'repeated' => runs.select { |_, times| times > 1 }.keys.sort }
 end
 
 unless Sidekiq.server?
-  workers = spawn({ 'PORT' => ARGV[0], 'RUNS' => RUNS }, 'sidekiq', '-r', File.expand_path(__FILE__), '-c', '3',
-    out: :err)
+  $stdout.sync = true
+  workers = ARGV.map do |port|
+    spawn({ 'PORT' => port, 'RUNS' => RUNS }, 'sidekiq', '-r', File.expand_path(__FILE__), '-c', '4', out: :err)
+  end
   at_exit do
-    Process.kill('KILL', workers)
+    Process.kill('KILL', *workers)
     File.delete(RUNS)
   end
-  push('first')
-  first = finish('first')
-  push('between')
+  push(0...JOBS / 5)
+  await('the first jobs run') { runs.size > JOBS / 10 }
   puts 'half'
-  $stdout.flush
   $stdin.gets
-  push('second')
-  puts JSON.generate('first' => first, 'between' => finish('between'), 'second' => finish('second'))
-  $stdout.flush
+  push(JOBS / 5...JOBS / 5 + 200)
+  puts 'busy'
+  push(JOBS / 5 + 200...JOBS)
+  puts JSON.generate(finish)
 end

@@ -26,7 +26,10 @@ class NotificationsTest {
       "GETDEL notify:b", "GETDEL notify:b", "PEXPIREAT notify:c 1", "DEL notify:a notify:none",
       "MSET {notify}1 a {notify}2 b", "RENAME {notify}1 {notify}3", "COPY {notify}3 {notify}4",
       "COPY {notify}3 {notify}4", "MSETNX {notify}5 a", "MSETNX {notify}5 a {notify}7 b", "MULTI",
-      "SET notify:m 1", "INCR notify:m", "DEL notify:m", "EXEC");
+      "SET notify:m 1", "INCR notify:m", "DEL notify:m", "EXEC", "RPUSH notify:l a b c", "LTRIM notify:l 0 0",
+      "LPOP notify:l", "ZADD notify:z 1 a", "ZADD notify:z 1 a", "ZPOPMIN notify:z", "SADD notify:s a",
+      "SADD notify:s a", "SUNIONSTORE notify:u notify:s", "SPOP notify:u", "HSET notify:h a 1", "HINCRBY notify:h a 1",
+      "HDEL notify:h a", "MOVE notify:s 9", "SELECT 9", "DEL notify:s", "SELECT 0");
   private static final List<String> SCRIPT = List.of("EVAL",
       "redis.call('set', KEYS[1], 1, 'px', 9000) redis.call('incr', KEYS[1]) return redis.call('del', KEYS[1])", "1",
       "notify:script");

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Queues of jobs and messages, from their packages. A node is killed while jobs wait. The programs share the nodes, and
- * run at the same time.
+ * Queues of jobs and messages, from their packages. Each queue finishes 10,000 jobs with several workers, and a node is
+ * killed while they are busy. The programs share the nodes, and run at the same time.
  */
 @Tag("system")
 class QueuesTest {
@@ -64,22 +64,21 @@ class QueuesTest {
     }
 
     private UsualJob start(Cluster cluster) {
+      var other = Integer.toString(cluster.port(1));
       var up = Integer.toString(cluster.port(2));
       return switch (this) {
         case BULL -> JobProgram.start("node", "bull.js", IntStream.range(0, 3)
-            .mapToObj(node -> "127.0.0.1:" + cluster.clusterPort(node)).collect(Collectors.joining(",")), up);
-        case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", up);
-        case CHANNELS ->
-          JobProgram.start("/usr/bin/python3", "channels_chat.py", Integer.toString(cluster.port(1)), up);
-        case SIDEKIQ -> JobProgram.start("ruby", "sidekiq_jobs.rb", up);
-        case LARAVEL -> JobProgram.start("php", "laravel_queue.php", up);
+            .mapToObj(node -> "127.0.0.1:" + cluster.clusterPort(node)).collect(Collectors.joining(",")), up).asQueue();
+        case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", other, up).asQueue();
+        case CHANNELS -> JobProgram.start("/usr/bin/python3", "channels_chat.py", other, up);
+        case SIDEKIQ -> JobProgram.start("ruby", "sidekiq_jobs.rb", other, up).asQueue();
+        case LARAVEL -> JobProgram.start("php", "laravel_queue.php", other, up).asQueue();
       };
     }
   }
 
-  /** A job whose worker failed is repeated after 15 s. So the programs may take longer than other tests. */
   @BeforeAll
-  @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void runAll() throws Exception {
     var installed = List.of(Package.values()).stream().filter(Package::isInstalled).toList();
     RESULTS.putAll(JobRun.run(Package.class, "queues", installed, Package::start, cluster -> {}));
@@ -90,21 +89,17 @@ class QueuesTest {
     return RESULTS.get(of);
   }
 
-  /** The jobs of the first half, those that wait while the node dies, and those of the second half. */
-  private static JsonObject inEachPart(JsonObject expected) {
-    return new JsonObject().put("first", expected).put("between", expected).put("second", expected);
+  /** Its clients also use the node that dies, and repeat their commands. So a job may run twice. */
+  @Test
+  void bullFinishesEachJob() {
+    assertThat(result(Package.BULL)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"results\": 30}"));
   }
 
   @Test
-  void eachJobOfBullHasItsResult() {
-    assertThat(result(Package.BULL))
-        .isEqualTo(new JsonObject("{\"first\": 24, \"between\": 24, \"second\": 24, \"left\": [0, 0, 0]}"));
-  }
-
-  @Test
-  void eachJobOfCeleryHasItsResult() {
-    assertThat(result(Package.CELERY)).isEqualTo(inEachPart(new JsonObject("""
-        {"squares": [0, 1, 4, 9, 16, 25, 36, 49, 64, 81], "total": 285, "retries": 1, "later": 49}""")));
+  void celeryRunsEachJobOnceAndKeepsResults() {
+    assertThat(result(Package.CELERY)).isEqualTo(new JsonObject("""
+        {"jobs": 10000, "runs": 10000, "squares": [0, 1, 4, 9, 16, 25, 36, 49, 64, 81], "total": 285, "retries": 1,
+         "later": 49}"""));
   }
 
   @Test
@@ -114,20 +109,13 @@ class QueuesTest {
   }
 
   @Test
-  void sidekiqRunsEachJobAndRepeatsTheFailedOnes() {
-    assertRuns(Package.SIDEKIQ);
+  void sidekiqRunsEachJobOnceAndRepeatsTheFailedOnes() {
+    assertThat(result(Package.SIDEKIQ)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"repeated\": [1, 2001]}"));
   }
 
+  /** Among its jobs are 200 delayed ones that are due at once, and one of 70 KB. */
   @Test
-  void laravelRunsEachJobAndRepeatsTheFailedOnes() {
-    assertRuns(Package.LARAVEL);
-  }
-
-  private static void assertRuns(Package of) {
-    for (var part : List.of("first", "between", "second")) {
-      var runs = result(of).getJsonObject(part);
-      assertThat(runs.getInteger("jobs")).as(part).isEqualTo(12);
-      assertThat(runs.getJsonArray("repeated")).as(part).contains(part + " failing");
-    }
+  void laravelRunsEachJobOnceAndRepeatsTheFailedOnes() {
+    assertThat(result(Package.LARAVEL)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"repeated\": [1, 2001]}"));
   }
 }

@@ -46,7 +46,7 @@ class RedisComparisonTest {
   @ValueSource(strings = {"/redis/strong-commands.txt", "/redis/several-keys.txt", "/redis/every-command.txt",
       "/redis/bits-and-dumps.txt", "/redis/databases.txt", "/redis/users.txt", "/redis/functions.txt",
       "/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
-      "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt"})
+      "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt", "/redis/script-replies.txt"})
   void torcAnswersAsRedisDoesButWhereItSaysOtherwise(String resource) {
     try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
       assertSame(CommandScript.of(resource), there, here);
@@ -63,13 +63,14 @@ class RedisComparisonTest {
     }
   }
 
-  @Test
-  void repliesHaveTheTypesOfResp3() {
+  @ParameterizedTest
+  @ValueSource(strings = {"/redis/resp3.txt", "/redis/script-replies.txt"})
+  void repliesHaveTheTypesOfResp3(String resource) {
     try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
       for (var socket : List.of(there, here)) {
         socket.send(RespSocket.command("HELLO", "3")).readRaw();
       }
-      assertSame(CommandScript.of("/redis/resp3.txt"), there, here);
+      assertSame(CommandScript.of(resource), there, here);
     }
   }
 

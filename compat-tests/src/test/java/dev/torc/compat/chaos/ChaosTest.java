@@ -48,12 +48,12 @@ class ChaosTest {
       var convergence = Convergence.await(stage, loads);
       new ReliabilityReport(seed, TIME, mayhem, outcomes, convergence).write();
       assertThat(loads.failures()).as("seed %d", seed).isEmpty();
-      assertWorthJudging(stage, mayhem, outcomes);
+      assertWorthJudging(stage, mayhem, loads, outcomes);
       assertThat(loads.versioned().violations(stage.powerCuts(), convergence::copies)).as("seed %d", seed).isEmpty();
       assertThat(convergence.differing()).as("seed %d: keys whose replicas differ", seed).isEmpty();
       loads.readStrongKeys();
       loads.strong().assertLinearizable();
-      loads.transfers().assertKept();
+      loads.assertBusinessesKept();
       loads.plain().forEach(writer -> assertKept(writer, convergence));
     }
   }
@@ -68,8 +68,8 @@ class ChaosTest {
   }
 
   /** A run without any success, or without any fault, would pass all checks. */
-  private static void assertWorthJudging(Stage stage, Mayhem mayhem, Outcomes outcomes) {
-    assertThat(Loads.KINDS).allSatisfy(kind -> assertThat(outcomes.succeeded(kind)).as(kind).isPositive());
+  private static void assertWorthJudging(Stage stage, Mayhem mayhem, Loads loads, Outcomes outcomes) {
+    assertThat(loads.kinds()).allSatisfy(kind -> assertThat(outcomes.succeeded(kind)).as(kind).isPositive());
     assertThat(outcomes.succeeded()).isGreaterThan(outcomes.asked() / WORTH_JUDGING);
     if (stage.losesLastSecond() && mayhem.done().containsKey(FaultKind.POWER_CUT)) {
       assertThat(stage.lostBytes()).as("what the power cuts took").isPositive();

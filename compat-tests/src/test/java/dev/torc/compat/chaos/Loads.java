@@ -8,6 +8,8 @@ import dev.torc.compat.history.VersionedClient;
 import dev.torc.compat.history.VersionedHistory;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.resp.RespSocket;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * The clients. Each is a thread that sends one request after another until it is stopped. After some calls they use new
@@ -26,7 +29,7 @@ import java.util.function.IntFunction;
 final class Loads implements AutoCloseable {
   private static final int STRONG_CLIENTS = 4;
   private static final int VERSIONED_CLIENTS = 6;
-  private static final int TRANSFERRING_CLIENTS = 3;
+  private static final int CLIENTS_OF_A_BUSINESS = 3;
   private static final int CALLS_PER_KEY = 80;
   private static final int KEYS_AT_A_TIME = 4;
   private static final long PAUSE_NANOS = 8_000_000;
@@ -36,16 +39,16 @@ final class Loads implements AutoCloseable {
       LevelGuarantee.SLOPPY);
   private static final List<LevelGuarantee> READ_LEVELS = List.of(LevelGuarantee.QUORUM, LevelGuarantee.QUORUM,
       LevelGuarantee.ONE, LevelGuarantee.ALL, LevelGuarantee.SLOPPY, LevelGuarantee.SLOPPY);
-  /** The kinds of requests, by the names under which they are counted. */
-  static final List<String> KINDS = List.of("INCR", "KV.GET", "SET", "write one", "write any", "write sloppy",
+  /** The kinds of requests outside of the businesses, by the names under which they are counted. */
+  private static final List<String> KINDS = List.of("INCR", "KV.GET", "SET", "write one", "write any", "write sloppy",
       "write quorum", "write all", "read one", "read sloppy", "read quorum", "read all", "SET by JEDIS", "GET by JEDIS",
-      "SET by LETTUCE", "GET by LETTUCE", Transfers.MOVE, Transfers.SUM);
+      "SET by LETTUCE", "GET by LETTUCE");
 
   private final Stage stage;
   private final Outcomes outcomes;
   private final History strong = new History();
   private final VersionedHistory versioned = new VersionedHistory();
-  private final Transfers transfers;
+  private final List<Business> businesses;
   private final List<CompletableFuture<Void>> clients = new ArrayList<>();
   private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
   /** The writers of plain SET that have ended, with their histories. */
@@ -57,7 +60,7 @@ final class Loads implements AutoCloseable {
   private Loads(Stage stage, Outcomes outcomes) {
     this.stage = stage;
     this.outcomes = outcomes;
-    this.transfers = new Transfers(connect(), outcomes);
+    this.businesses = List.of(new Transfers(connect()), new JobQueue(), new Elements());
   }
 
   static Loads start(Stage stage, Random random, Outcomes outcomes) {
@@ -72,10 +75,11 @@ final class Loads implements AutoCloseable {
       var chance = new Random(random.nextLong());
       loads.run("versioned-" + i, () -> loads.askForVersions(name, chance));
     }
-    for (int i = 0; i < TRANSFERRING_CLIENTS; i++) {
+    // The businesses share one draw, so that their number does not change the faults of a seed.
+    for (int i = 0; i < CLIENTS_OF_A_BUSINESS; i++) {
       int name = i;
       var chance = new Random(random.nextLong());
-      loads.run("transfers-" + i, () -> loads.transfers.run(name, chance, loads::goesOn));
+      loads.businesses.forEach(business -> loads.run("business-" + name, () -> loads.work(business, name, chance)));
     }
     for (var kind : PlainWriter.Kind.values()) {
       loads.run("plain-" + kind, () -> loads.plain.add(PlainWriter.run(kind, stage, outcomes, loads::goesOn)));
@@ -104,6 +108,25 @@ final class Loads implements AutoCloseable {
 
   private IntFunction<RespSocket> connect() {
     return node -> stage.cluster().connect(node, TIMEOUT_MILLIS);
+  }
+
+  private void work(Business business, int name, Random random) {
+    Caller.repeat(name, business instanceof Elements ? this::connectAtQuorum : connect(), outcomes, this::goesOn,
+        caller -> business.step(caller, random));
+  }
+
+  /** At the default level, a command on elements may take the merged path while there is no majority. */
+  private RespSocket connectAtQuorum(int node) {
+    var socket = connect().apply(node);
+    try {
+      if (socket.call("KV.LEVEL", "READ", "QUORUM", "WRITE", "QUORUM") instanceof RespSocket.ErrorReply error) {
+        throw new UncheckedIOException(new IOException(error.text()));
+      }
+      return socket;
+    } catch (UncheckedIOException failed) {
+      socket.close();
+      throw failed;
+    }
   }
 
   private void askStrongly(int name, Random random) {
@@ -160,8 +183,12 @@ final class Loads implements AutoCloseable {
     }
   }
 
-  Transfers transfers() {
-    return transfers;
+  List<String> kinds() {
+    return Stream.concat(KINDS.stream(), businesses.stream().flatMap(business -> business.kinds().stream())).toList();
+  }
+
+  void assertBusinessesKept() {
+    businesses.forEach(business -> business.assertKept(this::connectAtQuorum));
   }
 
   History strong() {

@@ -16,7 +16,7 @@ import java.util.List;
 
 /**
  * A program of src/test/programs that does its job twice. In between it prints "half" and waits for a line. Its last
- * line is a summary of both halves.
+ * line is a summary of both halves. A queue also prints "busy" when its second half has begun.
  */
 public final class JobProgram implements UsualJob {
   private static final int SHOWN_ERRORS = 4_000;
@@ -25,6 +25,7 @@ public final class JobProgram implements UsualJob {
   private final Process process;
   private final BufferedReader output;
   private final BufferedWriter input;
+  private boolean isQueue;
 
   private JobProgram(String name, Path errors, Process process) {
     this.name = name;
@@ -45,18 +46,41 @@ public final class JobProgram implements UsualJob {
     }
   }
 
+  public JobProgram asQueue() {
+    isQueue = true;
+    return this;
+  }
+
   @Override
   public void firstHalf() throws IOException {
+    expect("half");
+  }
+
+  @Override
+  public void prepareForDeath() throws IOException {
+    if (isQueue) {
+      goOn();
+      expect("busy");
+    }
+  }
+
+  private void goOn() throws IOException {
+    input.write("\n");
+    input.flush();
+  }
+
+  private void expect(String expected) throws IOException {
     var line = readLine();
-    if (!"half".equals(line)) {
+    if (!expected.equals(line)) {
       throw new IOException(name + " printed " + line + errors());
     }
   }
 
   @Override
   public JsonObject secondHalf() throws IOException {
-    input.write("\n");
-    input.flush();
+    if (!isQueue) {
+      goOn();
+    }
     return new JsonObject(readLine());
   }
 

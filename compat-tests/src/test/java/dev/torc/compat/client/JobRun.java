@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -16,6 +17,10 @@ import java.util.function.Consumer;
  * program has done the first half.
  */
 public final class JobRun {
+  private interface Step {
+    void take(UsualJob job) throws Exception;
+  }
+
   private JobRun() {}
 
   /**
@@ -34,12 +39,8 @@ public final class JobRun {
       try {
         programs.forEach(it -> jobs.add(start.apply(it, cluster)));
         afterStart.accept(cluster);
-        for (var half : threads.invokeAll(jobs.stream().map(job -> (Callable<Object>) () -> {
-          job.firstHalf();
-          return job;
-        }).toList())) {
-          half.get();
-        }
+        forEach(jobs, threads, UsualJob::firstHalf);
+        forEach(jobs, threads, UsualJob::prepareForDeath);
         cluster.kill(0);
         var ended = threads.invokeAll(jobs.stream().map(job -> (Callable<JsonObject>) job::secondHalf).toList());
         for (int i = 0; i < jobs.size(); i++) {
@@ -50,5 +51,14 @@ public final class JobRun {
       }
     }
     return results;
+  }
+
+  private static void forEach(List<UsualJob> jobs, ExecutorService threads, Step step) throws Exception {
+    for (var ended : threads.invokeAll(jobs.stream().map(job -> (Callable<Object>) () -> {
+      step.take(job);
+      return job;
+    }).toList())) {
+      ended.get();
+    }
   }
 }

@@ -1,0 +1,128 @@
+package dev.torc.compat.ordered;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.Torc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAccumulator;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/**
+ * Clients of two nodes send ordered commands while the third one fails. It executes the commands of some keys, and
+ * votes on all. No command may fail, wait for long, or be applied twice.
+ */
+@Tag("alone")
+@Tag("system")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class FailoverTest {
+  private static final long MOST_WAIT_MILLIS = 500;
+  private static final int VICTIM = 2;
+  private static final int CLIENTS = 6;
+  private static final int KEYS = 24;
+  /** The number of commands before the fault, during it, and after it. */
+  private static final int COMMANDS = 2_000;
+  /** The list shows each execution, also one whose reply was not used. */
+  private static final String SCRIPT = "redis.call('rpush', KEYS[2], ARGV[1]) return redis.call('incr', KEYS[1])";
+  private static Cluster cluster;
+
+  private final String prefix = Client.freshKey();
+  private final AtomicInteger sent = new AtomicInteger();
+  private final LongAccumulator longestMillis = new LongAccumulator(Math::max, 0);
+  private volatile boolean isStopped;
+
+  private record Reply(int id, long count) {}
+
+  @BeforeAll
+  static void start() {
+    cluster = Cluster.start("failover", 3);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  /** The node continues with old requests in its sockets, and with batches that others have decided. */
+  @Test
+  @Order(1)
+  void commandsGoOnWhileANodeIsSuspendedAndNoneIsAppliedTwice() {
+    assertGoOn(() -> Torc.signal("STOP", cluster.pid(VICTIM)), () -> Torc.signal("CONT", cluster.pid(VICTIM)));
+  }
+
+  @Test
+  @Order(2)
+  void commandsGoOnAfterANodeIsKilledAndNoneIsAppliedTwice() {
+    cluster.awaitAllUp();
+    assertGoOn(() -> cluster.kill(VICTIM), () -> {});
+  }
+
+  private void assertGoOn(Runnable fault, Runnable end) {
+    var race = new Race(List.of(cluster.port(0), cluster.port(1)));
+    Function<Client, List<Reply>> work = this::count;
+    var clients = CompletableFuture.supplyAsync(() -> race.run(Collections.nCopies(CLIENTS, work)));
+    long waitedMillis;
+    try {
+      awaitCommands(clients);
+      longestMillis.reset();
+      fault.run();
+      awaitCommands(clients);
+      waitedMillis = longestMillis.get();
+      end.run();
+      awaitCommands(clients);
+    } finally {
+      isStopped = true;
+    }
+    assertAppliedOnce(clients.join().stream().flatMap(List::stream).toList());
+    System.out.println("failover: the longest wait was " + waitedMillis + " ms");
+    assertThat(waitedMillis).as("the longest wait in ms").isLessThanOrEqualTo(MOST_WAIT_MILLIS);
+  }
+
+  private void awaitCommands(CompletableFuture<?> clients) {
+    int target = sent.get() + COMMANDS;
+    Eventually.that("the commands go on", Duration.ofSeconds(60), () -> sent.get() >= target || clients.isDone());
+  }
+
+  private List<Reply> count(Client client) {
+    var replies = new ArrayList<Reply>();
+    while (!isStopped) {
+      int id = sent.getAndIncrement();
+      long beginNanos = System.nanoTime();
+      replies.add(new Reply(id, client.number("EVAL", SCRIPT, 2, counter(id), log(id), id)));
+      longestMillis.accumulate((System.nanoTime() - beginNanos) / 1_000_000);
+    }
+    return replies;
+  }
+
+  /** Each command is in its list once, at the place that its reply names. */
+  private void assertAppliedOnce(List<Reply> replies) {
+    try (var client = Client.at(cluster.port(0))) {
+      var logs = IntStream.range(0, KEYS).mapToObj(key -> (List<?>) client.call("LRANGE", log(key), 0, -1)).toList();
+      assertThat(logs.stream().mapToInt(List::size).sum()).as("executions").isEqualTo(replies.size());
+      assertThat(replies).allMatch(
+          reply -> logs.get(reply.id % KEYS).get((int) reply.count - 1).equals(Integer.toString(reply.id)));
+    }
+  }
+
+  private String counter(int id) {
+    return prefix + ":count:" + id % KEYS;
+  }
+
+  private String log(int id) {
+    return prefix + ":log:" + id % KEYS;
+  }
+}

@@ -1,0 +1,68 @@
+package dev.torc.compat.ordered;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.environment.Requirement;
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Program;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * The tests of Redis 7.0 pass on three nodes, except for those in redis-suite/differences.txt. {@code -Dredis.units=} is
+ * a regular expression for the files of tests.
+ */
+@Tag("system")
+class RedisSuiteTest {
+  private static final Path SUITE = Path.of("redis-suite").toAbsolutePath();
+  private static Cluster cluster;
+
+  @BeforeAll
+  static void start() {
+    Program.assumeInstalled("tclsh", "tcl");
+    Requirement.check(Files.exists(SUITE.resolve("source/tests/test_helper.tcl")),
+        "no tests of Redis; fetch them (Debian: compat-tests/redis-suite/fetch)");
+    cluster = Cluster.start("redis-suite", 3, "request.timeout=20s");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (cluster != null) {
+      cluster.close();
+    }
+  }
+
+  static Stream<String> units() {
+    return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/zset", "type/list", "type/list-2",
+        "type/list-3", "sort", "scan", "multi", "scripting", "functions", "pubsub")
+        .filter(unit -> unit.matches(System.getProperty("redis.units", ".*")));
+  }
+
+  @ParameterizedTest
+  @MethodSource("units")
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void theTestsOfRedisPass(String unit) throws IOException {
+    var run = Program.run(SUITE.resolve("run").toString(), Integer.toString(cluster.port(0)), "unit/" + unit);
+    Files.writeString(cluster.data().resolve(unit.replace('/', '-') + ".log"), run.text());
+    var lines = run.lines();
+    System.out.printf("%s: %d passed, %d left out, %d test the insides of Redis%n", unit, count(lines, "[ok"),
+        count(lines, "[skip"), count(lines, "[ignore"));
+    assertThat(run.exit()).as(String.join("\n", lines.stream().filter(line -> !line.matches("\\[(ok|skip|ignore).*"))
+        .toList())).isZero();
+    assertThat(count(lines, "[ok")).isPositive();
+  }
+
+  private static long count(List<String> lines, String prefix) {
+    return lines.stream().filter(line -> line.startsWith(prefix)).count();
+  }
+}
