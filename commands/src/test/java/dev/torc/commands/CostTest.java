@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The elements that a command reads follow its answer, and not the size of the collection. */
@@ -22,7 +23,7 @@ class CostTest {
   @BeforeAll
   static void fill() {
     var model = new Model(KEYS);
-    List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD lex 0 m#", "RPUSH l i#", "RPUSH capped i#")
+    List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD ranked # m#", "ZADD lex 0 m#", "RPUSH l i#", "RPUSH capped i#")
         .forEach(line -> model.repeat(SIZE, line));
     model.execute("SADD few m10 m11 other");
   }
@@ -39,6 +40,22 @@ class CostTest {
     assertThat(touched).isBetween(1L, 60L);
   }
 
+  @ParameterizedTest
+  @CsvSource({"ZRANK ranked m4990, 4990", "ZREVRANK ranked m9, 4990", "ZRANK ranked m9, 9", "ZCOUNT ranked 2500 2509, 10",
+      "ZCOUNT ranked 10 4989, 4980", "ZCOUNT ranked -inf +inf, 5000", "ZCOUNT ranked 9 3, 0"})
+  void aRankOrCountWalksOnlyTheSmallerSide(String command, String answer) {
+    assertThat(new Model(counting()).ask(command)).isEqualTo(answer);
+    assertThat(touched).isLessThan(SIZE / 4);
+  }
+
+  @Test
+  void aCountInTheMiddleIsExact() {
+    var model = new Model(KEYS);
+    for (int width = 0; width < 4_000; width += 64) {
+      assertThat(model.ask("ZCOUNT ranked 777 (" + (777 + width))).isEqualTo(Integer.toString(width));
+    }
+  }
+
   @Test
   void aWholeCollectionIsCounted() {
     new Model(counting()).execute("ZRANGE lex 0 -1");
@@ -51,6 +68,7 @@ class CostTest {
         (proxy, method, arguments) -> {
           touched += method.getName().equals("inOrder") ? 1 + (long) arguments[3] : 1;
           var result = method.invoke(KEYS, arguments);
+          touched += method.getName().equals("countBetween") ? (int) result : 0;
           if (result instanceof Keyspace.Page<?> page) {
             touched += page.items().size();
           }

@@ -302,12 +302,7 @@ public final class Errors {
   }
 
   public static String keyTooLong(int sizeBytes, int maxBytes) {
-    return nameTooLong("key", sizeBytes, maxBytes);
-  }
-
-  /** @param what key, field or member */
-  public static String nameTooLong(String what, int sizeBytes, int maxBytes) {
-    return "ERR " + what + " of " + sizeBytes + " bytes is longer than the " + maxBytes + " allowed";
+    return "ERR key of " + sizeBytes + " bytes is longer than the " + maxBytes + " allowed";
   }
 
   private static String cut(Bytes word) {

@@ -28,6 +28,7 @@ public final class Replies {
   private static final LuaString FORMAT = LuaString.constant("format");
   private static final LuaString STRING = LuaString.constant("string");
   private static final RespValue TOO_DEEP = RespValue.error("ERR reached lua stack limit");
+  private static final char REPLACEMENT = 0xfffd;
   private static final int FORMAT_SIZE = 3;
   /** The objects of one item of a reply. */
   private static final long ITEM_BYTES = 48;
@@ -196,12 +197,24 @@ public final class Replies {
     return Bytes.of(LuaString.bytes(text.cText())).text();
   }
 
+  /** Whether decoding has replaced no byte. */
+  private static boolean isText(String decoded) {
+    return decoded.indexOf(REPLACEMENT) < 0;
+  }
+
+  /** @param line one char for each byte */
+  private static RespValue rawLine(char type, String line) {
+    return new RespValue.Encoded(Bytes.of(LuaString.bytes(type + line.replace('\r', ' ').replace('\n', ' ') + "\r\n")));
+  }
+
   private RespValue fromTable(LuaTable table, int depth) {
     if (table.get(BaseLibrary.ERROR_FIELD) instanceof LuaString text) {
-      return RespValue.error(withoutLineEnds(line(counted(text))));
+      var error = withoutLineEnds(line(counted(text)));
+      return isText(error) ? RespValue.error(error) : rawLine('-', withoutLineEnds(text.cText()));
     }
     if (table.get(OK) instanceof LuaString text) {
-      return RespValue.simple(line(counted(text)));
+      var status = line(counted(text));
+      return isText(status) ? RespValue.simple(status) : rawLine('+', text.cText());
     }
     if (table.get(DOUBLE) instanceof Double number) {
       return new RespValue.DoubleReply(number);

@@ -89,7 +89,7 @@ class KeyOrderModelTest {
         return;
       }
       int number = claims.size();
-      claims.add(order.claim(commands.get(number), false, () -> start(number)));
+      claims.add(order.claim(commands.get(number), false, false, asOrdered -> start(number)));
       order.submit(claims.get(number));
     }
 
@@ -141,7 +141,7 @@ class KeyOrderModelTest {
     private static boolean isSmallWrite(Command command) {
       var text = command.getClass().getSimpleName();
       boolean large = command.toString().contains("40000 bytes") || command.toString().contains("KeepTtl");
-      return text.equals("Del") && command.keys().size() == 1 || text.equals("Set") && !large;
+      return text.equals("Set") && !large;
     }
   }
 }

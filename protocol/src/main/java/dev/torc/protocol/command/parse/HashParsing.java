@@ -14,8 +14,6 @@ import java.util.List;
 
 /** The commands on hashes, except those about the expiry of fields: {@link FieldExpiryParsing}. */
 public final class HashParsing {
-  private static final String FIELD = "field";
-
   private HashParsing() {}
 
   public static Command set(List<Bytes> words) {
@@ -36,21 +34,21 @@ public final class HashParsing {
   static List<Field> pairs(List<Bytes> namesAndValues) {
     var fields = new ArrayList<Field>(namesAndValues.size() / 2);
     for (int i = 0; i < namesAndValues.size(); i += 2) {
-      fields.add(new Field(Words.name(FIELD, namesAndValues.get(i)), namesAndValues.get(i + 1)));
+      fields.add(new Field(namesAndValues.get(i), namesAndValues.get(i + 1)));
     }
     return List.copyOf(fields);
   }
 
   public static Command setNx(List<Bytes> words) {
-    return new HashCommand.SetNx(words.get(1), Words.name(FIELD, words.get(2)), words.get(3));
+    return new HashCommand.SetNx(words.get(1), words.get(2), words.get(3));
   }
 
   public static Command incrBy(List<Bytes> words) {
-    return new IncrBy(words.get(1), Words.name(FIELD, words.get(2)), Words.integer(words.get(3)));
+    return new IncrBy(words.get(1), words.get(2), Words.integer(words.get(3)));
   }
 
   public static Command incrByFloat(List<Bytes> words) {
-    return new IncrByFloat(words.get(1), Words.name(FIELD, words.get(2)), FloatText.parse(words.get(3)).orElseThrow(
+    return new IncrByFloat(words.get(1), words.get(2), FloatText.parse(words.get(3)).orElseThrow(
         () -> new RefusedException(FloatText.isInfinite(words.get(3)) ? Errors.INFINITE : Errors.NOT_A_FLOAT)));
   }
 

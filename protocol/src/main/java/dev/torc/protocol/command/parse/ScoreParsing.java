@@ -49,7 +49,7 @@ public final class ScoreParsing {
     }
     var members = new ArrayList<ScoredMember>(rest / 2);
     for (int i = first; i < words.size(); i += 2) {
-      members.add(new ScoredMember(Words.name("member", words.get(i + 1)), score(words.get(i))));
+      members.add(new ScoredMember(words.get(i + 1), score(words.get(i))));
     }
     return options.increments
         ? new IncrBy(words.get(1), members.getFirst().member(), members.getFirst().score(), rule)

@@ -12,7 +12,7 @@ public final class SetMemberParsing {
 
   public static Command add(List<Bytes> words) {
     return new SetCommand.Add(words.get(1),
-        words.stream().skip(2).map(member -> Words.name("member", member)).toList());
+        List.copyOf(words.subList(2, words.size())));
   }
 
   public static Command randomMember(List<Bytes> words) {

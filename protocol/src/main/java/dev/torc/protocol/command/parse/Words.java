@@ -16,16 +16,14 @@ import java.util.function.Supplier;
 public final class Words {
   /** The maximum size of a key in bytes, unless configured. */
   public static final int DEFAULT_MAX_KEY_BYTES = 1024;
-  /** The maximum size of a field or a member. */
-  public static final int MAX_NAME_BYTES = 64 * 1024;
 
   private Words() {}
 
-  static long integer(Bytes word) {
+  public static long integer(Bytes word) {
     return integer(word, Errors.NOT_AN_INTEGER);
   }
 
-  static long integer(Bytes word, String error) {
+  public static long integer(Bytes word, String error) {
     return Decimal.parse(word).orElseThrow(() -> new RefusedException(error));
   }
 
@@ -113,19 +111,7 @@ public final class Words {
     throw syntax();
   }
 
-  /**
-   * A field or a member that a command may create. A longer one cannot exist, so that reads need no check.
-   *
-   * @param what field or member
-   */
-  static Bytes name(String what, Bytes word) {
-    if (word.size() > MAX_NAME_BYTES) {
-      throw new RefusedException(Errors.nameTooLong(what, word.size(), MAX_NAME_BYTES));
-    }
-    return word;
-  }
-
-  static RefusedException syntax() {
+  public static RefusedException syntax() {
     return new RefusedException(Errors.SYNTAX);
   }
 

@@ -6,7 +6,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.parse.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,6 +13,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What holds for all commands on collections, with random words in the place of their arguments. */
 class CollectionSpecsTest {
@@ -65,13 +65,10 @@ class CollectionSpecsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"HSET k NAME 1,field", "HSETNX k NAME 1,field", "HINCRBY k NAME 1,field", "HINCRBYFLOAT k NAME 1,field",
-      "HSETEX k FIELDS 1 NAME 1,field", "SADD k a NAME,member", "ZADD k 1 NAME,member", "ZINCRBY k 1 NAME,member"})
-  void aNameOverTheLimitIsNeverCreated(String line, String what) {
-    var longest = "x".repeat(Words.MAX_NAME_BYTES);
-    assertThat(Parsed.of(line.replace("NAME", longest))).isNotInstanceOf(Command.Refused.class);
-    assertThat(Parsed.of(line.replace("NAME", longest + "x")))
-        .isEqualTo(new Command.Refused("ERR " + what + " of 65537 bytes is longer than the 65536 allowed"));
+  @ValueSource(strings = {"HSET k NAME 1", "HSETNX k NAME 1", "HINCRBY k NAME 1", "HINCRBYFLOAT k NAME 1",
+      "HSETEX k FIELDS 1 NAME 1", "SADD k a NAME", "ZADD k 1 NAME", "ZINCRBY k 1 NAME"})
+  void aFieldOrMemberMayBeAsLargeAsAValue(String line) {
+    assertThat(Parsed.of(line.replace("NAME", "x".repeat(1 << 20)))).isNotInstanceOf(Command.Refused.class);
   }
 
   private static List<Bytes> randomWords(CommandSpec spec, SplittableRandom random) {

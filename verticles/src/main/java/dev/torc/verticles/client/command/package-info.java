@@ -4,6 +4,6 @@
  *
  * <p>
  * Read first: {@link dev.torc.verticles.client.command.CommandRunner},
- * {@link dev.torc.verticles.client.command.DataCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
+ * {@link dev.torc.verticles.client.command.KeyCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
  */
 package dev.torc.verticles.client.command;

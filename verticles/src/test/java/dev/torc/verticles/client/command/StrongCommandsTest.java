@@ -2,18 +2,10 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
-import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.StrongCommand;
-import dev.torc.protocol.command.table.CommandParser;
-import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
-import dev.torc.verticles.client.connection.ConnectionTerms;
-import java.util.ArrayList;
 import java.util.Map;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,18 +28,6 @@ class StrongCommandsTest extends SharedNode {
         .containsExactly(":0", ":1", ":0", ":1024", "-ERR bit offset is not an integer or out of range",
             "-ERR bit offset is not an integer or out of range",
             "-ERR string exceeds maximum allowed size (proto-max-bulk-len)", "[:3, :3]");
-  }
-
-  @Test
-  void bitsAreNotWrittenBeforeAllMembersKnowTheChange() {
-    var replies = new ArrayList<RespValue>();
-    var command = (StrongCommand) new CommandParser().parse(
-        Stream.of("SETBIT", "k", "7", "1").map(Bytes::of).toList());
-    new StrongCommands(null, null, true, 1_024, () -> Format.FIRST).run(command, ConnectionTerms.fresh(1),
-        replies::add);
-    assertThat(replies)
-        .containsExactly(RespValue.error("ERR writes of SETBIT and BITFIELD need format 2 on all nodes, "
-            + "and a member has an older one; upgrade it first"));
   }
 
   @Test

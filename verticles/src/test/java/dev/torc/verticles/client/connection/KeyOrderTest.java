@@ -50,7 +50,7 @@ public class KeyOrderTest {
 
   @Test
   void smallWritesOfOneKeyDoNotWaitForEachOther() {
-    submit("SET a 1", "SET a 2", "DEL a", "UNLINK a", "SET a " + "v".repeat(32 * 1024));
+    submit("SET a 1", "SET a 2", "SET a 3 EX 9", "SET a 4", "SET a " + "v".repeat(32 * 1024));
     assertThat(started).hasSize(5);
   }
 
@@ -137,9 +137,59 @@ public class KeyOrderTest {
     assertThat(started).hasSize(100_001);
   }
 
+  @Test
+  void orderedCommandsStartTogetherAfterAllEarlierOnesAndHoldBackLaterOnes() {
+    submit("SET a 1", "INCR b", "INCR b", "GET c");
+    assertThat(started).containsExactly("SET a 1");
+
+    done(0);
+    assertThat(started).containsExactly("SET a 1", "INCR b", "INCR b");
+    done(1);
+    assertThat(started).hasSize(3);
+    done(2);
+    assertThat(started).endsWith("GET c");
+  }
+
+  @Test
+  void plainCommandsBetweenTwoOrderedOnesJoinThem() {
+    submit("INCR a", "SET b 1", "GET b", "INCR c", "GET d");
+
+    assertThat(started).containsExactly("INCR a", "SET b 1 joined", "GET b joined", "INCR c");
+  }
+
+  @Test
+  void aCommandThatMayNotJoinSeparatesOrderedOnes() {
+    submit("INCR a", "SET b 1", "KV.GET b", "INCR c");
+    assertThat(started).containsExactly("INCR a");
+
+    done(0);
+    done(1);
+    assertThat(started).containsExactly("INCR a", "SET b 1", "KV.GET b");
+    done(2);
+    assertThat(started).endsWith("INCR c");
+  }
+
+  @Test
+  void aKillDoesNotWaitForTheOrderedCommandsBeforeIt() {
+    submit("INCR a", "SCRIPT KILL", "INCR a");
+
+    assertThat(started).hasSize(3);
+  }
+
+  /** INCR stands for the ordered commands. */
   private void submit(String... lines) {
     for (var line : lines) {
-      var claim = order.claim(parse(line), false, () -> started.add(line));
+      var claim = order.claim(parse(line), line.startsWith("INCR"), false, new KeyOrder.Waiting() {
+        @Override
+        public void start(boolean asOrdered) {
+          started.add(asOrdered && !line.startsWith("INCR") ? line + " joined" : line);
+        }
+
+        @Override
+        public boolean mayJoin() {
+          return line.startsWith("GET") || line.startsWith("SET");
+        }
+      });
       claims.add(claim);
       order.submit(claim);
     }
@@ -147,7 +197,7 @@ public class KeyOrderTest {
 
   private void submitInstant(String line) {
     var claim = new KeyOrder.Claim[1];
-    claim[0] = order.claim(parse(line), false, () -> {
+    claim[0] = order.claim(parse(line), false, false, asOrdered -> {
       started.add(line);
       claim[0].done();
     });
