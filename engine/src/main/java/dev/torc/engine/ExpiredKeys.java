@@ -2,21 +2,24 @@ package dev.torc.engine;
 
 import dev.torc.cluster.notification.ExpiryWatch.Expired;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.ExpiryListener;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.ObjLongConsumer;
 
 /**
- * The keys that have expired, on their way from the shards to the node. The node wants them only while clients can get
- * notifications about them. Any thread may use it.
+ * The keys that have expired, on their way from the shards to the node. The node wants strings only while clients
+ * can get notifications about them. It always wants collections, because it must delete them. Any thread may use it.
  */
-public final class ExpiredKeys implements ObjLongConsumer<Key> {
+public final class ExpiredKeys implements ExpiryListener {
   /** The shards expire no further values while so many keys wait. */
   static final int MOST = 50_000;
+  private static final int MOST_OVERDUE = 10_000;
 
   private final ConcurrentLinkedQueue<Expired> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger();
+  private final ArrayBlockingQueue<Expired> overdue = new ArrayBlockingQueue<>(MOST_OVERDUE);
   private volatile boolean isWanted;
 
   public void want(boolean wanted) {
@@ -24,11 +27,11 @@ public final class ExpiredKeys implements ObjLongConsumer<Key> {
   }
 
   int room() {
-    return isWanted ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE;
+    return Math.min(overdue.remainingCapacity(), isWanted ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE);
   }
 
   @Override
-  public void accept(Key key, long atMillis) {
+  public void onCollapsed(Key key, long atMillis) {
     if (isWanted) {
       size.incrementAndGet();
       waiting.add(new Expired(key, atMillis));
@@ -41,5 +44,16 @@ public final class ExpiredKeys implements ObjLongConsumer<Key> {
       size.decrementAndGet();
     }
     return Optional.ofNullable(next);
+  }
+
+  /** If another shard has taken the last room, the key is reported again later. */
+  @Override
+  public void onOverdue(Key key, long atMillis) {
+    overdue.offer(new Expired(key, atMillis));
+  }
+
+  /** The next collection that a batch must look at. */
+  public Optional<Expired> nextOverdue() {
+    return Optional.ofNullable(overdue.poll());
   }
 }

@@ -205,6 +205,14 @@ public final class RocksEngine implements AutoCloseable {
     database.onRing(ring, self);
   }
 
+  /**
+   * Called with the lowest format of all members. From format 3 on, the database stores the summaries of collections. A
+   * release of format 2 cannot open it then.
+   */
+  public void onFormat(int format) {
+    database.onFormat(format);
+  }
+
   /** A reading above all HLC readings in earlier writes. All clocks of this node begin above it. */
   public long clockFloor() {
     return database.incarnation().clockFloor();

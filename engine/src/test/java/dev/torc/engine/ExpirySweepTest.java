@@ -3,13 +3,13 @@ package dev.torc.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
 class ExpirySweepTest {
@@ -28,13 +28,13 @@ class ExpirySweepTest {
     }
 
     @Override
-    public int sweepExpired(int limit, Moment now, ObjLongConsumer<Key> expired) {
+    public int sweepExpired(int limit, Moment now, ExpiryListener expired) {
       sweeps++;
       int looked = (int) Math.min(limit, left);
       left -= looked;
       looks += looked;
       for (int i = 0; i < looked; i++) {
-        expired.accept(Key.of(Bytes.of("k" + looks + i)), millis);
+        expired.onCollapsed(Key.of(Bytes.of("k" + looks + i)), millis);
       }
       millis += COST_MILLIS;
       return looked;

@@ -2,6 +2,7 @@ package dev.torc.engine;
 
 import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.change.OperationId;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.paxos.Envelope;
 import dev.torc.cluster.paxos.Epoch;
@@ -73,7 +74,9 @@ public final class Scratch {
   }
 
   public static Database database(Path directory, String bootId) {
-    return Database.open(config(directory), host(bootId, 1));
+    var database = Database.open(config(directory), host(bootId, 1));
+    database.onFormat(Format.CURRENT);
+    return database;
   }
 
   public static RocksReplicaStore store(Database database, long seed) {

@@ -256,6 +256,9 @@ final class LoopVerticle extends VerticleBase {
       node.engine().onReplicaCounts(ReplicaCounts.of(policies));
       node.engine().expired().want(policies.events().sends(KeyEvent.Kind.EXPIRED.letter()));
     }
+    if (!ring.isEmpty()) {
+      node.engine().onFormat(view.format());
+    }
     shell.onFormat(view.format());
     shell.onClock(view.trustsClock());
     links.onView(view);

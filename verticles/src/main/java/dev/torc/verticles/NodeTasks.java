@@ -8,6 +8,7 @@ import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.notification.ExpiryWatch;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.reaping.Baselines;
+import dev.torc.cluster.reaping.CollectionExpiry;
 import dev.torc.cluster.reaping.ElementSweep;
 import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.reaping.ReapingConfig;
@@ -19,6 +20,7 @@ import dev.torc.cluster.topology.MoveWatch;
 import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import java.util.List;
 import java.util.Optional;
@@ -45,7 +47,7 @@ final class NodeTasks {
 
   private NodeTasks() {}
 
-  static List<BackgroundTask> of(NodeState node) {
+  static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter) {
     var settings = node.config().antiEntropy();
     var config = new AntiEntropyConfig(settings.intervalMillis(), REQUEST_MILLIS, settings.maxBytesPerSecond());
     var catchUp = catchUp(node);
@@ -55,6 +57,8 @@ final class NodeTasks {
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> replicas(node), NOTICE_MILLIS, node.shared()::onProgress),
         new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()), new ElementSweep(),
+        new CollectionExpiry(node.engine().expired()::nextOverdue, interpreter::finding, interpreter::onFound,
+            replicasOf(node)),
         new ExpiryWatch(node.engine().expired()::next, node.notifications()::nextExpired, replicasOf(node),
             node.notifications()::send),
         new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES, READ_BYTES_PER_SECOND));

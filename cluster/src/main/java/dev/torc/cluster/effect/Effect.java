@@ -35,8 +35,12 @@ public sealed interface Effect {
   /** The outcome of a client's request. */
   record Reply(long request, Outcome outcome) implements Effect {}
 
-  /** A request for this node's coordinator, as from a client. Its outcome is not needed. */
-  record Begin(Request request) implements Effect {}
+  /** A request for this node's coordinator, as from a client. The ticket names it when it has ended. */
+  record Begin(Request request, long ticket) implements Effect {
+    public Begin(Request request) {
+      this(request, Store.UNANSWERED);
+    }
+  }
 
   /**
    * Changes of a key that contain programs. What they have done comes back with the same two numbers.

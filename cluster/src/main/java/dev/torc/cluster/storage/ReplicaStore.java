@@ -1,9 +1,7 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
-import java.util.function.ObjLongConsumer;
 
 /**
  * One shard of a replica's storage. It serves its own slots and is called by one thread.
@@ -33,11 +31,10 @@ public interface ReplicaStore {
   List<StoreAnswer> perform(List<StoreStep> steps, Moment now);
 
   /**
-   * Replaces up to {@code limit} expired values by tombstones. Returns how many values it looked at.
-   *
-   * @param expired receives each key whose latest value has expired, with the time of its expiry
+   * Replaces up to {@code limit} expired strings by tombstones, and reports expired collections and fields. From format
+   * 3 on it also drops elements that a deletion of their key has removed. Returns how many values it looked at.
    */
-  int sweepExpired(int limit, Moment now, ObjLongConsumer<Key> expired);
+  int sweepExpired(int limit, Moment now, ExpiryListener listener);
 
   default int sweepExpired(int limit, Moment now) {
     return sweepExpired(limit, now, (key, atMillis) -> {});

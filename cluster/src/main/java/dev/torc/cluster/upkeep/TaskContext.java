@@ -2,11 +2,13 @@ package dev.torc.cluster.upkeep;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /** What a task sees and does while one event is handled. It must not be kept longer. */
@@ -37,6 +39,9 @@ public interface TaskContext {
 
   /** Starts an operation on this node's coordinator. Its outcome is ignored. */
   void begin(Request request);
+
+  /** As {@link #begin(Request)}. The handler gets the outcome, at the latest after the timeout of the request. */
+  void begin(Request request, BiConsumer<Outcome, TaskContext> then);
 
   void announce(Effect.Event event);
 }

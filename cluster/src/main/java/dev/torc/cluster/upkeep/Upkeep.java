@@ -3,6 +3,7 @@ package dev.torc.cluster.upkeep;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,6 +42,7 @@ public final class Upkeep {
   private final RandomGenerator random;
   private final List<BackgroundTask> tasks;
   private final TreeMap<Long, OpenRequest> openRequests = new TreeMap<>();
+  private final TreeMap<Long, BiConsumer<Outcome, TaskContext>> begun = new TreeMap<>();
   private final DeadlineQueue deadlines = new DeadlineQueue();
   private final TreeSet<NodeId> live = new TreeSet<>();
   private Ring ring = Ring.empty();
@@ -134,6 +137,16 @@ public final class Upkeep {
     return event.bundled();
   }
 
+  /** The request of an {@link Effect.Begin} has ended. */
+  public List<Effect> onOutcome(long ticket, Outcome outcome, Moment now) {
+    var event = new Event(now);
+    var then = begun.remove(ticket);
+    if (then != null) {
+      then.accept(outcome, event);
+    }
+    return event.bundled();
+  }
+
   /** The request was dropped before it left this node. */
   public List<Effect> onUndelivered(long id, Moment now) {
     var event = new Event(now);
@@ -214,6 +227,13 @@ public final class Upkeep {
     @Override
     public void begin(Request request) {
       effects.add(new Effect.Begin(request));
+    }
+
+    @Override
+    public void begin(Request request, BiConsumer<Outcome, TaskContext> then) {
+      long id = nextId++;
+      begun.put(id, then);
+      effects.add(new Effect.Begin(request, id));
     }
 
     @Override

@@ -459,6 +459,18 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    * expired.
    */
   public StoredRecord collapseExpired(long wallMillis) {
+    return collapseExpired(wallMillis, true);
+  }
+
+  /**
+   * As {@link #collapseExpired(long)}, but a collection stays. Its tombstone would delete the elements for good, also
+   * if another replica has got a later expiry.
+   */
+  public StoredRecord collapseExpiredStrings(long wallMillis) {
+    return collapseExpired(wallMillis, false);
+  }
+
+  private StoredRecord collapseExpired(long wallMillis, boolean withCollections) {
     if (siblings.size() == 1 && !siblings.getFirst().content().isExpired(wallMillis)) {
       return this;
     }
@@ -468,7 +480,8 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     for (var sibling : siblings) {
       boolean expired = counted != null && !sibling.content().isCollection()
           ? counted.isExpired(sibling)
-          : !sibling.content().isTombstone() && hasExpired(sibling.content(), wallMillis);
+          : !sibling.content().isTombstone() && (withCollections || !sibling.content().isCollection())
+              && hasExpired(sibling.content(), wallMillis);
       any |= expired;
       collapsed.add(expired ? sibling.with(sibling.content().collapsed(version)) : sibling);
     }
@@ -508,6 +521,30 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return content.isTombstone() || !content.isExpired(wallMillis)
         ? OptionalLong.empty()
         : OptionalLong.of(content.expiresAtMillis());
+  }
+
+  /** When the collection that this root shows expired; empty if it shows none that has. */
+  public OptionalLong collectionExpiredAt(long wallMillis) {
+    var content = shown().map(Sibling::content).orElse(Content.TOMBSTONE);
+    return content.isCollection() && !content.isTombstone() && content.isExpired(wallMillis)
+        ? OptionalLong.of(content.expiresAtMillis())
+        : OptionalLong.empty();
+  }
+
+  /** When a value of this element expired that the root has not deleted; empty if none has. */
+  public OptionalLong fieldExpiredAt(StoredRecord root, long wallMillis) {
+    var deleted = root.deleted(0);
+    return siblings.stream()
+        .filter(it -> !it.content().isTombstone() && it.content().isExpired(wallMillis) && !deleted.covers(it.dot()))
+        .mapToLong(it -> it.content().expiresAtMillis()).min();
+  }
+
+  /**
+   * Whether a store may drop this element without a tombstone. The root says all that the tombstone would, and is reaped
+   * only when no replica has an element left. A record without a value is left to the reaper, on all replicas alike.
+   */
+  public boolean isDroppedBy(StoredRecord root) {
+    return siblings.stream().anyMatch(it -> !it.content().isTombstone()) && root.deletedForGood().covers(version);
   }
 
   /** What this replica has seen up to the HLC, and which of these writes nothing has superseded. */

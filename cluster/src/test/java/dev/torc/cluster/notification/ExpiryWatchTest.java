@@ -3,6 +3,7 @@ package dev.torc.cluster.notification;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.notification.ExpiryWatch.Expired;
 import dev.torc.cluster.ring.Key;
@@ -24,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.function.BiConsumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -105,6 +107,11 @@ class ExpiryWatchTest {
       then.on(isAlone && !node.equals(id)
           ? new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "no answer")
           : nodes.get((int) node.value()).perform(step), this);
+    }
+
+    @Override
+    public void begin(Request request, BiConsumer<Outcome, TaskContext> then) {
+      begin(request);
     }
 
     @Override

@@ -220,10 +220,11 @@ public abstract class ElementContract extends DatabaseContract {
   @Test
   void theDeletionOfAKeyStaysUntilItsElementsAreGone() {
     var store = store();
-    one(store, set("h", "a"));
+    var written = ((Stored) one(store, set("h", "a"))).record();
     one(store, wipe("h"));
     one(store, put("h", "a string"));
     one(store, wipe("h"));
+    one(store, new StoreStep.Merge(key("h"), written));
     var gone = held(store, "h");
     assertThat(one(store, new ReapStep.Reap(key("h"), gone, Ballot.NONE))).isEqualTo(new ReapAnswer.Reaped(false));
     var element = key("h").element(id("a"));

@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
@@ -19,7 +20,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -41,6 +41,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private final MemorySlots slots = new MemorySlots();
   private final RecentElements recent = new RecentElements();
   private long era = FIRST_ERA;
+  private int format = Format.SECOND;
   private final HybridClock clock;
   private final RandomGenerator actorIds;
   private Moment now = new Moment(0, 0);
@@ -58,6 +59,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   public void onRing(Ring newRing, NodeId itself) {
     ring = newRing;
     onOwners(newRing, itself);
+  }
+
+  /** From format 3 on, the sweep drops elements that a deletion of their key has removed. */
+  public void onFormat(int ofCluster) {
+    format = ofCluster;
   }
 
   /** The store counts records of slots that this ring gives to others. */
@@ -227,17 +233,34 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   @Override
-  public int sweepExpired(int limit, Moment at, ObjLongConsumer<Key> expired) {
+  public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
     int looked = 0;
-    for (var entry : records.entrySet()) {
-      var collapsed = entry.getValue().collapseExpired(at.wallMillis());
-      if (collapsed != entry.getValue() && looked < limit) {
-        entry.getValue().expiredAt(at.wallMillis()).ifPresent(due -> expired.accept(entry.getKey(), due));
-        entry.setValue(collapsed);
-        looked++;
-      }
+    for (var key : List.copyOf(records.keySet())) {
+      looked += looked < limit && sweep(key, at.wallMillis(), listener) ? 1 : 0;
     }
     return looked;
+  }
+
+  /** Returns whether the record has changed. */
+  private boolean sweep(Key key, long wallMillis, ExpiryListener listener) {
+    var record = held(key);
+    if (key.isElement()) {
+      var root = held(key.collection());
+      record.fieldExpiredAt(root, wallMillis).ifPresent(due -> listener.onOverdue(key.collection(), due));
+      boolean drops = format >= Format.CURRENT && record.isDroppedBy(root);
+      if (drops) {
+        trees.onChanged(key, new ReapStep.Release(key, record), record, StoredRecord.EMPTY);
+        records.remove(key);
+      }
+      return drops;
+    }
+    var collapsed = record.collapseExpiredStrings(wallMillis);
+    if (collapsed != record) {
+      record.expiredAt(wallMillis).ifPresent(due -> listener.onCollapsed(key, due));
+      records.put(key, collapsed);
+    }
+    collapsed.collectionExpiredAt(wallMillis).ifPresent(due -> listener.onOverdue(key, due));
+    return collapsed != record;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StoreAnswer.HeldRange;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
@@ -71,6 +72,7 @@ public abstract class RangeContract extends ElementContract {
       var random = new SplittableRandom(seed);
       var writers = List.of(replica(1), replica(2));
       var reference = replica(3);
+      reference.onFormat(Format.CURRENT);
       var board = key("board" + seed);
       var type = random.nextBoolean() ? ValueType.SORTED_SET : ValueType.LIST;
       var late = new ArrayList<StoreStep>();
@@ -81,6 +83,7 @@ public abstract class RangeContract extends ElementContract {
           var step = late.remove(random.nextInt(late.size()));
           one(store, step);
           one(reference, step);
+          List.of(store, reference).forEach(each -> each.sweepExpired(1_000, NOW.plus(2_000)));
         }
         var range = range(type, random);
         var expected = survey(reference, board, range);

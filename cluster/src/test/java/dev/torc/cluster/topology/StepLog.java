@@ -1,6 +1,7 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
@@ -79,6 +81,11 @@ final class StepLog implements TaskContext {
   @Override
   public void ask(NodeId node, StoreStep step, long timeoutMillis, AnswerHandler then) {
     asked.add(new Asked(node, step, then));
+  }
+
+  @Override
+  public void begin(Request request, BiConsumer<Outcome, TaskContext> then) {
+    begin(request);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.torc.engine.database;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.Strays;
@@ -56,6 +57,7 @@ public final class Database implements AutoCloseable {
   private final Reclaiming reclaiming = new Reclaiming(this);
   private boolean isFailedByReading;
   private volatile int opening;
+  private volatile int format;
   private volatile Ring ring = Ring.empty();
   private volatile NodeId self = new NodeId(0);
   private volatile long usedBytes;
@@ -97,6 +99,16 @@ public final class Database implements AutoCloseable {
     self = itself;
     ring = newRing;
     book().onRing(newRing);
+  }
+
+  /** @param ofCluster the lowest format of all members */
+  public void onFormat(int ofCluster) {
+    format = ofCluster;
+  }
+
+  /** Whether every member has this release's format, so that the database may get what an earlier one cannot read. */
+  public boolean mayUpgrade() {
+    return format >= Format.CURRENT && refusalOfAll() == null;
   }
 
   /** Of how many slots this node holds records without owning them. */

@@ -1,8 +1,9 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.Summary;
 import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -11,98 +12,143 @@ import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
 
 /**
- * How many elements of one type a collection has, and the sum by which replicas compare them ({@link Survey}). For an
- * ordered collection also the places of its first and its last element.
+ * What a store knows of the elements of one type under one key: their {@link Summary}, the sum of a {@link Survey}, and
+ * where the live ones are. A small collection has the orders of all its live elements here, and needs no entries in the
+ * {@link OrderIndex}. A large sorted set or list has the bounds of its orders.
+ *
+ * <p>
+ * The count names the deletions under which it was made. So a write of the root does not touch it, and the next use
+ * adjusts it ({@link #follow}).
  *
  * <p>
  * Elements are counted in the order of their places. Meanwhile, a change of an element that is not counted yet is left
  * to the counting.
  */
 final class CollectionCount {
+  /** So many orders are stored with the count. Each write of an element writes all of them. */
+  static final int MOST_STORED = 32;
+  private static final int MOST_STORED_BYTES = 1 << 10;
+  /** So many orders are kept in memory. */
+  private static final int MOST_LISTED = 256;
+  private static final int MOST_LISTED_BYTES = 16 << 10;
+  /** A longer bound is rounded outwards. */
+  private static final int BOUND_BYTES = 128;
+  /** The bounds are read again after so many elements have left. */
+  private static final int MOST_LEFT = 512;
+  private static final int OBJECT_BYTES = 500;
+  private static final int ORDER_OBJECT_BYTES = 40;
+  private static final int INDEXED = 1;
+  private static final int HAS_BOUNDS = 2;
+  private static final int HAS_ORDERS = 4;
+
   private final Key collection;
   private final ValueType type;
   /** What deletions of the whole key have removed. */
   private VersionVector deleted;
-  /** Covers all elements that were counted. */
+  /** Covers all elements that were counted since the last such deletion. */
   private VersionVector seen = VersionVector.EMPTY;
-  private int countedTo = -1;
+  private int countedTo;
+  /** Of all elements, tombstones included. */
+  private long records;
+  /** The siblings that are no tombstones, also those that readers do not see. */
+  private long values;
   private long count;
+  private long checksum;
+  private long nextExpiryMillis = Summary.NO_EXPIRY;
   private long sum;
-  /** No element exists before this order; null if none exists at all. */
+  /** Whether changes of elements are written to the index. Otherwise it has no entry of them. */
+  private boolean isIndexed;
+  /** No live element is before this order; null if there is none. */
   private Bytes first;
-  /** No element exists behind this order. */
-  private Bytes last;
+  /** No live element is at this order or behind it. */
+  private Bytes end;
+  /** How many orders were removed since the bounds were read. */
+  private long left;
+  private boolean isExpiryLoose;
+  /** Of the live elements, ascending; null if they are not known. */
+  private List<Bytes> orders = new ArrayList<>();
+  private long orderBytes;
+  /** The memory for which the cache has accounted. */
+  long cachedBytes;
 
-  CollectionCount(Key collection, ValueType type, VersionVector deleted) {
+  /** @param isEmpty whether the store is known to have no such element; otherwise they must be counted */
+  CollectionCount(Key collection, ValueType type, boolean isEmpty) {
     this.collection = collection;
     this.type = type;
-    this.deleted = deleted;
+    this.deleted = VersionVector.EMPTY;
+    this.countedTo = isEmpty ? Key.LAST_PLACE : -1;
+    this.isIndexed = !isEmpty;
   }
 
-  CollectionCount copy() {
-    var copy = new CollectionCount(collection, type, deleted);
-    copy.seen = seen;
-    copy.countedTo = countedTo;
-    copy.count = count;
-    copy.sum = sum;
-    copy.first = first;
-    copy.last = last;
-    return copy;
-  }
-
-  /** A complete count, for {@link #decode}. */
   byte[] encode() {
-    var out = new ByteWriter(128).key(collection).u8(type.ordinal());
+    boolean hasOrders = orders != null && (!isIndexed || isSmall(count, orderBytes));
+    boolean hasBounds = first != null && !hasOrders;
+    var out = new ByteWriter(160 + (hasOrders ? (int) (orderBytes + count) : 0))
+        .u8((isIndexed ? INDEXED : 0) | (hasBounds ? HAS_BOUNDS : 0) | (hasOrders ? HAS_ORDERS : 0));
     RecordCodec.writeVersion(deleted, out);
     RecordCodec.writeVersion(seen, out);
-    out.varint(count).i64(sum).bool(first != null);
-    if (first != null) {
-      out.bytes(first).bytes(last);
+    out.varint(Key.LAST_PLACE - countedTo).varint(records).varint(values).varint(count).i64(checksum).i64(sum)
+        .varint(nextExpiryMillis == Summary.NO_EXPIRY ? 0 : nextExpiryMillis).varint(orderBytes).varint(left);
+    if (hasBounds) {
+      out.bytes(first).bytes(end);
+    }
+    if (hasOrders) {
+      orders.forEach(out::bytes);
     }
     return out.toArray();
   }
 
-  static CollectionCount decode(byte[] encoded) {
+  static CollectionCount decode(Key collection, ValueType type, byte[] encoded) {
     var in = new ByteReader(encoded);
-    var key = in.key();
-    var type = in.oneOf(ValueType.values());
-    var read = new CollectionCount(key, type, RecordCodec.readVersion(in));
+    var read = new CollectionCount(collection, type, true);
+    int flags = in.u8();
+    read.isIndexed = (flags & INDEXED) != 0;
+    read.deleted = RecordCodec.readVersion(in);
     read.seen = RecordCodec.readVersion(in);
-    read.countedTo = Key.LAST_PLACE;
+    read.countedTo = Key.LAST_PLACE - in.intVarint();
+    read.records = in.varint();
+    read.values = in.varint();
     read.count = in.varint();
+    read.checksum = in.i64();
     read.sum = in.i64();
-    if (in.bool()) {
+    long expiry = in.varint();
+    read.nextExpiryMillis = expiry == 0 ? Summary.NO_EXPIRY : expiry;
+    read.orderBytes = in.varint();
+    read.left = in.varint();
+    if ((flags & HAS_BOUNDS) != 0) {
       read.first = in.bytes();
-      read.last = in.bytes();
+      read.end = in.bytes();
+    }
+    read.orders = (flags & HAS_ORDERS) != 0 ? read.orders : null;
+    while (read.orders != null && read.orders.size() < read.count) {
+      read.orders.add(in.bytes());
+      read.reach(read.orders.getLast());
     }
     in.end();
     return read;
-  }
-
-  boolean isOf(Key key) {
-    return collection.equals(key);
-  }
-
-  boolean isOf(Key key, ValueType ofType, VersionVector withDeleted) {
-    return collection.equals(key) && type == ofType && deleted.equals(withDeleted);
   }
 
   Key collection() {
     return collection;
   }
 
-  int nextPlace() {
-    return countedTo + 1;
+  ValueType type() {
+    return type;
   }
 
-  /** All elements up to this place were counted. */
-  void onCounted(int place) {
-    countedTo = place;
+  VersionVector deleted() {
+    return deleted;
   }
 
-  boolean isComplete() { return countedTo == Key.LAST_PLACE; }
+  Summary summary() {
+    return count == 0 ? Summary.NONE : new Summary(count, checksum, nextExpiryMillis);
+  }
 
   long count() {
     return count;
@@ -112,70 +158,226 @@ final class CollectionCount {
     return sum;
   }
 
+  int nextPlace() {
+    return countedTo + 1;
+  }
+
+  boolean isComplete() { return countedTo == Key.LAST_PLACE; }
+
+  /** Whether the store has no record of such an element. */
+  boolean isEmpty() { return isComplete() && records == 0; }
+
+  /** Whether every record is a tombstone. */
+  boolean hasNoValue() {
+    return isComplete() && values == 0;
+  }
+
+  /** Whether each value is the only one of a live element. Then each entry of the index stands for such an element. */
+  boolean isAllLive() { return isComplete() && values == count; }
+
+  /** Whether most records are those of live elements. */
+  boolean isDense() { return records < 2 * count; }
+
+  boolean isIndexed() { return isIndexed; }
+
+  /** The orders of all live elements, ascending; null if they are not known. */
+  List<Bytes> orders() {
+    return isComplete() ? orders : null;
+  }
+
+  /** Whether the orders are not known, and so few that they are worth reading. */
+  boolean wantsOrders() {
+    return orders == null && isAllLive() && 2 * count <= MOST_LISTED && 2 * orderBytes <= MOST_LISTED_BYTES;
+  }
+
   Bytes first() {
     return first;
   }
 
-  Bytes last() {
-    return last;
+  Bytes end() {
+    return end;
   }
 
-  /** A read has found that no element exists before this order. */
-  void onFirst(Bytes order) {
-    first = order;
+  /** Whether a read from an end may have to pass many deleted entries of the index. */
+  boolean hasLooseBounds() {
+    return isComplete() && left >= MOST_LEFT;
   }
 
-  /** A read has found that no element exists behind this order. */
-  void onLast(Bytes order) {
-    last = order;
+  /** Whether the field with the next expiry has changed. */
+  boolean hasLooseExpiry() {
+    return isComplete() && isExpiryLoose;
   }
 
-  /** The record of an element has changed. */
-  void onElement(Key element, StoredRecord before, StoredRecord now) {
-    if (element.place() <= countedTo && element.isElementOf(collection)) {
-      add(element, before, -1);
-      add(element, now, 1);
-    }
+  long memoryBytes() {
+    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count);
   }
 
-  /** Adds an element, or takes it out. */
-  void add(Key element, StoredRecord record, int times) {
-    var id = element.elementId();
-    if (id.at(0) != type.ordinal() || record.isEmpty()) {
+  /**
+   * Whether the count stays right under these deletions without a look at the elements. That is so if they remove no
+   * further element, or all of them.
+   */
+  boolean canFollow(VersionVector now) {
+    return now.equals(deleted) || records == 0 || now.covers(seen) && now.covers(deleted);
+  }
+
+  /** Goes on under these deletions. If it cannot follow them, all elements are counted again. */
+  void follow(VersionVector now) {
+    if (now.equals(deleted)) {
       return;
     }
-    sum ^= Survey.hash(element, record, deleted);
-    var live = new Element(id, record).live(deleted, 0);
-    if (live.isPresent()) {
-      count += times;
+    if (!canFollow(now)) {
+      countedTo = -1;
+      records = 0;
+      values = 0;
     }
-    if (times > 0) {
-      seen = seen.merge(record.version());
-      live.ifPresent(value -> reach(Element.order(type, Element.name(id), value.content().value())));
+    deleted = now;
+    seen = VersionVector.EMPTY;
+    sum = 0;
+    onNoneLive();
+  }
+
+  /** All elements up to this place were counted. */
+  void onCounted(int place) {
+    countedTo = place;
+  }
+
+  /** Whether an element can get this record while the collection has no index. */
+  boolean fitsWithoutIndex(Bytes id, StoredRecord before, StoredRecord now) {
+    int added = values(now);
+    if (added == 0) {
+      return true;
     }
+    var live = new Element(id, now).live(deleted, 0);
+    return added == 1 && live.isPresent() && live.get().content().expiresAtMillis() == Content.NEVER
+        && (Summary.term(id, before, deleted) != 0 || isSmall(count + 1, orderBytes + id.size()));
+  }
+
+  void onIndexed() {
+    isIndexed = true;
+  }
+
+  /** The elements of a commit are written. An index without entries is not kept up. */
+  void onWritten() {
+    isIndexed &= !hasNoValue();
+  }
+
+  /** A read has found all orders. */
+  void onOrders(List<Bytes> all) {
+    orders = all.size() == count ? all : null;
+  }
+
+  /** A read has found that no live element is before this order. */
+  void onFirst(Bytes order) {
+    first = floor(order);
+  }
+
+  /** A read has found that no live element is at this order or behind it. */
+  void onEnd(Bytes order) {
+    end = ceiling(order);
+  }
+
+  void onBoundsRead() {
+    left = 0;
+  }
+
+  /** A read has found that no field expires earlier. */
+  void onNextExpiry(long atMillis) {
+    nextExpiryMillis = atMillis;
+    isExpiryLoose = false;
+  }
+
+  /** The record of an element has changed, or is counted for the first time. */
+  void change(Key element, Bytes id, StoredRecord before, StoredRecord now) {
+    records += (now.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
+    values += values(now) - values(before);
+    sum ^= Survey.hash(element, before, deleted) ^ Survey.hash(element, now, deleted);
+    seen = seen.merge(now.version());
+    checksum ^= Summary.term(id, before, deleted) ^ Summary.term(id, now, deleted);
+    long expiryBefore = Summary.expiry(before, deleted);
+    long expiry = Summary.expiry(now, deleted);
+    isExpiryLoose |= expiryBefore == nextExpiryMillis && expiry > expiryBefore;
+    nextExpiryMillis = Math.min(nextExpiryMillis, expiry);
+    var orderBefore = order(id, before);
+    var order = order(id, now);
+    if (order != null && !order.equals(orderBefore)) {
+      add(order);
+    }
+    if (orderBefore != null && !orderBefore.equals(order)) {
+      remove(orderBefore);
+    }
+  }
+
+  private void add(Bytes order) {
+    count++;
+    orderBytes += order.size();
+    reach(order);
+    if (count > MOST_LISTED || orderBytes > MOST_LISTED_BYTES) {
+      orders = null;
+    } else if (orders != null) {
+      orders.add(-Collections.binarySearch(orders, order) - 1, order);
+    }
+  }
+
+  private void remove(Bytes order) {
+    count--;
+    orderBytes -= order.size();
+    left += isIndexed ? 1 : 0;
+    int at = orders == null ? -1 : Collections.binarySearch(orders, order);
+    if (count == 0) {
+      onNoneLive();
+    } else if (at >= 0) {
+      orders.remove(at);
+    }
+  }
+
+  private void onNoneLive() {
+    count = 0;
+    checksum = 0;
+    onNextExpiry(Summary.NO_EXPIRY);
+    first = null;
+    end = null;
+    left = 0;
+    orders = new ArrayList<>();
+    orderBytes = 0;
   }
 
   private void reach(Bytes order) {
-    if (Selected.Range.isOrdered(type)) {
-      first = first == null || order.compareTo(first) < 0 ? order : first;
-      last = last == null || order.compareTo(last) > 0 ? order : last;
-    }
+    first = first == null || order.compareTo(first) < 0 ? floor(order) : first;
+    end = end == null || order.compareTo(end) >= 0 ? ceiling(Survey.behind(order)) : end;
   }
 
-  /** The record of the key has changed. If a deletion has removed only some elements, the rest is counted again. */
-  void onKey(StoredRecord now) {
-    var nowDeleted = now.deleted(0);
-    if (nowDeleted.equals(deleted)) {
-      return;
+  /** Null if the element is not live. */
+  private Bytes order(Bytes id, StoredRecord record) {
+    var live = new Element(id, record).live(deleted, 0);
+    return live.isEmpty() ? null : OrderIndex.order(type, id, live.get().content());
+  }
+
+  private static int values(StoredRecord record) {
+    int values = 0;
+    for (int i = 0; i < record.siblings().size(); i++) {
+      values += record.siblings().get(i).content().isTombstone() ? 0 : 1;
     }
-    deleted = nowDeleted;
-    count = 0;
-    sum = 0;
-    first = null;
-    last = null;
-    if (!deleted.covers(seen)) {
-      seen = VersionVector.EMPTY;
-      countedTo = -1;
+    return values;
+  }
+
+  private static boolean isSmall(long elements, long bytes) {
+    return elements <= MOST_STORED && bytes <= MOST_STORED_BYTES;
+  }
+
+  private static Bytes floor(Bytes order) {
+    return order.size() <= BOUND_BYTES ? order : order.slice(0, BOUND_BYTES);
+  }
+
+  private static Bytes ceiling(Bytes order) {
+    int size = BOUND_BYTES;
+    while (order.size() > BOUND_BYTES && size > 0 && order.at(size - 1) == (byte) 0xff) {
+      size--;
     }
+    if (order.size() <= BOUND_BYTES || size == 0) {
+      return order;
+    }
+    var above = Arrays.copyOf(order.array(), size);
+    above[size - 1]++;
+    return Bytes.of(above);
   }
 }

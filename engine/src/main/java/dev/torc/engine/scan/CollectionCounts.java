@@ -2,186 +2,122 @@ package dev.torc.engine.scan;
 
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.RecentElements;
+import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.MalformedException;
-import dev.torc.engine.table.MetaKey;
+import dev.torc.engine.database.Database;
+import dev.torc.engine.table.OrderKey;
+import dev.torc.engine.table.Summarized;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * The number of elements of the collections that were used last, in memory. A collection is counted once, in parts.
- * Afterwards each change of an element updates its {@link CollectionCount}.
+ * The {@link CollectionCount}s of a shard. Each has a row in {@link Table#SUMMARIES}, which is written in the same
+ * commit as the elements. Those that were used last are in memory.
  *
  * <p>
- * Small collections are counted again after a start. The count of a large one is on disk too. It is written in the same
- * commit as the elements, so it always matches them. While clients write many elements to a collection, its count
- * begins before a client asks for it.
+ * While the cluster has a node of format 2, this node may go back to that release, which would leave the rows stale.
+ * So until then the counts are only in memory, and only sorted sets and lists have an index. The table exists from the
+ * moment at which the cluster has format 3. Collections from before are counted at their first use, a limited number of
+ * elements at a time, and by {@link Summarizing}.
  */
 public final class CollectionCounts {
-  private static final int KEPT = 10_000;
-  /** A smaller collection is counted for one answer. */
-  private static final int LEAST_STORED = ElementScan.LOOKS;
-  /** Of so many changes of elements without a complete count, one has its collection counted. */
-  private static final int CHANGES_FOR_COUNT = 1_000;
-  private static final byte[] PREFIX = MetaKey.SIZE.bytes();
+  /** How many elements are counted before a write. A {@link Visit} counts the rest. */
+  static final int LOOKS_BESIDE_WRITE = 200;
+  private static final int PART_OF_HOT_RECORDS = 4;
+  private static final long LEAST_BYTES = 1 << 20;
+  private static final ValueType[] TYPES = ValueType.values();
 
+  private record Id(Key collection, ValueType type) {}
+
+  private final Database database;
+  private final RecordCache cache;
+  private final ExpiryIndex expiry;
   private final int shard;
-  private final int shards;
+  private final long mostBytes;
   private final RecentElements recent = new RecentElements();
-  /** By the place where the elements begin. Of collections that share one, the last is here. */
-  private final Map<Long, CollectionCount> counts = new LinkedHashMap<>(16, 0.75f, true) {
-    private static final long serialVersionUID = 1;
+  /** The one that was used last comes last. */
+  private final Map<Id, CollectionCount> counts = new LinkedHashMap<>(16, 0.75f, true);
+  /** What the present commit changes. */
+  private Map<Id, CollectionCount> changed = new HashMap<>();
+  /** Those whose bounds are read again after the present batch. */
+  private final List<Id> loose = new ArrayList<>();
+  private long bytes;
+  private boolean isStored;
+  /** Null before the first step. */
+  private Summarized summarized;
 
-    @Override
-    protected boolean removeEldestEntry(Map.Entry<Long, CollectionCount> eldest) {
-      if (size() > KEPT) {
-        outdated.add(eldest.getKey());
-        return true;
-      }
-      return false;
-    }
-  };
-  /** What the present run has changed. */
-  private final Map<Long, CollectionCount> changed = new HashMap<>();
-  /** The places whose counts are on disk. */
-  private final Set<Long> stored = new HashSet<>();
-  /** The places whose counts the next commit writes or deletes, whatever it changes. */
-  private final Set<Long> outdated = new HashSet<>();
-  private int uncounted;
-  /** An element whose collection is counted next; null if there is none. */
-  private Key sample;
-
-  public CollectionCounts(int shard, int shards) {
+  public CollectionCounts(Database database, RecordCache cache, ExpiryIndex expiry, int shard) {
+    this.database = database;
+    this.cache = cache;
+    this.expiry = expiry;
     this.shard = shard;
-    this.shards = shards;
+    var config = database.config();
+    this.mostBytes = Math.max(LEAST_BYTES, config.hotRecordsBytes() / config.shards() / PART_OF_HOT_RECORDS);
   }
 
-  /** Called when the database was opened again. */
+  /** Whether the cluster has reached format 3. */
+  public boolean isStored() { return isStored; }
+
+  /** Called when the database was opened again, and when it has got the table. */
   public void load(Tables tables) throws RocksDBException {
     counts.clear();
     changed.clear();
-    stored.clear();
-    outdated.clear();
-    recent.clear();
-    try (var all = tables.iterate(Table.META)) {
-      for (all.seek(PREFIX); all.isValid() && MetaKey.startsWith(all.key(), PREFIX); all.next()) {
-        long place = ByteBuffer.wrap(all.key()).getLong(PREFIX.length);
-        if ((place >>> 48) % shards == shard) {
-          stored.add(place);
-          read(place, all.value());
-        }
-      }
-      all.status();
-    }
+    loose.clear();
+    bytes = 0;
+    summarized = tables.summarized();
+    summarized.load();
+    isStored = tables.has(Table.SUMMARIES);
   }
 
-  /** A count that cannot be read is made again. */
-  private void read(long place, byte[] onDisk) {
+  /** The records of a slot on disk are not those that were written. Writes the batch, without what was derived. */
+  public void removeSlot(int slot, Tables tables, WriteBatch batch) throws RocksDBException {
+    counts.clear();
+    bytes = 0;
+    if (isStored) {
+      tables.deleteSlot(batch, Table.SUMMARIES, slot);
+    }
+    if (isStored && tables.has(Table.ORDER)) {
+      tables.deleteSlot(batch, Table.ORDER, slot);
+    }
+    tables.summarized().forget(shard, batch);
+  }
+
+  /** Whether the index has the elements of a large collection of this type. */
+  boolean hasIndex(ValueType type) {
+    return isStored || Selected.Range.isOrdered(type);
+  }
+
+  /** The type of an element; {@link ValueType#STRING} if the id names none. */
+  static ValueType typeOf(Bytes id) {
+    return id.size() == 0 || id.at(0) < 0 || id.at(0) >= TYPES.length ? ValueType.STRING : TYPES[id.at(0)];
+  }
+
+  /** Whether the store is known to have no record of these elements. False if that cannot be read. */
+  public boolean hasNone(Key collection, List<Bytes> ids, Tables tables) {
     try {
-      counts.put(place, CollectionCount.decode(onDisk));
-    } catch (MalformedException damaged) {
-      outdated.add(place);
+      return hasNone(collection, ids, new RecordReader(cache, tables));
+    } catch (RocksDBException unreadable) {
+      return false;
     }
   }
 
-  /** The records of a slot on disk are not those that were written. */
-  public void removeSlot(int slot) {
-    for (var place : List.copyOf(counts.keySet())) {
-      if (place >>> 48 == slot) {
-        counts.remove(place);
-        outdated.add(place);
-      }
-    }
-  }
-
-  /** A record is about to be written. */
-  public void onChanged(Key key, StoredRecord before, StoredRecord now, long steadyMillis) {
-    if (key.isElement()) {
-      recent.onChanged(key, steadyMillis);
-    }
-    var count = changing(place(key));
-    if (key.isElement() && (count == null || !count.isComplete()) && ++uncounted == CHANGES_FOR_COUNT) {
-      uncounted = 0;
-      sample = key;
-    }
-    if (count != null && key.isElement()) {
-      count.onElement(key, before, now);
-    } else if (count != null && count.isOf(key)) {
-      count.onKey(now);
-    }
-  }
-
-  private CollectionCount changing(long place) {
-    var now = changed.get(place);
-    if (now == null && !counts.isEmpty()) {
-      now = counts.get(place);
-      if (now != null) {
-        now = now.copy();
-        changed.put(place, now);
-      }
-    }
-    return now;
-  }
-
-  /** Adds the counts of large collections to the batch. */
-  public void write(Tables tables, WriteBatch batch) throws RocksDBException {
-    if (!changed.isEmpty() || !outdated.isEmpty()) {
-      outdated.addAll(changed.keySet());
-      for (long place : outdated) {
-        var count = changed.getOrDefault(place, counts.get(place));
-        if (isStored(count)) {
-          tables.put(batch, Table.META, onDisk(place), count.encode());
-        } else if (stored.contains(place)) {
-          tables.delete(batch, Table.META, onDisk(place));
-        }
-      }
-    }
-  }
-
-  private static boolean isStored(CollectionCount count) {
-    return count != null && count.isComplete() && count.count() >= LEAST_STORED;
-  }
-
-  public void onWritten() {
-    if (!outdated.isEmpty()) {
-      for (long place : outdated) {
-        if (isStored(changed.getOrDefault(place, counts.get(place)))) {
-          stored.add(place);
-        } else {
-          stored.remove(place);
-        }
-      }
-      outdated.clear();
-      counts.putAll(changed);
-      changed.clear();
-    }
-  }
-
-  /** The changes since the last commit are not written. */
-  public void discard() {
-    changed.clear();
-  }
-
-  /** Counts on, if clients write many elements to a collection that is not counted. */
-  public void countSample(Tables tables) throws RocksDBException {
-    if (sample != null) {
-      var collection = sample.collection();
-      var type = ValueType.values()[sample.elementId().at(0)];
-      sample = null;
-      of(collection, type, ElementScan.record(collection, tables).deleted(0), LEAST_STORED, tables);
-    }
+  boolean hasNone(Key collection, List<Bytes> ids, RecordReader reader) throws RocksDBException {
+    var type = typeOf(ids.getFirst());
+    return isStored && type != ValueType.STRING && type == typeOf(ids.getLast())
+        && find(new Id(collection, type), reader).isEmpty();
   }
 
   /**
@@ -190,32 +126,265 @@ public final class CollectionCounts {
    * @param deleted by the record of the key
    * @param looks how many elements are read at most, apart from those at the same place
    */
-  CollectionCount of(Key collection, ValueType type, VersionVector deleted, int looks, Tables tables)
+  CollectionCount of(Key collection, ValueType type, VersionVector deleted, int looks, RecordReader reader)
       throws RocksDBException {
-    long place = place(collection);
-    var count = counts.get(place);
-    if (count == null || !count.isOf(collection, type, deleted)) {
-      count = new CollectionCount(collection, type, deleted);
-      counts.put(place, count);
+    var count = find(new Id(collection, type), reader);
+    if (count.isComplete() && count.canFollow(deleted)) {
+      count.follow(deleted);
+      return count;
     }
-    if (!count.isComplete()) {
-      ElementScan.count(count, looks, tables);
-      if (isStored(count)) {
-        outdated.add(place);
+    var tables = reader.tables();
+    try (var batch = new WriteBatch()) {
+      countOn(count, deleted, looks, tables, batch);
+      if (batch.count() > 0) {
+        database.write(tables, batch, false);
       }
+    } catch (RocksDBException | MalformedException failed) {
+      evict(new Id(collection, type));
+      throw failed;
+    }
+    account(count);
+    return count;
+  }
+
+  /** Adds to the batch the row, and the entries of the index that the counted elements may lack. */
+  private void countOn(CollectionCount count, VersionVector deleted, int looks, Tables tables, WriteBatch batch)
+      throws RocksDBException {
+    boolean hadRecords = count.isComplete() || count.nextPlace() > 0;
+    if (isStored && !count.isIndexed()) {
+      OrderIndex.begin(tables, batch, count);
+    }
+    count.follow(deleted);
+    boolean begins = count.nextPlace() == 0;
+    count.onCounted(ElementScan.walk(count.collection(), count.type(), count.nextPlace(), looks, tables,
+        (key, element) -> {
+          count.change(key, element.id(), StoredRecord.EMPTY, element.record());
+          if (isStored) {
+            OrderIndex.write(tables, batch, count.collection(), count.type(),
+                new Element(element.id(), StoredRecord.EMPTY), element.record());
+          }
+          return true;
+        }));
+    if (isStored && begins && !count.isAllLive()) {
+      new Visit(count.collection(), count.type(), 0).planNow(expiry, database.now());
+      expiry.writePlanned(tables, batch);
+    }
+    if (isStored) {
+      count.onWritten();
+    }
+    if (isStored && (hadRecords || !count.isEmpty())) {
+      write(count, tables, batch);
+    }
+  }
+
+  /** Counts on. Returns whether the count is complete. */
+  public boolean count(Key collection, ValueType type, StoredRecord root, int looks, Tables tables)
+      throws RocksDBException {
+    return of(collection, type, root.deleted(0), looks, new RecordReader(cache, tables)).isComplete();
+  }
+
+  /** Whether an element may have a value that readers do not see. */
+  public boolean hasUnseenValues(Key collection, ValueType type, Tables tables) throws RocksDBException {
+    return !find(new Id(collection, type), new RecordReader(cache, tables)).isAllLive();
+  }
+
+  /** Reads the orders of a collection that has become small, so that further reads need no iterator. */
+  void list(CollectionCount count, RecordReader reader) throws RocksDBException {
+    if (count.wantsOrders() && hasIndex(count.type())) {
+      var orders = new ArrayList<Bytes>();
+      try (var cursor = OrderCursor.of(count, Bytes.EMPTY, null, false, reader)) {
+        while (orders.size() <= count.count() && cursor.next()) {
+          orders.add(cursor.order());
+        }
+      }
+      count.onOrders(orders);
+      account(count);
+    }
+  }
+
+  /**
+   * The ids of all elements with a value under this root, if they are few and known. Asked before a commit writes
+   * another root.
+   */
+  public Optional<List<Bytes>> few(Key collection, ValueType type, StoredRecord root, Tables tables)
+      throws RocksDBException {
+    var count = find(new Id(collection, type), new RecordReader(cache, tables));
+    if (count.hasNoValue()) {
+      return Optional.of(List.of());
+    }
+    return count.isAllLive() && count.orders() != null && count.count() <= CollectionCount.MOST_STORED
+        && count.deleted().equals(root.deleted(0))
+            ? Optional.of(count.orders().stream().map(order -> OrderIndex.id(type, order)).toList())
+            : Optional.empty();
+  }
+
+  /**
+   * Adds the change of an element to its count, and the entries of the index to the batch.
+   *
+   * @param deleted by the record that the key has after the commit
+   */
+  public void onElement(Key collection, VersionVector deleted, Key element, StoredRecord before, StoredRecord now,
+      Tables tables, WriteBatch batch) throws RocksDBException {
+    var id = element.elementId();
+    var type = typeOf(id);
+    if (type == ValueType.STRING) {
+      return;
+    }
+    var count = changing(new Id(collection, type), deleted, tables);
+    if (isStored && !count.isIndexed() && !count.fitsWithoutIndex(id, before, now)) {
+      OrderIndex.begin(tables, batch, count);
+    }
+    if (isStored ? count.isIndexed() : hasIndex(type)) {
+      OrderIndex.write(tables, batch, collection, type, new Element(id, before), now);
+    }
+    if (count != null && element.place() < count.nextPlace()) {
+      count.change(element, id, before, now);
+    }
+  }
+
+  /**
+   * The count for the present commit; null if none is kept. It counts on only before the first change, because the
+   * disk does not have the changes yet.
+   */
+  private CollectionCount changing(Id id, VersionVector deleted, Tables tables) throws RocksDBException {
+    var count = changed.get(id);
+    if (count == null && (isStored || counts.containsKey(id))) {
+      count = of(id.collection, id.type, deleted, LOOKS_BESIDE_WRITE, new RecordReader(cache, tables));
+      changed.put(id, count);
     }
     return count;
+  }
+
+  /** An element has changed. */
+  public void onRecent(Key element, long steadyMillis) {
+    recent.onChanged(element, steadyMillis);
   }
 
   List<Bytes> changed(Key collection, ValueType type, List<Bytes> apart, long steadyMillis) {
     return recent.of(collection, type, apart, steadyMillis);
   }
 
-  private static long place(Key key) {
-    return (long) key.slot() << 48 | key.firstElement();
+  /** Adds the changed counts to the batch. */
+  public void write(Tables tables, WriteBatch batch) throws RocksDBException {
+    if (isStored && !changed.isEmpty()) {
+      for (var count : changed.values()) {
+        count.onWritten();
+        write(count, tables, batch);
+      }
+    }
   }
 
-  private static byte[] onDisk(long place) {
-    return ByteBuffer.allocate(PREFIX.length + Long.BYTES).put(PREFIX).putLong(place).array();
+  private static void write(CollectionCount count, Tables tables, WriteBatch batch) throws RocksDBException {
+    var row = OrderKey.ofCollection(count.collection(), count.type());
+    if (count.isEmpty()) {
+      tables.delete(batch, Table.SUMMARIES, row);
+    } else {
+      tables.put(batch, Table.SUMMARIES, row, count.encode());
+    }
+  }
+
+  public void onWritten() {
+    if (!changed.isEmpty()) {
+      changed.forEach((id, count) -> {
+        keep(id, count);
+        if (hasIndex(id.type) && (count.hasLooseBounds() || count.hasLooseExpiry())) {
+          loose.add(id);
+        }
+      });
+      changed = new HashMap<>();
+    }
+  }
+
+  /** The changes since the last commit are not written. */
+  public void discard() {
+    changed.keySet().forEach(this::evict);
+    changed.clear();
+  }
+
+  /**
+   * Reads the ends of collections that many elements have left, and stores them. So no later read passes many deleted
+   * entries of the index, also after a restart. Called after a batch.
+   */
+  public void narrow(Tables tables) {
+    for (int i = 0; i < loose.size(); i++) {
+      var count = counts.get(loose.get(i));
+      try {
+        if (count != null) {
+          narrow(count, new RecordReader(cache, tables));
+        }
+      } catch (RocksDBException | MalformedException notNow) {
+        database.damage().note("the index of a collection", notNow);
+      }
+    }
+    loose.clear();
+  }
+
+  private void narrow(CollectionCount count, RecordReader reader) throws RocksDBException {
+    if (count.hasLooseExpiry() && count.type() == ValueType.HASH) {
+      count.onNextExpiry(count.summary().nextExpiryMillis());
+      readEnd(count, false, reader);
+    }
+    if (!count.hasLooseBounds()) {
+      return;
+    }
+    count.onBoundsRead();
+    if (Selected.Range.isOrdered(count.type())) {
+      readEnd(count, false, reader);
+      readEnd(count, true, reader);
+    }
+    list(count, reader);
+    if (isStored) {
+      try (var batch = new WriteBatch()) {
+        write(count, reader.tables(), batch);
+        database.write(reader.tables(), batch, false);
+      }
+    }
+  }
+
+  private static void readEnd(CollectionCount count, boolean isLast, RecordReader reader) throws RocksDBException {
+    new OrderScan(count, new Selected.Range(count.type(), Optional.empty(), Optional.empty(), isLast, 0, 1, List.of()),
+        reader).survey(0, List.of());
+  }
+
+  /** The count as it was left. Without a row, a shard that has read all its records has no such element. */
+  private CollectionCount find(Id id, RecordReader reader) throws RocksDBException {
+    var count = counts.get(id);
+    if (count == null) {
+      var tables = reader.tables();
+      var row = isStored ? tables.summary(OrderKey.ofCollection(id.collection, id.type)) : null;
+      count = row == null
+          ? new CollectionCount(id.collection, id.type, isStored && summarized.isDone(shard))
+          : decode(id, row);
+      keep(id, count);
+    }
+    return count;
+  }
+
+  /** A count that cannot be read is made again. */
+  private static CollectionCount decode(Id id, byte[] row) {
+    try {
+      return CollectionCount.decode(id.collection, id.type, row);
+    } catch (MalformedException damaged) {
+      return new CollectionCount(id.collection, id.type, false);
+    }
+  }
+
+  private void account(CollectionCount count) {
+    keep(new Id(count.collection(), count.type()), count);
+  }
+
+  private void keep(Id id, CollectionCount count) {
+    var former = counts.put(id, count);
+    bytes -= former == null ? 0 : former.cachedBytes;
+    count.cachedBytes = count.memoryBytes();
+    bytes += count.cachedBytes;
+    while (bytes > mostBytes && counts.size() > 1) {
+      evict(counts.keySet().iterator().next());
+    }
+  }
+
+  private void evict(Id id) {
+    var former = counts.remove(id);
+    bytes -= former == null ? 0 : former.cachedBytes;
   }
 }

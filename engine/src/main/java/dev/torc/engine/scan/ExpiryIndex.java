@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.config.EngineConfig;
@@ -17,7 +18,7 @@ import org.rocksdb.WriteBatch;
 /**
  * An index of expiring values by time: one entry in {@link Table#EXPIRY} for each. Slots are grouped in buckets, so
  * that a shard finds its own entries. An entry is written with its value, and is deleted only by the sweep, even if the
- * value is gone before.
+ * value is gone before. The sweep may also plan to come back to a key, and {@link Visit}s wait here too.
  *
  * <p>
  * For each bucket the shard holds in memory where the next sweep begins. So a sweep does not start without need, and
@@ -33,6 +34,9 @@ public final class ExpiryIndex {
   private final long[] emptyBefore = new long[BUCKETS];
   /** The entry at which the next sweep begins; null for the first entry of the time in {@link #emptyBefore}. */
   private final byte[][] reached = new byte[BUCKETS][];
+  private final List<Planned> planned = new ArrayList<>();
+
+  private record Planned(Key key, long atMillis) {}
 
   public ExpiryIndex(int shard, int shards) {
     this.shard = shard;
@@ -54,11 +58,52 @@ public final class ExpiryIndex {
     for (int i = 0; i < siblings.size(); i++) {
       var content = siblings.get(i).content();
       if (!content.isTombstone() && content.expiresAtMillis() != Content.NEVER) {
-        int bucket = key.slot() % BUCKETS;
-        comesBack(bucket, content.expiresAtMillis());
-        tables.put(batch, Table.EXPIRY, entry(bucket, content.expiresAtMillis(), diskKey), NOTHING);
+        write(tables, batch, key, diskKey, content.expiresAtMillis());
       }
     }
+  }
+
+  private void write(Tables tables, WriteBatch batch, Key key, byte[] diskKey, long atMillis) throws RocksDBException {
+    int bucket = key.slot() % BUCKETS;
+    comesBack(bucket, atMillis);
+    tables.put(batch, Table.EXPIRY, entry(bucket, atMillis, diskKey), NOTHING);
+  }
+
+  /** When the only value of the record expires; {@link Content#NEVER} if it does not, or if there is no such value. */
+  public static long onlyExpiry(StoredRecord record) {
+    return record.siblings().size() != 1 || record.siblings().getFirst().content().isTombstone()
+        ? Content.NEVER
+        : record.siblings().getFirst().content().expiresAtMillis();
+  }
+
+  /**
+   * Whether a write needs no entry, because it only puts off an expiry that is still ahead. The sweep finds the key at
+   * the earlier time, and plans to come back. A release of format 2 does not do that.
+   */
+  public static boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
+    long earlier = onlyExpiry(before);
+    return earlier != Content.NEVER && earlier <= onlyExpiry(now) && earlier > context.now().wallMillis();
+  }
+
+  /** The next commit adds an entry for the key. */
+  public void plan(Key key, long atMillis) {
+    var entry = new Planned(key, atMillis);
+    if (planned.isEmpty() || !planned.getLast().equals(entry)) {
+      planned.add(entry);
+    }
+  }
+
+  public void writePlanned(Tables tables, WriteBatch batch) throws RocksDBException {
+    for (int i = 0; i < planned.size(); i++) {
+      var entry = planned.get(i);
+      write(tables, batch, entry.key, DiskKey.of(entry.key), entry.atMillis);
+    }
+    planned.clear();
+  }
+
+  /** The next sweep takes this entry again. */
+  public void giveBack(Due due) {
+    comesBack(due.entry[0], time(due.entry));
   }
 
   /** Lets the next sweep begin at the new entry, if it is earlier than the current begin. */

@@ -19,6 +19,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.slot.SlotCounts;
 import dev.torc.engine.table.Tables;
 import org.rocksdb.RocksDBException;
@@ -31,9 +32,16 @@ public final class Listings {
 
   private final Database database;
   private final RecordCache cache;
+  private final CollectionCounts counts;
   private final StoreMeters meters;
+  private final long mostBytes;
+  private final CollectionReads cached;
 
-  public Listings(Database database, RecordCache cache, StoreMeters meters) {
+  /** @param mostBytes of the elements that one step names */
+  public Listings(Database database, RecordCache cache, CollectionCounts counts, StoreMeters meters, long mostBytes) {
+    this.counts = counts;
+    this.mostBytes = mostBytes;
+    this.cached = new CollectionReads(counts, cache, null, mostBytes);
     this.cache = cache;
     this.database = database;
     this.meters = meters;
@@ -50,13 +58,35 @@ public final class Listings {
   public StoreAnswer elements(FetchPage fetch, Tables tables, StepContext context) {
     return answer("a page of elements",
         () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-            ElementScan.page(fetch, cache, tables)));
+            reads(tables).page(fetch)));
   }
 
   /** @param context knows whether the answer may lack writes */
-  public StoreAnswer range(StoreStep.FetchRange fetch, CollectionCounts counts, Tables tables, StepContext context) {
+  public StoreAnswer range(StoreStep.FetchRange fetch, Tables tables, StepContext context) {
     return answer("a range of elements", () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-        ElementScan.range(fetch, counts, cache, context.now(), tables)));
+        reads(tables).range(fetch, context.now().steadyMillis())));
+  }
+
+  /** @param context knows whether the answer may lack writes */
+  public StoreAnswer look(StoreStep.Look look, Tables tables, StepContext context) {
+    return answer("a key", () -> marked(look, reads(tables).look(look), context));
+  }
+
+  /** As {@link #look}; null if the answer needs the disk. */
+  public StoreAnswer lookCached(StoreStep.Look look, StepContext context) {
+    try {
+      return marked(look, cached.look(look), context);
+    } catch (RecordReader.Uncached | RocksDBException needsDisk) {
+      return null;
+    }
+  }
+
+  private static StoreAnswer marked(StoreStep.Look look, StoreAnswer answer, StepContext context) {
+    return answer instanceof Failed ? answer : StoreAnswer.CatchingUp.unless(look.key().slot(), context, answer);
+  }
+
+  private CollectionReads reads(Tables tables) {
+    return new CollectionReads(counts, cache, tables, mostBytes);
   }
 
   public StoreAnswer leftovers(StoreStep.Leftovers left, Tables tables) {
@@ -126,6 +156,8 @@ public final class Listings {
   private StoreAnswer answer(String what, Listing listing) {
     try {
       return listing.page();
+    } catch (WriteStall later) {
+      return new Failed(Cause.BUSY, "the disk is too slow to store the count of a collection");
     } catch (RocksDBException | MalformedException cause) {
       meters.failedReads.increment();
       database.damage().note(what, cause);

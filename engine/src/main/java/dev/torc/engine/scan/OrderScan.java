@@ -1,40 +1,30 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.Summary;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.VersionVector;
-import dev.torc.engine.table.OrderKey;
-import dev.torc.engine.table.Table;
-import dev.torc.engine.table.Tables;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
 
 /**
- * Reads elements of one sorted set or list in their order, from the {@link OrderIndex}. It looks at a limited number of
- * entries. So a page may be short or empty without being the last one.
+ * Reads a range of one collection: elements of a sorted set or list in their order, or fields in the order of their
+ * expiry. It looks at a limited number of entries. So a page may be short or empty without being the last one.
  */
 final class OrderScan {
-  private static final int LOOKS = 20_000;
+  private static final int LOOKS = 50_000;
   /** A record is read to list an element, which takes longer than to pass an entry. */
-  private static final int LOOKS_FOR_RECORD = 10;
+  private static final int LOOKS_FOR_RECORD = 20;
 
   private final CollectionCount count;
   private final Selected.Range range;
-  private final VersionVector deleted;
-  private final long wallMillis;
-  private final RecordCache cache;
-  private final Tables tables;
-  private final TreeSet<Bytes> apart;
-  private final byte[] head;
+  private final RecordReader reader;
   private final List<Element> listed = new ArrayList<>();
   private long passed;
   private long bytes;
@@ -42,126 +32,84 @@ final class OrderScan {
   /** The first element that exists, also if it is apart. */
   private Bytes outermost;
 
-  /** @param deleted by the record of the key */
-  OrderScan(CollectionCount count, Selected.Range range, VersionVector deleted, long wallMillis, RecordCache cache,
-      Tables tables) {
+  OrderScan(CollectionCount count, Selected.Range range, RecordReader reader) {
     this.count = count;
     this.range = range;
-    this.deleted = deleted;
-    this.wallMillis = wallMillis;
-    this.cache = cache;
-    this.tables = tables;
-    this.apart = new TreeSet<>(range.apart());
-    this.head = OrderKey.ofCollection(count.collection(), range.type());
+    this.reader = reader;
   }
 
   /** @param sum of all elements that are not apart */
   Survey survey(long sum, List<Bytes> changed) throws RocksDBException {
-    var next = tables.has(Table.ORDER) && !(count.isComplete() && count.first() == null)
-        ? read()
-        : Optional.<Bytes>empty();
+    var from = range.from().orElse(Bytes.EMPTY);
+    var to = range.to().orElse(null);
+    Optional<Bytes> next;
+    try (var cursor = isOfFields()
+        ? OrderCursor.ofExpiring(count, from, to, range.isReversed(), reader)
+        : OrderCursor.of(count, from, to, range.isReversed(), reader)) {
+      next = read(cursor);
+    }
+    if (count.isComplete() && count.count() > 0) {
+      narrow(from, to, next);
+    }
     return new Survey(count.isComplete(), sum, passed, listed, next, changed);
   }
 
-  /** Returns where the next page begins. */
-  private Optional<Bytes> read() throws RocksDBException {
-    var from = OrderKey.of(head, range.from().orElse(Bytes.EMPTY));
-    var to = range.to().map(order -> OrderKey.of(head, order)).orElseGet(() -> OrderKey.behind(head));
-    boolean isFromFirst = false;
-    boolean isFromLast = false;
-    if (count.isComplete()) {
-      var first = OrderKey.of(head, count.first());
-      var behindLast = OrderKey.of(head, Survey.behind(count.last()));
-      isFromFirst = Arrays.compareUnsigned(from, first) <= 0;
-      isFromLast = Arrays.compareUnsigned(to, behindLast) >= 0;
-      from = isFromFirst ? first : from;
-      to = isFromLast ? behindLast : to;
-    }
-    if (Arrays.compareUnsigned(from, to) >= 0) {
-      return Optional.empty();
-    }
-    var next = read(from, to);
-    var reached = outermost == null ? next.orElse(null) : outermost;
-    if (reached != null && !range.isReversed() && isFromFirst) {
-      count.onFirst(reached);
-    } else if (reached != null && range.isReversed() && isFromLast) {
-      count.onLast(reached);
-    }
-    return next;
-  }
+  private boolean isOfFields() { return range.type() == ValueType.HASH; }
 
-  /**
-   * Reads the entries between two keys. Deleted entries outside them are not touched: to pass 100,000 of them takes
-   * RocksDB 13 ms.
-   */
-  private Optional<Bytes> read(byte[] from, byte[] to) throws RocksDBException {
-    try (var lower = new Slice(from);
-        var upper = new Slice(to);
-        var options = new ReadOptions().setVerifyChecksums(true).setIterateLowerBound(lower)
-            .setIterateUpperBound(upper);
-        var entries = tables.iterate(Table.ORDER, options)) {
-      for (begin(entries); entries.isValid(); advance(entries)) {
-        if (isFull()) {
-          var order = OrderKey.order(entries.key(), head);
-          return Optional.of(range.isReversed() ? Survey.behind(order) : order);
-        }
-        looks++;
-        var entry = entries.value();
-        if (isPassed(entry)) {
-          passed++;
-        } else {
-          look(OrderKey.order(entries.key(), head), entry);
-        }
+  /** If the read began at an end of the collection, the next one need not pass the same deleted entries. */
+  private void narrow(Bytes from, Bytes to, Optional<Bytes> next) {
+    if (range.isReversed()) {
+      if (!isOfFields() && (to == null || to.compareTo(count.end()) >= 0)) {
+        Optional.ofNullable(outermost).map(Survey::behind).or(() -> next).ifPresent(count::onEnd);
       }
-      entries.status();
-      return Optional.empty();
+      return;
+    }
+    var reached = outermost != null ? outermost : next.orElse(to);
+    var first = isOfFields() ? BigEndian.of(count.summary().nextExpiryMillis()) : count.first();
+    if (from.compareTo(first) > 0 || reached != null && reached.compareTo(first) <= 0) {
+      return;
+    }
+    if (isOfFields() && (reached == null || reached.size() >= Long.BYTES && reached.at(0) >= 0)) {
+      count.onNextExpiry(reached == null ? Summary.NO_EXPIRY : BigEndian.read(reached.slice(0, Long.BYTES)));
+    } else if (!isOfFields() && reached != null) {
+      count.onFirst(reached);
     }
   }
 
-  private void begin(RocksIterator entries) {
-    if (range.isReversed()) {
-      entries.seekToLast();
-    } else {
-      entries.seekToFirst();
+  /** Returns where the next page begins. */
+  private Optional<Bytes> read(OrderCursor cursor) throws RocksDBException {
+    long skipped = range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
+    boolean needsNames = !range.apart().isEmpty();
+    while (cursor.next()) {
+      if (isFull()) {
+        return Optional.of(range.isReversed() ? Survey.behind(cursor.order()) : cursor.order());
+      }
+      looks++;
+      var state = cursor.state();
+      if (state == OrderCursor.State.LIVE && passed < skipped && outermost != null && !needsNames) {
+        passed++;
+      } else if (state != OrderCursor.State.DEAD) {
+        look(cursor.order(), state == OrderCursor.State.LIVE, passed >= skipped);
+      }
     }
-  }
-
-  private void advance(RocksIterator entries) {
-    if (range.isReversed()) {
-      entries.prev();
-    } else {
-      entries.next();
-    }
+    return Optional.empty();
   }
 
   private boolean isFull() {
     return looks >= LOOKS || bytes >= Selected.Page.MAX_BYTES || range.limit() > 0 && listed.size() == range.limit();
   }
 
-  /**
-   * Whether the element exists, and comes before the page. Then its name is not needed, which saves half of the time.
-   */
-  private boolean isPassed(byte[] entry) {
-    return outermost != null && apart.isEmpty() && entry.length > 0 && (range.limit() == 0 || passed < range.skipped())
-        && !OrderIndex.isDeleted(entry, deleted);
-  }
-
   /** The record of the element is read only if it belongs to the page, or if the entry does not decide. */
-  private void look(Bytes order, byte[] entry) throws RocksDBException {
-    boolean isDecided = entry.length > 0;
-    if (isDecided && OrderIndex.isDeleted(entry, deleted)) {
-      return;
-    }
-    boolean isListed = range.limit() > 0 && passed >= range.skipped();
-    var id = isDecided && apart.isEmpty() && !isListed
-        ? null
-        : Element.id(range.type(), Element.name(range.type(), order));
-    var element = isDecided && !isListed ? null : read(id);
+  private void look(Bytes order, boolean isLive, boolean isListed) throws RocksDBException {
+    var id = isOfFields()
+        ? Element.id(ValueType.HASH, order.slice(Long.BYTES, order.size()))
+        : OrderIndex.id(range.type(), order);
+    var element = isLive && !isListed ? null : read(id);
     if (element != null && !isAt(order, element)) {
       return;
     }
     outermost = outermost == null ? order : outermost;
-    if (id != null && apart.contains(id)) {
+    if (Collections.binarySearch(range.apart(), id) >= 0) {
       return;
     }
     if (isListed) {
@@ -172,15 +120,12 @@ final class OrderScan {
   }
 
   private boolean isAt(Bytes order, Element element) {
-    return element.live(deleted, wallMillis)
-        .filter(it -> Element.order(range.type(), element.name(), it.content().value()).equals(order)).isPresent();
+    return element.live(count.deleted(), 0).flatMap(it -> range.order(element.name(), it.content()))
+        .filter(order::equals).isPresent();
   }
 
   private Element read(Bytes id) throws RocksDBException {
-    var key = count.collection().element(id);
-    var record = range.limit() <= RecordCache.MOST_ELEMENTS
-        ? ElementScan.record(key, cache, tables)
-        : ElementScan.record(key, tables);
+    var record = reader.record(count.collection().element(id), Math.min(range.limit(), count.count()));
     looks += LOOKS_FOR_RECORD;
     bytes += id.size() + record.valueBytes();
     return new Element(id, record);

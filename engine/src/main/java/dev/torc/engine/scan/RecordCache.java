@@ -5,14 +5,18 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.collection.ValueType;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 
 /** What reads of collections find in memory. It always matches the committed records. */
 public interface RecordCache {
   /** A step with more elements does not put them into the cache. They would evict many records that clients use. */
-  int MOST_ELEMENTS = 100;
+  int MOST_ELEMENTS = 128;
+  /** What the cache holds of a key without a record. */
+  Bytes ABSENT = Bytes.of(RecordCodec.encode(StoredRecord.EMPTY));
 
   /** Null if the record is not cached. */
   StoredRecord record(Key key);

@@ -20,6 +20,8 @@ import org.rocksdb.RocksDBException;
 final class RecordScan {
   private static final int MAX_LOOKS = 1_000;
   private static final long MAX_BYTES = 8 << 20;
+  /** After so many records of other databases, two seeks are cheaper than further steps. */
+  private static final int FOREIGN_LOOKS = 4;
 
   private final Scan scan;
   private final long wallMillis;
@@ -34,7 +36,9 @@ final class RecordScan {
   }
 
   Page page(Tables tables) throws RocksDBException {
-    try (var records = tables.keys(Table.RECORDS, scan)) {
+    boolean hasIndex = OtherKeys.has(scan.database()) && tables.summarized().isAllDone();
+    try (var records = tables.keys(Table.RECORDS, scan);
+        var index = hasIndex ? new OtherKeys(scan.database(), tables) : null) {
       boolean sought = false;
       for (var range : scan.ranges()) {
         if (range.to() < scan.from().slot()) {
@@ -49,7 +53,7 @@ final class RecordScan {
           looks++;
           sought = true;
         }
-        var stop = readRange(records, range);
+        var stop = readRange(records, range, index);
         if (stop != null) {
           return new Page(keys, stop);
         }
@@ -59,28 +63,43 @@ final class RecordScan {
     }
   }
 
-  /** Null if the range is complete. */
-  private ScanPoint readRange(KeyCursor records, SlotRange range) throws RocksDBException {
-    for (; records.isValid(); records.next()) {
-      if (records.slot() > range.to()) {
-        return null;
-      }
+  /**
+   * Null if the range is complete.
+   *
+   * @param index null if there is none
+   */
+  private ScanPoint readRange(KeyCursor records, SlotRange range, OtherKeys index) throws RocksDBException {
+    int foreign = 0;
+    while (records.isValid() && records.slot() <= range.to()) {
       var here = records.point();
       if (isFull() && !here.equals(last)) {
         return here;
       }
-      last = here;
-      look(records.key(), records.value());
+      if (index != null && foreign >= FOREIGN_LOOKS && !here.equals(last)) {
+        foreign = 0;
+        records.seek(index.ceiling(here));
+      } else {
+        last = here;
+        foreign = look(records) ? 0 : foreign + 1;
+        records.next();
+      }
     }
     return null;
   }
 
-  private void look(Key key, byte[] value) {
+  /** Returns whether the record belongs to the scan. */
+  private boolean look(KeyCursor records) throws RocksDBException {
     looks++;
+    var key = records.key();
+    if (!scan.includes(key.database())) {
+      return false;
+    }
+    var value = records.value();
     bytes += value.length;
-    if (scan.includes(key.database()) && scan.lists(RecordCodec.decode(value), wallMillis)) {
+    if (scan.lists(RecordCodec.decode(value), wallMillis)) {
       keys.add(key);
     }
+    return true;
   }
 
   private boolean isFull() { return keys.size() >= scan.limit() || looks >= MAX_LOOKS || bytes >= MAX_BYTES; }

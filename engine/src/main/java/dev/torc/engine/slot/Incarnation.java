@@ -70,6 +70,7 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       tables.delete(batch, Table.META, MetaKey.COUNTS.bytes());
       tables.delete(batch, Table.META, MetaKey.DATABASES.bytes());
       SlotExpiries.remove(tables, batch);
+      removeSizes(tables, batch);
       if (fresh ? forgotten != Forgotten.NOTHING : !kept) {
         SlotBook.forgetAll(tables, batch, era, forgotten == Forgotten.EVERYTHING, fresh && salvage, wasAway);
         SlotBook.writeAway(tables, batch, era, hasAll);
@@ -114,5 +115,15 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       greatest = Math.max(greatest, tables.metaNumber(MetaKey.numbered(MetaKey.LEASE.bytes(), shard), 0));
     }
     return greatest;
+  }
+
+  private static void removeSizes(Tables tables, WriteBatch batch) throws RocksDBException {
+    var prefix = MetaKey.SIZE.bytes();
+    try (var all = tables.iterate(Table.META)) {
+      for (all.seek(prefix); all.isValid() && MetaKey.startsWith(all.key(), prefix); all.next()) {
+        tables.delete(batch, Table.META, all.key());
+      }
+      all.status();
+    }
   }
 }

@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Element;
+import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,9 +16,11 @@ import java.util.List;
 final class CachedReads {
   private final HotRecords hot;
   private final StepContext context;
+  private final Listings listings;
   private final StoreMeters meters;
 
-  CachedReads(HotRecords hot, StepContext context, StoreMeters meters) {
+  CachedReads(HotRecords hot, StepContext context, Listings listings, StoreMeters meters) {
+    this.listings = listings;
     this.hot = hot;
     this.context = context;
     this.meters = meters;
@@ -42,6 +45,7 @@ final class CachedReads {
     return switch (step) {
       case StoreStep.Fetch fetch -> answer(fetch);
       case StoreStep.FetchPage fetch -> answer(fetch);
+      case StoreStep.Look look -> listings.lookCached(look, context);
       default -> null;
     };
   }

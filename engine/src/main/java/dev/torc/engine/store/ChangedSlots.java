@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.CollectionCounts;
+import dev.torc.engine.scan.Summarizing;
 import dev.torc.engine.slot.SlotFindings;
 import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
@@ -19,8 +20,11 @@ final class ChangedSlots implements SlotFindings {
   private final HotRecords hot;
   private final Actors actors;
   private final CollectionCounts collections;
+  private final Summarizing summarizing;
 
-  ChangedSlots(Database database, HotRecords hot, Actors actors, CollectionCounts collections) {
+  ChangedSlots(Database database, HotRecords hot, Actors actors, CollectionCounts collections,
+      Summarizing summarizing) {
+    this.summarizing = summarizing;
     this.collections = collections;
     this.database = database;
     this.hot = hot;
@@ -41,7 +45,7 @@ final class ChangedSlots implements SlotFindings {
     // The cache may still hold the correct records. A merge with those of other replicas would then find no difference,
     // and the disk would stay wrong.
     hot.removeSlot(slot);
-    collections.removeSlot(slot);
+    summarizing.begin();
     long era = database.incarnation().era();
     database.book().forget(slot, era);
     // The counts and trees now describe the changed records, so a later check cannot find the difference again.
@@ -49,7 +53,7 @@ final class ChangedSlots implements SlotFindings {
       try (var batch = new WriteBatch()) {
         actors.renew(tables, batch, era, slot);
         database.book().write(tables, batch, slot);
-        tables.writeSynced(batch);
+        collections.removeSlot(slot, tables, batch);
       }
     });
   }

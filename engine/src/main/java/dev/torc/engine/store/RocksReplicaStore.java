@@ -5,6 +5,7 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ReplicaStore;
@@ -31,11 +32,12 @@ import dev.torc.engine.scan.ElementScan;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.Summarizing;
+import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 import org.rocksdb.RocksDBException;
 
@@ -68,6 +70,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final Listings listings;
   private final CachedReads cached;
   private final CollectionCounts collections;
+  private final Summarizing summarizing;
+  private final ExpiryRun sweeps;
   private Moment now = new Moment(0, 0);
   private int opening;
   /** Those that the present steps use. */
@@ -81,18 +85,20 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.actors = new Actors(actorIds, () -> database.book().isInDoubt());
     this.hot = new HotRecords(config.hotRecordsBytes() / config.shards());
     this.unsettled = new UnsettledKeys(shard, config.shards());
-    this.collections = new CollectionCounts(shard, config.shards());
     this.expiry = new ExpiryIndex(shard, config.shards());
+    this.collections = new CollectionCounts(database, hot, expiry, shard);
+    this.summarizing = new Summarizing(database, collections, hot, shard);
     this.commit = new ShardCommit(database, actors, new ClockLease(shard, clock), expiry,
-        new HintCommit(shard), hot, unsettled, collections);
-    this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections), shard,
-        config.shards());
+        new HintCommit(shard), hot, unsettled, collections, this);
+    this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
+        shard, config.shards());
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, unsettled, collections);
     this.answered = run.answered();
     this.slotRun = new SlotRun(database, sync, actors, hot, unsettled);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
-    this.listings = new Listings(database, hot, meters);
-    this.cached = new CachedReads(hot, this, meters);
+    this.listings = new Listings(database, hot, collections, meters, answered.limitBytes());
+    this.cached = new CachedReads(hot, this, listings, meters);
+    this.sweeps = new ExpiryRun(expiry, collections, run, meters);
   }
 
   @Override
@@ -118,7 +124,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     try {
       follow(tables);
       performAll(EpochStep.admitted(steps, database.ring()), tables, answers);
-      collections.countSample(tables);
+      collections.narrow(tables);
     } catch (RocksDBException cause) {
       database.damage().note("the state of the slots", cause);
       failRest(steps, answers, cause);
@@ -167,7 +173,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   @Override
-  public int sweepExpired(int limit, Moment at, ObjLongConsumer<Key> expired) {
+  public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
     if (!expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
       return 0;
     }
@@ -175,12 +181,14 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     var tables = database.enter();
     try {
       follow(tables);
-      return sweep(tables, limit, expired);
-    } catch (RocksDBException notNow) {
+      run.records().onlyPasses(true);
+      return sweeps.sweep(tables, limit, at, listener);
+    } catch (RocksDBException | MalformedException notNow) {
       database.damage().note("the index of expiring values", notNow);
       expiry.forget();
       return 0;
     } finally {
+      run.records().onlyPasses(false);
       run.clear();
       database.leave();
     }
@@ -195,7 +203,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         return true;
       }
       slots.onIdle(tables, looks);
-      return !slots.isDone();
+      return summarize(tables, looks) || !slots.isDone();
     } catch (RocksDBException | MalformedException notNow) {
       database.damage().note("a record", notNow);
       return false;
@@ -298,7 +306,32 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       actors.load(tables, database.incarnation().era());
       unsettled.load(tables);
       collections.load(tables);
+      summarizing.begin();
       opening = database.opening();
+    }
+    if (!collections.isStored() && (database.mayUpgrade() || tables.has(Table.SUMMARIES))) {
+      upgrade(tables);
+    }
+  }
+
+  /** A database without collections is summarized at once. */
+  private void upgrade(Tables tables) throws RocksDBException {
+    try {
+      tables.create(Table.SUMMARIES);
+    } catch (RocksDBException failed) {
+      database.fail(failed);
+    }
+    collections.load(tables);
+    summarize(tables, 1);
+  }
+
+  /** False if nothing is left to read, or if that is not possible now. */
+  private boolean summarize(Tables tables, int looks) {
+    try {
+      return summarizing.onTurn(tables, looks);
+    } catch (RocksDBException | MalformedException notNow) {
+      database.damage().note("a collection", notNow);
+      return false;
     }
   }
 
@@ -314,8 +347,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
             StoreAnswer.HeldUnsettled.of(answered.admit(listings.elements(page, tables, this)),
                 unsettled.find(page.key())));
         case StoreStep.FetchRange range -> answers.add(StoreAnswer.HeldUnsettled
-            .of(answered.admit(listings.range(range, collections, tables, this)), unsettled.find(range.key())));
-        case StoreStep.Look look -> answers.add(new Failed(Cause.COUNTING, "the collection has no summary"));
+            .of(answered.admit(listings.range(range, tables, this)), unsettled.find(range.key())));
+        case StoreStep.Look look -> answers.add(answered.admit(listings.look(look, tables, this)));
         case HintStep list -> answers.add(listings.hints(list, tables));
         case Scan scan -> answers.add(listings.keys(scan, now, tables));
         case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));
@@ -328,40 +361,6 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);
       }
     }
-  }
-
-  private int sweep(Tables tables, int limit, ObjLongConsumer<Key> expired) throws RocksDBException {
-    var due = expiry.takeDue(tables, limit, now.wallMillis());
-    if (due.isEmpty()) {
-      return 0;
-    }
-    int looked = due.size();
-    run.clear();
-    var working = run.records();
-    due.forEach(entry -> working.gather(entry.key()));
-    working.read(tables, 1);
-    if (due.removeIf(entry -> working.gather(entry.key()).now == null)) {
-      expiry.forget();
-    }
-    int collapsed = 0;
-    for (var record : working.all()) {
-      if (record.now != null) {
-        record.now = record.now.collapseExpired(now.wallMillis());
-        collapsed += record.isChanged() ? 1 : 0;
-      }
-    }
-    if (!run.commit(tables, due)) {
-      expiry.forget();
-      return 0;
-    }
-    for (var record : working.all()) {
-      if (record.now != null && record.isChanged() && !record.id.isElement()) {
-        record.before.expiredAt(now.wallMillis()).ifPresent(millis -> expired.accept(record.id, millis));
-      }
-    }
-    working.keepHot();
-    meters.expired.add(collapsed);
-    return looked;
   }
 
   private void failRest(List<StoreStep> steps, List<StoreAnswer> answers, RocksDBException cause) {

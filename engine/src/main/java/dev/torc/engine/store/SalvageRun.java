@@ -130,7 +130,7 @@ final class SalvageRun {
       case RECORDS -> takeRecords(range, entries, salvage);
       case ACCEPTORS -> takeAcceptors(range, entries, tables);
       case HINTS -> takeHints(range, entries, tables);
-      case EXPIRY, META, HINT_AGES, LEFTOVERS, ORDER, JOURNAL ->
+      case EXPIRY, META, HINT_AGES, LEFTOVERS, ORDER, SUMMARIES, OTHER_KEYS, JOURNAL ->
         throw new IllegalStateException("this table is not salvaged: " + range.table());
     }
     if (range.isDone()) {

@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.RecordCodec;
@@ -10,7 +11,7 @@ import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.Leftovers;
-import dev.torc.engine.scan.OrderIndex;
+import dev.torc.engine.scan.OtherKeys;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.JournalWriter;
@@ -22,7 +23,7 @@ import org.rocksdb.WriteBatch;
 
 /**
  * Writes the changes of a run as one atomic batch: records, acceptors' states, locks and hints, with their indexes, the
- * sizes of large collections, the new actors and the clock's lease.
+ * counts of collections, the new actors and the clock's lease.
  */
 final class ShardCommit {
   /** A larger batch is closed after its commit, because it would keep its native memory. */
@@ -38,12 +39,16 @@ final class ShardCommit {
   private final HotRecords hot;
   private final UnsettledKeys unsettled;
   private final CollectionCounts collections;
+  private final CollectionCommit elements;
+  private final StepContext context;
   private WriteBatch batch;
   private JournalWriter records;
 
   /** @param hot contains the acceptor's state of each key that had one a moment ago */
   ShardCommit(Database database, Actors actors, ClockLease lease, ExpiryIndex expiry, HintCommit hints,
-      HotRecords hot, UnsettledKeys unsettled, CollectionCounts collections) {
+      HotRecords hot, UnsettledKeys unsettled, CollectionCounts collections, StepContext context) {
+    this.context = context;
+    this.elements = new CollectionCommit(collections, expiry, context);
     this.collections = collections;
     this.unsettled = unsettled;
     this.database = database;
@@ -63,6 +68,10 @@ final class ShardCommit {
       batch = new WriteBatch();
     }
     try {
+      for (var due : done) {
+        tables.delete(batch, Table.EXPIRY, due.entry());
+      }
+      elements.write(tables, batch, values.records);
       putRecords(tables, values.records.all());
       for (var acceptor : values.acceptors.all()) {
         if (acceptor.isChanged()) {
@@ -70,11 +79,8 @@ final class ShardCommit {
         }
       }
       unsettled.write(tables, batch);
-      collections.write(tables, batch);
       hints.write(tables, batch, values);
-      for (var due : done) {
-        tables.delete(batch, Table.EXPIRY, due.entry());
-      }
+      expiry.writePlanned(tables, batch);
       actors.write(tables, batch, database.incarnation().era());
       lease.write(tables, batch);
       database.write(tables, batch, synced);
@@ -131,12 +137,13 @@ final class ShardCommit {
         record.before.isEmpty() && hot.hasAcceptor(record.id));
     if (record.id.isElement()) {
       hot.removeElements(record.id);
-      OrderIndex.write(tables, batch, record.id, record.before, record.now);
+    } else if (collections.isStored() && record.before.isEmpty() != record.now.isEmpty()) {
+      OtherKeys.write(tables, batch, record.id, record.before.isEmpty());
     }
     var bytes = record.now.isEmpty() ? null : RecordCodec.encode(record.now);
     record.onEncoded(bytes);
     records.add(batch, key, bytes, mayWait);
-    if (bytes != null) {
+    if (bytes != null && !(collections.isStored() && ExpiryIndex.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.now);
     }
   }

@@ -17,6 +17,8 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.OnKey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.MalformedException;
+import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.scan.CollectionCounts;
@@ -60,6 +62,8 @@ public final class StepRun {
   private String refusal;
   /** Why nothing at all can be written at present; null if something can. */
   private String refusalOfAll;
+  /** Why the last commit failed, if the disk still takes writes. */
+  private String failure;
   private boolean isStalled;
   private boolean changed;
   private boolean synced;
@@ -127,7 +131,7 @@ public final class StepRun {
    */
   public void perform(List<StoreStep> steps, int from, int last, Tables tables, List<StoreAnswer> answers,
       Cause refused) {
-    gather(steps, from, last);
+    gather(steps, from, last, tables);
     boolean isFetch = steps.get(from) instanceof StoreStep.Fetch;
     values.read(tables, steps.get(from), isFetch ? answered.limitBytes() : Long.MAX_VALUE);
     if (isFetch && !isRead(steps.get(from), recordOf.getFirst(), elementsOf.getFirst())) {
@@ -136,6 +140,10 @@ public final class StepRun {
     }
     refusal = database.refusal();
     refusalOfAll = database.refusalOfAll();
+    if (refused == Cause.COMMIT && refusalOfAll == null) {
+      refusal = failure;
+      refusalOfAll = failure;
+    }
     int end = from;
     while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
@@ -157,14 +165,13 @@ public final class StepRun {
   /** False if the write failed. Then no value of the run is left in memory. */
   boolean commit(Tables tables, List<ExpiryIndex.Due> done) {
     try {
-      for (var record : values.records.all()) {
-        if (record.isChanged()) {
-          collections.onChanged(record.id, record.before, record.now, context.now().steadyMillis());
-        }
-      }
       commit.write(tables, values, done, synced);
-    } catch (RocksDBException refused) {
+    } catch (RocksDBException | MalformedException refused) {
       isStalled = refused instanceof WriteStall;
+      failure = "a collection cannot be read: " + EngineException.line(refused);
+      if (!isStalled && database.refusalOfAll() == null) {
+        database.damage().note("a collection", refused);
+      }
       values.discard();
       unsettled.discard();
       collections.discard();
@@ -227,7 +234,7 @@ public final class StepRun {
     }
   }
 
-  private void gather(List<StoreStep> steps, int from, int last) {
+  private void gather(List<StoreStep> steps, int from, int last, Tables tables) {
     clear();
     recordOf.clear();
     elementsOf.clear();
@@ -243,20 +250,23 @@ public final class StepRun {
       recordOf.add(steps.get(i) instanceof OnKey write && !write.isReadOnly()
           ? values.records.gather(key, write::isEnough)
           : values.records.gather(key));
-      elementsOf.add(steps.get(i) instanceof OnKey onKey ? gatherElements(key, onKey.elements()) : List.of());
+      elementsOf.add(steps.get(i) instanceof OnKey onKey ? gatherElements(key, onKey.elements(), tables) : List.of());
       if (!(steps.get(i) instanceof OnKey)) {
         values.acceptors.gather(key);
       }
     }
   }
 
-  private List<Entry<Key, StoredRecord>> gatherElements(Key key, List<Bytes> ids) {
+  private List<Entry<Key, StoredRecord>> gatherElements(Key key, List<Bytes> ids, Tables tables) {
     if (ids.isEmpty()) {
       return List.of();
     }
     var elements = new ArrayList<Entry<Key, StoredRecord>>(ids.size());
+    boolean isNew = collections.hasNone(key, ids, tables);
     for (var id : ids) {
-      var element = values.records.gather(key.element(id));
+      var element = isNew
+          ? values.records.gatherKnown(key.element(id), StoredRecord.EMPTY)
+          : values.records.gather(key.element(id));
       if (ids.size() > RecordCache.MOST_ELEMENTS) {
         element.onlyPasses();
       }

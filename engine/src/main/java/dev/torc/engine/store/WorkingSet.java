@@ -191,6 +191,30 @@ final class WorkingSet<I, V> {
     return entry;
   }
 
+  /** As {@link #gather(Object)}, for a caller that knows what the disk holds. */
+  Entry<I, V> gatherKnown(I id, V onDisk) {
+    int before = missing.size();
+    var entry = gather(id);
+    if (missing.size() > before) {
+      missing.removeLast().loaded(onDisk);
+    }
+    return entry;
+  }
+
+  /** Whether the run may read further values. */
+  boolean hasRoom() {
+    return bytesRead < ENOUGH_BYTES;
+  }
+
+  /** The entry of the id with its value, or with its trouble. */
+  Entry<I, V> get(I id, Tables tables) {
+    var entry = gather(id);
+    if (!entry.isRead()) {
+      read(tables, entry);
+    }
+    return entry;
+  }
+
   /** In the order in which they were gathered. */
   List<Entry<I, V>> all() {
     return all;

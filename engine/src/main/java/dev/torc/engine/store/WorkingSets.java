@@ -11,6 +11,7 @@ import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.HintCodec;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.database.Damage;
+import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.HintKey;
@@ -91,9 +92,6 @@ final class WorkingSets {
   }
 
   private record Records(HotRecords hot, StoreMeters meters) implements WorkingSet.Backing<Key, StoredRecord> {
-    /** The cache also holds that an element is absent, because the write of a new one follows its read. */
-    private static final byte[] ABSENT = RecordCodec.encode(StoredRecord.EMPTY);
-
     @Override
     public String kind() {
       return "a record";
@@ -117,7 +115,8 @@ final class WorkingSets {
     public byte[] read(Tables tables, Key id) throws RocksDBException {
       meters.hotMisses.increment();
       var found = tables.record(DiskKey.of(id));
-      return found == null && id.isElement() ? ABSENT : found;
+      // The cache also holds that an element is absent, because the write of a new one follows its read.
+      return found == null && id.isElement() ? RecordCache.ABSENT.array() : found;
     }
 
     @Override

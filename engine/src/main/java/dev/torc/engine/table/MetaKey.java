@@ -43,11 +43,10 @@ public enum MetaKey {
    * ({@link dev.torc.cluster.storage.Unsettled}). From format 2 on. An earlier release does not read this key.
    */
   UNSETTLED("unsettled/"),
-  /**
-   * Prefix, then 8 bytes with the slot and the first position of the elements: the size of a large collection
-   * ({@code CollectionCounts}). From format 2 on.
-   */
+  /** Prefix of the sizes of large collections in format 2. A start deletes them, because nothing keeps them current. */
   SIZE("size/"),
+  /** Exists if all records of format 2 were read once ({@link Summarized}). */
+  SUMMARIZED("summarized"),
   /** 8 bytes: the wall clock in milliseconds, written about every ten seconds. */
   ALIVE("alive"),
   /**

@@ -9,7 +9,8 @@ import java.util.Arrays;
 /**
  * The keys of {@link Table#ORDER}. They begin with the slot and the position of the collection, as its elements do.
  * Then follow its database, the length of its name, its name and its type. These bytes are the same for all elements of
- * one collection, and no other collection has them. The rest is {@link dev.torc.cluster.version.Element#order}.
+ * one collection, and no other collection has them. They are also the key of its row in {@link Table#SUMMARIES}. The rest
+ * is the order of the element.
  */
 public final class OrderKey {
   private static final int HEAD = 8;
@@ -18,19 +19,10 @@ public final class OrderKey {
 
   /** What the keys of all elements of this collection begin with. */
   public static byte[] ofCollection(Key collection, ValueType type) {
-    return head(collection.slot(), collection.firstElement(), collection.database(), collection.bytes(), type);
-  }
-
-  /** The same for the collection of this element. */
-  public static byte[] ofElement(Key element, ValueType type) {
-    return head(element.slot(), element.firstElement(), element.database() - Key.ELEMENTS, element.collectionName(),
-        type);
-  }
-
-  private static byte[] head(int slot, long position, int database, Bytes name, ValueType type) {
+    var name = collection.bytes();
     return ByteBuffer.allocate(HEAD + 1 + Integer.BYTES + name.size() + 1)
-        .putLong((long) (DiskKey.OUTSIDE | slot) << 48 | position)
-        .put((byte) database).putInt(name.size()).put(name.array()).put((byte) type.ordinal()).array();
+        .putLong((long) (DiskKey.OUTSIDE | collection.slot()) << 48 | collection.firstElement())
+        .put((byte) collection.database()).putInt(name.size()).put(name.array()).put((byte) type.ordinal()).array();
   }
 
   public static byte[] of(byte[] collection, Bytes order) {

@@ -25,10 +25,17 @@ public enum Table {
    */
   LEFTOVERS("leftovers"),
   /**
-   * {@link OrderKey} of each element of a sorted set or a list, to the dot of its value. The first such element creates
-   * this table. An older release can open the database until then.
+   * {@link OrderKey} of each element of a large collection, to the dot of its value ({@code OrderIndex}). The first
+   * such element creates this table.
    */
   ORDER("order"),
+  /**
+   * {@link OrderKey} of each collection, to its count and checksum ({@code CollectionCounts}). It is created when the
+   * cluster has reached format 3, and so records that fact.
+   */
+  SUMMARIES("summaries"),
+  /** Database and {@link DiskKey} of each key in the databases 1 to 15, to nothing ({@code OtherKeys}). */
+  OTHER_KEYS("other-keys"),
   /** The number of a commit to its small overwrites ({@link Journal}). The first such commit creates this table. */
   JOURNAL("journal"),
   /** The votes and outcomes of batches ({@link dev.torc.cluster.ledger.Ledger}). The first row creates this table. */
@@ -42,12 +49,12 @@ public enum Table {
 
   /** Whether the keys begin as a {@link DiskKey} does. */
   boolean beginsWithSlot() {
-    return this == RECORDS || this == ACCEPTORS || this == LEFTOVERS || this == ORDER;
+    return this == RECORDS || this == ACCEPTORS || this == LEFTOVERS || this == ORDER || this == SUMMARIES;
   }
 
   /** Whether the table is created with its first entry. An older release cannot open the database afterwards. */
   boolean isOptional() {
-    return this == ORDER || this == JOURNAL || this == LEDGER;
+    return this == ORDER || this == SUMMARIES || this == OTHER_KEYS || this == JOURNAL || this == LEDGER;
   }
 
   public byte[] familyName() {

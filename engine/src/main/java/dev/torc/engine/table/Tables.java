@@ -35,6 +35,7 @@ public final class Tables implements AutoCloseable {
   /** By the ordinal of the table; null while the database has no such table. */
   private final AtomicReferenceArray<ColumnFamilyHandle> handles = new AtomicReferenceArray<>(Table.values().length);
   private final Journal journal = new Journal(this);
+  private final Summarized summarized = new Summarized(this);
   private final RocksDB db;
   private final ReadOptions reads = new ReadOptions().setVerifyChecksums(true);
   private final ReadOptions scans = new ReadOptions().setVerifyChecksums(true).setFillCache(false);
@@ -177,6 +178,14 @@ public final class Tables implements AutoCloseable {
     return has(Table.LEDGER) ? db.get(handle(Table.LEDGER), reads, key) : null;
   }
 
+  public byte[] summary(byte[] key) throws RocksDBException {
+    return db.get(handle(Table.SUMMARIES), reads, key);
+  }
+
+  public Summarized summarized() {
+    return summarized;
+  }
+
   public byte[] meta(byte[] key) throws RocksDBException {
     return db.get(handle(Table.META), reads, key);
   }
@@ -223,7 +232,8 @@ public final class Tables implements AutoCloseable {
     return handle(table) != null;
   }
 
-  private synchronized void create(Table table) throws RocksDBException {
+  /** Creates an optional table, unless the database has it. */
+  public synchronized void create(Table table) throws RocksDBException {
     if (!has(table)) {
       handles.set(table.ordinal(), db.createColumnFamily(tuning.family(table)));
     }

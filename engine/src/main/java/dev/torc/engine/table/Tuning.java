@@ -139,7 +139,7 @@ public final class Tuning implements AutoCloseable {
    */
   private static boolean isQueue(Table table) {
     return table == Table.LEDGER || table == Table.EXPIRY || table == Table.HINTS || table == Table.HINT_AGES || table == Table.LEFTOVERS
-        || table == Table.ORDER;
+        || table == Table.ORDER || table == Table.OTHER_KEYS;
   }
 
   private ColumnFamilyOptions family(Table table, EngineConfig config) {
@@ -161,6 +161,9 @@ public final class Tuning implements AutoCloseable {
       family.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM).setMemtableWholeKeyFiltering(true).setEnableBlobFiles(true)
           .setMinBlobSize(BLOB_BYTES)
           .setBlobCompressionType(CompressionType.LZ4_COMPRESSION).setEnableBlobGarbageCollection(true);
+    }
+    if (table == Table.SUMMARIES) {
+      family.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM).setMemtableWholeKeyFiltering(true);
     }
     // Entries of the journal are deleted in the order of their writes. So whole blob files go, and none is copied.
     return table == Table.JOURNAL ? family.setEnableBlobFiles(true).setMinBlobSize(0) : family;

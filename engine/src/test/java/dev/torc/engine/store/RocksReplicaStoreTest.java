@@ -1,5 +1,6 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.ReplicaStore;
@@ -23,6 +24,7 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
   protected ReplicaStore store() {
     var config = Scratch.config(directory).withMemtableBytes(MEMTABLE_BYTES);
     database = Database.open(config, Scratch.host(Scratch.BOOT + boots, 1));
+    database.onFormat(Format.CURRENT);
     return Scratch.store(database, 1 + boots);
   }
 

@@ -90,7 +90,8 @@ public final class UpkeepShell {
         case Effect.Store store -> stores.addBackground(store);
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
         case Effect.Announce announced -> announce.accept(announced.event());
-        case Effect.Begin begin -> coordinator.request(begin.request(), nobodyWaits -> {});
+        case Effect.Begin begin -> coordinator.request(begin.request(),
+            outcome -> perform(upkeep.onOutcome(begin.ticket(), outcome, SystemClock.now())));
         case Effect.Execute execute -> throw new IllegalStateException("background tasks have no executor");
         case Effect.Run run -> throw new IllegalStateException("background tasks run no program");
         case Effect.RunOnKeys run -> throw new IllegalStateException("background tasks run no program");

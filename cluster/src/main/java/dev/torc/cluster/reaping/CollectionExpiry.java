@@ -1,0 +1,91 @@
+package dev.torc.cluster.reaping;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ExpiryWatch.Expired;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+
+/**
+ * Has a batch delete each collection and each field that has expired in the node's own store. A replica must not do
+ * that alone, because it may have missed a later expiry. The executor judges the expiry again.
+ *
+ * <p>
+ * The first live replica begins the request. The store reports a key again every few seconds until it is gone, and then
+ * the other replicas begin one too. So this task may drop any key that it cannot handle now.
+ */
+public final class CollectionExpiry implements BackgroundTask {
+  /** So many requests are open at most. The end of one begins the next. */
+  static final int MOST_OPEN = 64;
+  /** How long the other replicas leave a key to the first one. */
+  static final long PATIENCE_MILLIS = 2_500;
+
+  private final Supplier<Optional<Expired>> overdue;
+  private final Function<Key, Bytes> programs;
+  private final Consumer<Bytes> results;
+  private final ToIntFunction<Key> replicasOf;
+  private final TreeSet<Key> open = new TreeSet<>();
+
+  /**
+   * @param overdue the next key that the store has reported
+   * @param programs a program that removes what has expired of a key
+   * @param results receives what each such program has answered
+   * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
+   */
+  public CollectionExpiry(Supplier<Optional<Expired>> overdue, Function<Key, Bytes> programs,
+      Consumer<Bytes> results, ToIntFunction<Key> replicasOf) {
+    this.results = results;
+    this.overdue = overdue;
+    this.programs = programs;
+    this.replicasOf = replicasOf;
+  }
+
+  @Override
+  public void onTick(TaskContext context) {
+    while (open.size() < MOST_OPEN) {
+      var next = overdue.get();
+      if (next.isEmpty()) {
+        return;
+      }
+      var key = next.get().key();
+      if (isDueHere(next.get(), context) && open.add(key)) {
+        var request = new Request.Ordered(List.of(key), programs.apply(key),
+            new Terms(Level.QUORUM, replicasOf.applyAsInt(key), 0), false, false);
+        context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
+      }
+    }
+  }
+
+  /** After a failure the next request waits for a tick. */
+  private void onEnded(Key key, Outcome outcome, TaskContext context) {
+    open.remove(key);
+    if (outcome instanceof Outcome.Executed executed) {
+      results.accept(executed.reply());
+      onTick(context);
+    }
+  }
+
+  private boolean isDueHere(Expired expired, TaskContext context) {
+    if (context.format() < Format.CURRENT || context.ring().isEmpty()) {
+      return false;
+    }
+    var owners = context.ring().preferenceList(expired.key().slot(), replicasOf.applyAsInt(expired.key())).owned()
+        .nodes();
+    var live = owners.stream().filter(context::isLive).toList();
+    int place = live.indexOf(context.self());
+    return 2 * live.size() > owners.size()
+        && (place == 0 || place > 0 && context.now().wallMillis() - expired.atMillis() >= PATIENCE_MILLIS);
+  }
+}

@@ -1,0 +1,159 @@
+package dev.torc.engine.scan;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreAnswer.Cause;
+import dev.torc.cluster.storage.StoreAnswer.Failed;
+import dev.torc.cluster.storage.StoreAnswer.Seen;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.rocksdb.RocksDBException;
+
+/** Answers the steps that read a key with its summary, or with a page or a range of its elements. */
+final class CollectionReads {
+  /** How many elements are counted for one answer, if it needs their number. */
+  private static final int LOOKS = 5_000;
+  /** The same if the answer is a list. */
+  private static final int LOOKS_BESIDE_LIST = 200;
+  private static final StoreAnswer COUNTING = new Failed(Cause.COUNTING, "the elements of the key are being counted");
+
+  private final CollectionCounts counts;
+  private final RecordCache cache;
+  private final RecordReader reader;
+  private final long mostBytes;
+
+  /**
+   * @param tables null if only the caches may be used
+   * @param mostBytes of the elements that one step names
+   */
+  CollectionReads(CollectionCounts counts, RecordCache cache, Tables tables, long mostBytes) {
+    this.counts = counts;
+    this.cache = cache;
+    this.reader = new RecordReader(cache, tables);
+    this.mostBytes = mostBytes;
+  }
+
+  StoreAnswer look(StoreStep.Look look) throws RocksDBException {
+    var key = look.key();
+    var root = reader.record(key);
+    var type = Summary.typeOf(root);
+    var own = type == ValueType.STRING ? null : counts.of(key, type, root.deleted(0), LOOKS, reader);
+    if (own != null && !own.isComplete()) {
+      return COUNTING;
+    }
+    return switch (look.selected()) {
+      case Selected.Ids ids -> seen(key, root, own, ids.ids(), Survey.NONE);
+      case Selected.Page page ->
+        page(root, own, page, type == page.type() ? own : counts.of(key, page.type(), root.deleted(0), LOOKS, reader));
+      case Selected.Range range -> range(root, own, range,
+          type == range.type() ? own : counts.of(key, range.type(), root.deleted(0), LOOKS, reader));
+    };
+  }
+
+  /** @param own the count of the type that the root shows; null if it shows no collection */
+  private StoreAnswer seen(Key key, StoredRecord root, CollectionCount own, List<Bytes> ids, Survey survey)
+      throws RocksDBException {
+    var elements = elements(key, ids);
+    return elements.size() < ids.size()
+        ? new Failed(Cause.SIBLINGS, "the elements of one command have more than " + mostBytes
+            + " bytes (engine.queue-limit); name fewer")
+        : new Seen(root.withElements(elements), own == null ? Summary.NONE : own.summary(), Key.LAST_PLACE, survey);
+  }
+
+  private StoreAnswer page(StoredRecord root, CollectionCount own, Selected.Page page, CollectionCount count)
+      throws RocksDBException {
+    if (!count.isComplete()) {
+      return COUNTING;
+    }
+    counts.list(count, reader);
+    var elements = new ElementPage(count.collection(), page, reader);
+    int lastPlace = elements.listLive(count, counts.hasIndex(page.type()));
+    return new Seen(root.withElements(elements.found()), own == null ? Summary.NONE : own.summary(), lastPlace,
+        Survey.NONE);
+  }
+
+  private StoreAnswer range(StoredRecord root, CollectionCount own, Selected.Range range, CollectionCount count)
+      throws RocksDBException {
+    return count.isComplete() && canList(range, count)
+        ? seen(count.collection(), root, own, range.apart(),
+            survey(count, range, elements(count.collection(), range.apart()), List.of()).withSum(0))
+        : COUNTING;
+  }
+
+  /** Fields are indexed by their expiry from format 3 on. */
+  private boolean canList(Selected.Range range, CollectionCount count) {
+    return range.isWhole() || counts.hasIndex(range.type())
+        || count.isComplete() && count.summary().nextExpiryMillis() == Summary.NO_EXPIRY;
+  }
+
+  /** The record of the key with a survey of its elements. */
+  StoreAnswer range(StoreStep.FetchRange fetch, long steadyMillis) throws RocksDBException {
+    var range = fetch.range();
+    var root = reader.record(fetch.key());
+    var count = counts.of(fetch.key(), range.type(), root.deleted(0), range.needsSum() ? LOOKS : LOOKS_BESIDE_LIST,
+        reader);
+    var apart = elements(fetch.key(), range.apart());
+    var changed = counts.changed(fetch.key(), range.type(), range.apart(), steadyMillis);
+    return canList(range, count)
+        ? new StoreAnswer.HeldRange(root.withElements(apart), survey(count, range, apart, changed))
+        : COUNTING;
+  }
+
+  private Survey survey(CollectionCount count, Selected.Range range, List<Element> apart, List<Bytes> changed)
+      throws RocksDBException {
+    long elements = count.count();
+    long sum = count.sum();
+    for (var element : apart) {
+      sum ^= Survey.hash(count.collection().element(element.id()), element.record(), count.deleted());
+      elements -= element.live(count.deleted(), 0).isPresent() ? 1 : 0;
+    }
+    if (range.isWhole() || !count.isComplete() && range.needsSum()) {
+      return new Survey(count.isComplete(), sum, elements, List.of(), Optional.empty(), changed);
+    }
+    counts.list(count, reader);
+    return new OrderScan(count, range, reader).survey(sum, changed);
+  }
+
+  /** The record of the key with a page of its elements, without those that a deletion of the whole key has removed. */
+  StoreAnswer page(StoreStep.FetchPage fetch) throws RocksDBException {
+    var root = reader.record(fetch.key());
+    var cached = cache.page(fetch, root);
+    if (cached != null) {
+      return cached;
+    }
+    var deleted = root.deleted(0);
+    var page = new ElementPage(fetch.key(), fetch.page(), reader);
+    int lastPlace = page.walk(element -> !deleted.covers(element.record().version()));
+    var found = page.found();
+    if (fetch.page().fromPlace() == 0 && lastPlace == Key.LAST_PLACE) {
+      cache.putElements(fetch.key(), fetch.page().type(), deleted, found);
+    }
+    return fetch.answer(root, found, lastPlace);
+  }
+
+  /** The elements with these ids; fewer if they have too many bytes. */
+  private List<Element> elements(Key key, List<Bytes> ids) throws RocksDBException {
+    if (ids.isEmpty()) {
+      return List.of();
+    }
+    boolean hasNone = counts.hasNone(key, ids, reader);
+    var elements = new ArrayList<Element>(ids.size());
+    long bytes = 0;
+    for (int i = 0; i < ids.size() && bytes <= mostBytes; i++) {
+      var record = hasNone ? StoredRecord.EMPTY : reader.record(key.element(ids.get(i)), ids.size());
+      bytes += record.valueBytes();
+      elements.add(new Element(ids.get(i), record));
+    }
+    return elements;
+  }
+}

@@ -1,0 +1,161 @@
+package dev.torc.engine.scan;
+
+import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.engine.table.OrderKey;
+import dev.torc.engine.table.Table;
+import dev.torc.engine.table.Tables;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.Collections;
+import java.util.List;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.Slice;
+
+/** Walks over the orders of one collection between two bounds: in memory if they are known, else in the index. */
+abstract class OrderCursor implements AutoCloseable {
+  /** What is known of an element without its record. */
+  enum State {
+    LIVE,
+    DEAD,
+    UNKNOWN
+  }
+
+  /** Moves to the next order, at first to the first one. False at the end. */
+  abstract boolean next() throws RocksDBException;
+
+  abstract Bytes order();
+
+  abstract State state();
+
+  @Override
+  public void close() {}
+
+  /**
+   * The orders of the elements. Deleted entries outside the bounds of the collection are not touched: to pass 100,000
+   * of them takes RocksDB 13 ms.
+   *
+   * @param to null for the end of the collection
+   */
+  static OrderCursor of(CollectionCount count, Bytes from, Bytes to, boolean isReversed, RecordReader reader) {
+    var orders = count.orders();
+    if (orders != null) {
+      int start = index(orders, from);
+      var part = orders.subList(start, Math.max(start, to == null ? orders.size() : index(orders, to)));
+      return new InMemory(isReversed ? part.reversed() : part);
+    }
+    if (!count.isComplete()) {
+      return inIndex(count, count.type(), from, to, isReversed, reader);
+    }
+    return inIndex(count, count.type(), from.compareTo(count.first()) < 0 ? count.first() : from,
+        to == null || to.compareTo(count.end()) > 0 ? count.end() : to, isReversed, reader);
+  }
+
+  /** The orders of the fields that expire. */
+  static OrderCursor ofExpiring(CollectionCount count, Bytes from, Bytes to, boolean isReversed, RecordReader reader) {
+    long nextMillis = count.summary().nextExpiryMillis();
+    var first = BigEndian.of(nextMillis);
+    return nextMillis == Summary.NO_EXPIRY
+        ? new InMemory(List.of())
+        : inIndex(count, OrderIndex.EXPIRING, from.compareTo(first) < 0 ? first : from, to, isReversed, reader);
+  }
+
+  private static OrderCursor inIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed,
+      RecordReader reader) {
+    return to != null && from.compareTo(to) >= 0 || !reader.tables().has(Table.ORDER)
+        ? new InMemory(List.of())
+        : new InIndex(count, type, from, to, isReversed, reader.tables());
+  }
+
+  private static int index(List<Bytes> orders, Bytes order) {
+    int found = Collections.binarySearch(orders, order);
+    return found < 0 ? -found - 1 : found;
+  }
+
+  private static final class InMemory extends OrderCursor {
+    private final List<Bytes> orders;
+    private int at = -1;
+
+    private InMemory(List<Bytes> orders) {
+      this.orders = orders;
+    }
+
+    @Override
+    boolean next() {
+      return ++at < orders.size();
+    }
+
+    @Override
+    Bytes order() {
+      return orders.get(at);
+    }
+
+    @Override
+    State state() {
+      return State.LIVE;
+    }
+  }
+
+  private static final class InIndex extends OrderCursor {
+    private final VersionVector deleted;
+    private final boolean isAllLive;
+    private final boolean isReversed;
+    private final byte[] head;
+    private final Slice lower;
+    private final Slice upper;
+    private final ReadOptions options;
+    private final RocksIterator entries;
+    private boolean hasBegun;
+
+    private InIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed, Tables tables) {
+      this.deleted = count.deleted();
+      this.isAllLive = count.isAllLive();
+      this.isReversed = isReversed;
+      this.head = OrderKey.ofCollection(count.collection(), type);
+      this.lower = new Slice(OrderKey.of(head, from));
+      this.upper = new Slice(to == null ? OrderKey.behind(head) : OrderKey.of(head, to));
+      this.options = new ReadOptions().setVerifyChecksums(true).setIterateLowerBound(lower).setIterateUpperBound(upper);
+      this.entries = tables.iterate(Table.ORDER, options);
+    }
+
+    @Override
+    boolean next() throws RocksDBException {
+      if (hasBegun && isReversed) {
+        entries.prev();
+      } else if (hasBegun) {
+        entries.next();
+      } else if (isReversed) {
+        entries.seekToLast();
+      } else {
+        entries.seekToFirst();
+      }
+      hasBegun = true;
+      boolean isValid = entries.isValid();
+      if (!isValid) {
+        entries.status();
+      }
+      return isValid;
+    }
+
+    @Override
+    Bytes order() {
+      return OrderKey.order(entries.key(), head);
+    }
+
+    @Override
+    State state() {
+      return isAllLive ? State.LIVE : OrderIndex.state(entries.value(), deleted);
+    }
+
+    @Override
+    public void close() {
+      entries.close();
+      options.close();
+      upper.close();
+      lower.close();
+    }
+  }
+}

@@ -1,0 +1,68 @@
+package dev.torc.engine.scan;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.engine.table.DiskKey;
+import dev.torc.engine.table.Table;
+import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
+import java.nio.ByteBuffer;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatch;
+
+/**
+ * An index of the keys in the databases 1 to 15. Their records lie between the elements of all collections, and between
+ * each other. With the index, a scan of one database skips all that belongs to others. It is kept from format 3 on.
+ */
+public final class OtherKeys implements AutoCloseable {
+  private static final byte[] NOTHING = {};
+
+  private final int database;
+  private final Tables tables;
+  /** Opened when it is needed. */
+  private RocksIterator entries;
+
+  OtherKeys(int database, Tables tables) {
+    this.database = database;
+    this.tables = tables;
+  }
+
+  static boolean has(int database) {
+    return database > 0 && database < Key.DATABASES;
+  }
+
+  /** Updates the entry of a key that has got its first record, or has lost its record. */
+  public static void write(Tables tables, WriteBatch batch, Key key, boolean exists) throws RocksDBException {
+    if (has(key.database()) && exists) {
+      tables.put(batch, Table.OTHER_KEYS, entry(key.database(), DiskKey.of(key)), NOTHING);
+    } else if (has(key.database()) && tables.has(Table.OTHER_KEYS)) {
+      tables.delete(batch, Table.OTHER_KEYS, entry(key.database(), DiskKey.of(key)));
+    }
+  }
+
+  /** Where the first key of the database is from this point on; {@link ScanPoint#END} if there is none. */
+  ScanPoint ceiling(ScanPoint from) throws RocksDBException {
+    if (from.isEnd() || !tables.has(Table.OTHER_KEYS)) {
+      return ScanPoint.END;
+    }
+    entries = entries == null ? tables.iterate(Table.OTHER_KEYS) : entries;
+    entries.seek(entry(database, DiskKey.of(new Key(Bytes.EMPTY, from.slot(), from.position(), database))));
+    entries.status();
+    var found = entries.isValid() ? entries.key() : null;
+    return found == null || found[0] != database
+        ? ScanPoint.END
+        : new ScanPoint(DiskKey.slot(found, 1), DiskKey.position(found, 1));
+  }
+
+  private static byte[] entry(int database, byte[] diskKey) {
+    return ByteBuffer.allocate(1 + diskKey.length).put((byte) database).put(diskKey).array();
+  }
+
+  @Override
+  public void close() {
+    if (entries != null) {
+      entries.close();
+    }
+  }
+}

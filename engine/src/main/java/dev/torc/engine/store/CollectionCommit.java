@@ -1,0 +1,103 @@
+package dev.torc.engine.store;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.StepContext;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.engine.scan.CollectionCounts;
+import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.Visit;
+import dev.torc.engine.store.WorkingSet.Entry;
+import dev.torc.engine.table.Tables;
+import dev.torc.protocol.collection.ValueType;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+
+/**
+ * The part of a commit that concerns collections: their counts and indexes, and the elements that a deletion of the
+ * whole key has removed.
+ *
+ * <p>
+ * Such elements are dropped without a tombstone ({@link StoredRecord#isDroppedBy}). Those of a small collection go in
+ * the commit of the deletion, so the trees of the replicas stay equal. All others are left to a {@link Visit}.
+ */
+final class CollectionCommit {
+  private final CollectionCounts counts;
+  private final ExpiryIndex expiry;
+  private final StepContext context;
+
+  CollectionCommit(CollectionCounts counts, ExpiryIndex expiry, StepContext context) {
+    this.counts = counts;
+    this.expiry = expiry;
+    this.context = context;
+  }
+
+  /** Adds dropped elements to the records, and all that is derived from elements to the batch. */
+  void write(Tables tables, WriteBatch batch, WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+    var all = records.all();
+    for (int i = 0, gathered = counts.isStored() ? all.size() : 0; i < gathered; i++) {
+      if (all.get(i).isChanged() && !all.get(i).id.isElement()) {
+        onRoot(all.get(i), tables, records);
+      }
+    }
+    Entry<Key, StoredRecord> root = null;
+    var deleted = VersionVector.EMPTY;
+    for (int i = 0; i < all.size(); i++) {
+      var element = all.get(i);
+      if (!element.isChanged() || !element.id.isElement()) {
+        continue;
+      }
+      if (root == null || !element.id.isElementOf(root.id)) {
+        root = read(element.id.collection(), tables, records);
+        deleted = root.now.deleted(0);
+      }
+      if (!element.now.isEmpty() || ReapStep.isDeleted(element.before)) {
+        counts.onRecent(element.id, context.now().steadyMillis());
+      }
+      counts.onElement(root.id, deleted, element.id, element.before, element.now, tables, batch);
+      if (counts.isStored() && deleted.covers(element.now.version()) && element.now.isDroppedBy(root.now)) {
+        Visit.ofAll(root.id, element.id).planSoon(expiry, context.now());
+      }
+    }
+    counts.write(tables, batch);
+  }
+
+  private void onRoot(Entry<Key, StoredRecord> root, Tables tables, WorkingSet<Key, StoredRecord> records)
+      throws RocksDBException {
+    var before = root.before.collectionType();
+    var now = root.now.collectionType();
+    if (before.isEmpty() && now.isEmpty() || root.now.isEmpty()
+        || root.before.deleted(0).equals(root.now.deleted(0))) {
+      return;
+    }
+    if (before.isPresent()) {
+      onDeleted(root, before.get(), tables, records);
+    }
+    if (now.isPresent() && !now.equals(before)) {
+      onDeleted(root, now.get(), tables, records);
+    }
+  }
+
+  private void onDeleted(Entry<Key, StoredRecord> root, ValueType type, Tables tables,
+      WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+    var few = counts.few(root.id, type, root.before, tables);
+    if (few.isEmpty()) {
+      new Visit(root.id, type, 0).planNow(expiry, context.now());
+      return;
+    }
+    for (var id : few.get()) {
+      var element = read(root.id.element(id), tables, records);
+      element.now = element.now.isDroppedBy(root.now) ? StoredRecord.EMPTY : element.now;
+    }
+  }
+
+  static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)
+      throws RocksDBException {
+    var entry = records.get(key, tables);
+    if (entry.trouble != null) {
+      throw new RocksDBException(entry.trouble);
+    }
+    return entry;
+  }
+}

@@ -1,0 +1,131 @@
+package dev.torc.engine.store;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.ExpiryListener;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.scan.CollectionCounts;
+import dev.torc.engine.scan.ElementScan;
+import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.Visit;
+import dev.torc.engine.table.Tables;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Handles the entries of the {@link ExpiryIndex} that are due, in one commit. An expired string becomes a tombstone. An
+ * expired collection or field is only reported, and gets a later entry, until a batch has deleted it. A {@link Visit}
+ * counts or drops a limited number of elements.
+ */
+final class ExpiryRun {
+  /** The limit of a sweep is in values. An element that is dropped costs less than one of them. */
+  private static final int ELEMENTS_FOR_VALUE = 8;
+  /** What a visit costs before its first element, in elements. */
+  private static final int ELEMENTS_FOR_VISIT = 8;
+  private static final long LEAST_AGAIN_MILLIS = 3_000;
+  private static final long MOST_AGAIN_MILLIS = 60_000;
+
+  private final ExpiryIndex expiry;
+  private final CollectionCounts collections;
+  private final StepRun run;
+  private final StoreMeters meters;
+  /** The keys that wait for a batch, with the time of their expiry. */
+  private final Map<Key, Long> overdue = new LinkedHashMap<>();
+  private int elementsLeft;
+
+  ExpiryRun(ExpiryIndex expiry, CollectionCounts collections, StepRun run, StoreMeters meters) {
+    this.expiry = expiry;
+    this.collections = collections;
+    this.run = run;
+    this.meters = meters;
+  }
+
+  /** Returns how many entries it looked at; the limit if more work is due. */
+  int sweep(Tables tables, int limit, Moment now, ExpiryListener listener) throws RocksDBException {
+    var due = expiry.takeDue(tables, limit, now.wallMillis());
+    if (due.isEmpty()) {
+      return 0;
+    }
+    run.clear();
+    overdue.clear();
+    elementsLeft = (int) Math.min(Integer.MAX_VALUE, (long) ELEMENTS_FOR_VALUE * limit);
+    var done = new ArrayList<ExpiryIndex.Due>(due.size());
+    for (var entry : due) {
+      var visit = Visit.of(entry.key());
+      if (visit.isPresent() ? visit(visit.get(), now, tables) : expire(entry.key(), now.wallMillis(), tables)) {
+        done.add(entry);
+      } else {
+        expiry.giveBack(entry);
+      }
+    }
+    if (!run.commit(tables, done)) {
+      expiry.forget();
+      return 0;
+    }
+    report(now.wallMillis(), listener);
+    run.records().keepHot();
+    return elementsLeft <= 0 ? limit : due.size();
+  }
+
+  /** False if the key is left to the next sweep. */
+  private boolean expire(Key key, long wallMillis, Tables tables) {
+    var record = run.records().hasRoom() ? run.records().get(key, tables) : null;
+    var root = record != null && key.isElement() ? run.records().get(key.collection(), tables) : record;
+    if (record == null || record.now == null || root.now == null) {
+      return false;
+    }
+    if (!key.isElement()) {
+      record.now = record.now.collapseExpiredStrings(wallMillis);
+    }
+    var since = key.isElement() ? record.now.fieldExpiredAt(root.now, wallMillis) : root.now.collectionExpiredAt(wallMillis);
+    long later = ExpiryIndex.onlyExpiry(record.now);
+    if (since.isPresent()) {
+      overdue.merge(root.id, since.getAsLong(), Math::min);
+      expiry.plan(key, wallMillis + Math.clamp(wallMillis - since.getAsLong(), LEAST_AGAIN_MILLIS, MOST_AGAIN_MILLIS));
+    } else if (later > wallMillis && collections.isStored()) {
+      expiry.plan(key, later);
+    }
+    return true;
+  }
+
+  /** False if the visit is left to the next sweep. */
+  private boolean visit(Visit visit, Moment now, Tables tables) throws RocksDBException {
+    var records = run.records();
+    var root = elementsLeft > 0 ? records.get(visit.collection(), tables).now : null;
+    if (root == null) {
+      return false;
+    }
+    int looks = elementsLeft;
+    elementsLeft -= ELEMENTS_FOR_VISIT;
+    if (!collections.count(visit.collection(), visit.type(), root, looks, tables)) {
+      elementsLeft = 0;
+      visit.planNow(expiry, now);
+    } else if (collections.hasUnseenValues(visit.collection(), visit.type(), tables)) {
+      int last = ElementScan.walk(visit.collection(), visit.type(), visit.fromPlace(), looks, tables, (key, element) -> {
+        elementsLeft--;
+        if (element.record().isDroppedBy(root)) {
+          records.gatherKnown(key, element.record()).now = StoredRecord.EMPTY;
+        }
+        return true;
+      });
+      if (last < Key.LAST_PLACE) {
+        elementsLeft = 0;
+        new Visit(visit.collection(), visit.type(), last + 1).planNow(expiry, now);
+      }
+    }
+    return true;
+  }
+
+  private void report(long wallMillis, ExpiryListener listener) {
+    for (var record : run.records().all()) {
+      if (record.isChanged() && !record.id.isElement()) {
+        meters.expired.increment();
+        record.before.expiredAt(wallMillis).ifPresent(millis -> listener.onCollapsed(record.id, millis));
+      }
+    }
+    overdue.forEach(listener::onOverdue);
+  }
+}
