@@ -34,7 +34,8 @@ record FirstLine(int size, Set<ScriptFlag> flags) {
       if (!words[i].startsWith(FLAGS)) {
         throw new ScriptException("Unknown lua shebang option: " + words[i]);
       }
-      for (var word : words[i].substring(FLAGS.length()).split(",", -1)) {
+      var listed = words[i].substring(FLAGS.length());
+      for (var word : listed.isEmpty() ? new String[0] : listed.split(",", -1)) {
         flags.add(flag(word));
       }
     }

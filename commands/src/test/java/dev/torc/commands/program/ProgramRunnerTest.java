@@ -167,6 +167,15 @@ class ProgramRunnerTest {
         .containsExactly('+', -1, ' ', ' ', '\r', '\n');
   }
 
+  @Test
+  void repliesOfUnusualFormAreThoseOfRedis() {
+    var calls = Stream.of("#!lua flags=\nreturn 1", "return {big_number = '1\\r\\n2'}",
+        "return {verbatim_string = {format = 't', string = 'x'}}").map(node::script);
+
+    assertThat(node.run(calls.map(call -> new Program(RespVersion.RESP3, 0, Program.UNRESTRICTED, call)).toList()))
+        .extracting(it -> it.reply().text()).containsExactly(":1\r\n", "(1  2\r\n", "=5\r\nt  :x\r\n");
+  }
+
   // ---- limits
 
   @ParameterizedTest

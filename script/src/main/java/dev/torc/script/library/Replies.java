@@ -220,12 +220,12 @@ public final class Replies {
       return new RespValue.DoubleReply(number);
     }
     if (table.get(BIG_NUMBER) instanceof LuaString digits) {
-      return new RespValue.BigNumber(counted(digits).text());
+      return new RespValue.BigNumber(counted(digits).text().replace('\r', ' ').replace('\n', ' '));
     }
     if (table.get(VERBATIM) instanceof LuaTable text && text.get(FORMAT) instanceof LuaString format
         && text.get(STRING) instanceof LuaString string) {
-      var kind = counted(format).cText();
-      return new RespValue.Verbatim(kind.substring(0, Math.min(kind.length(), FORMAT_SIZE)), counted(string).toBytes());
+      var kind = counted(format).cText() + " ".repeat(FORMAT_SIZE);
+      return new RespValue.Verbatim(kind.substring(0, FORMAT_SIZE), counted(string).toBytes());
     }
     if (table.get(MAP) instanceof LuaTable map) {
       return new RespValue.MapReply(entries(map, true, depth));
