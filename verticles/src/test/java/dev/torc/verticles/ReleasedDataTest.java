@@ -23,6 +23,7 @@ import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,7 +116,7 @@ class ReleasedDataTest {
     assertThat(members).extracting(Member::clientPort).containsExactlyInAnyOrder(7001, 7002, 7003);
     var policies = PoliciesFile.decode(engine.load(PoliciesFile.NAME).orElseThrow());
     assertThat(policies.resolve(Bytes.of("cart:a")).conflict()).contains(Conflict.LATEST);
-    assertThat(policies.resolve(Bytes.of("ledger:a")).strong()).contains(true);
+    assertThat(policies.resolve(Bytes.of("ledger:a")).mode()).contains(KvCommand.Mode.STRONG);
     var down = members.stream().filter(member -> member.name().equals("n3")).findFirst().orElseThrow().id();
     var listed = (HintAnswer.Listed) one(engine, new HintStep.ListKept(down, Optional.empty(), 1_000));
     assertThat(listed.hints()).hasSize(hints);

@@ -106,11 +106,7 @@ final class TwoReplicas {
           perform(upkeep.onStored(new long[] {store.ticket()}, List.of(here.apply(store.step())), now()));
         case Effect.Send send -> arrive(send.message());
         case Effect.Announce announce -> announced++;
-        case Effect.Answer other -> throw new AssertionError(other);
-        case Effect.Reply other -> throw new AssertionError(other);
-        case Effect.Begin other -> throw new AssertionError(other);
-        case Effect.Run other -> throw new AssertionError(other);
-        case Effect.RunOnKeys other -> throw new AssertionError(other);
+        default -> throw new AssertionError(effect);
       }
     }
   }
