@@ -1,8 +1,13 @@
 package dev.torc.cluster.batch;
 
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.List;
 import java.util.Optional;
 
 /** What an ordered request does to its keys. */
@@ -33,6 +38,29 @@ public sealed interface Work {
     @Override
     public long bytes() {
       return content.isPresent() ? content.get().value().size() : 0;
+    }
+  }
+
+  /**
+   * Shows staged elements in place of the value of the request's key, unless a source has changed.
+   *
+   * @param moves whether the first source is deleted
+   */
+  record Publish(Publication publication, ValueType type, long expiresAtMillis, boolean onlyIfAbsent, List<Source> sources,
+      boolean moves) implements Work {
+
+    /** A key from which the elements were made, as it was read. */
+    public record Source(Key key, VersionVector version) {}
+
+    public Publish {
+      if (type == ValueType.STRING || expiresAtMillis < 0 || moves && sources.isEmpty()) {
+        throw new IllegalArgumentException("a publication of a " + type.word() + " from " + sources.size() + " keys");
+      }
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
     }
   }
 }

@@ -7,7 +7,6 @@ import dev.torc.cluster.coordination.element.ElementsCoordination;
 import dev.torc.cluster.coordination.element.OfferCoordination;
 import dev.torc.cluster.coordination.element.Offers;
 import dev.torc.cluster.coordination.element.PopCoordination;
-import dev.torc.cluster.coordination.element.Publications;
 import dev.torc.cluster.coordination.element.TransferCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
@@ -20,6 +19,8 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.ordered.ContendedWrites;
 import dev.torc.cluster.coordination.ordered.Executor;
 import dev.torc.cluster.coordination.ordered.OrderedCoordination;
+import dev.torc.cluster.coordination.ordered.PublicationCoordination;
+import dev.torc.cluster.coordination.ordered.Publications;
 import dev.torc.cluster.coordination.read.BoundedReadCoordination;
 import dev.torc.cluster.coordination.read.ExplainCoordination;
 import dev.torc.cluster.coordination.read.RangeCoordination;
@@ -72,6 +73,7 @@ final class Operations {
     return switch (asked) {
       case Request.Ordered ordered -> OrderedCoordination.of(ordered, executor, target);
       case Request.Swap swap -> OrderedCoordination.of(swap, executor, target, context.now().wallMillis());
+      case Request.Publish publish -> new PublicationCoordination(publish, executor, publications, target);
       case Request.Execute execute -> executor.of(execute, target);
       case Request.Write write when write.level() instanceof Level.Strong -> OrderedCoordination.of(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);

@@ -42,6 +42,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private final Reads reads;
   private final long nowMillis;
   private final long leastHlc;
+  private final long nameSalt;
   private final Map<KeyName, KeyState> states = new LinkedHashMap<>();
 
   // Of the request that runs now.
@@ -59,8 +60,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private KeyState lastState;
   private Bytes lastNewName = Bytes.EMPTY;
 
-  /** @param leastHlc all dots are above it */
-  BatchKeyspace(Reads reads, long nowMillis, long leastHlc) {
+  /**
+   * @param leastHlc all dots are above it
+   * @param nameSalt tells new items apart from those of concurrent writes. The batches of a key need none
+   */
+  BatchKeyspace(Reads reads, long nowMillis, long leastHlc, long nameSalt) {
+    this.nameSalt = nameSalt;
     this.reads = reads;
     this.nowMillis = nowMillis;
     this.leastHlc = Math.max(leastHlc, Hlc.atMillis(nowMillis));
@@ -132,9 +137,20 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public Optional<Root> root(KeyName key) {
     var state = state(key);
+    if (state.copy.origin == KeyCopy.Origin.MERGED && !state.isWritten()) {
+      return mergedRoot(key, state);
+    }
     return state.copy.isOutline && !state.isWritten()
         ? state.root().map(root -> Root.string(record(state).siblings().getFirst().content().value(), root.expiresAtMillis()))
         : state.root();
+  }
+
+  /** The merged path deletes nothing for its expiry. A write that has emptied a collection may have missed an element. */
+  private Optional<Root> mergedRoot(KeyName key, KeyState state) {
+    if (state.root().isEmpty() && state.copy.type != ValueType.STRING && !state.hasExpired() && count(key) > 0) {
+      state.survive();
+    }
+    return state.root();
   }
 
   @Override
@@ -324,13 +340,13 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   @Override
   public Bytes nameBetween(KeyName key, Bytes left, Bytes right) {
-    lastNewName = ItemName.between(left, right, state(key).tick());
+    lastNewName = ItemName.between(left, right, state(key).tick() ^ nameSalt);
     return lastNewName;
   }
 
   @Override
   public Bytes nameAtEnd(KeyName key, boolean isRight) {
-    lastNewName = ItemName.pushed(isRight ? Side.RIGHT : Side.LEFT, state(key).tick(), 0, 0);
+    lastNewName = ItemName.pushed(isRight ? Side.RIGHT : Side.LEFT, state(key).tick(), nameSalt, 0);
     return lastNewName;
   }
 

@@ -8,16 +8,25 @@ import dev.torc.cluster.version.VersionVector;
 
 /** What some requests have done to one key. */
 public final class KeyResult {
+
+  /** What has become of the elements of the copy that were not written. */
+  enum Elements {
+    KEPT,
+    DELETED,
+    /** Staged ones replace them. */
+    UNKNOWN
+  }
+
   private final KeyCopy copy;
   private final StoredRecord writes;
   private final Summary summary;
-  private final boolean isCleared;
+  private final Elements elements;
 
-  KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, boolean isCleared) {
+  KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, Elements elements) {
     this.copy = copy;
     this.writes = writes;
     this.summary = summary;
-    this.isCleared = isCleared;
+    this.elements = elements;
   }
 
   public Key key() {
@@ -53,7 +62,11 @@ public final class KeyResult {
     return copy.origin == KeyCopy.Origin.REMOTE;
   }
 
+  /** Null if the state is not known. */
   KeyCopy copyAfter() {
-    return writes.isEmpty() ? copy : copy.after(writes, summary, !isCleared);
+    if (elements == Elements.UNKNOWN) {
+      return null;
+    }
+    return writes.isEmpty() ? copy : copy.after(writes, summary, elements == Elements.KEPT);
   }
 }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.execution;
 
+import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.Summary;
 import dev.torc.cluster.time.Hlc;
@@ -7,6 +8,7 @@ import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -104,6 +106,8 @@ final class KeyState {
   private long lastHlc;
   private Head head;
   private int headEpoch = -1;
+  private boolean survives;
+  private boolean isPublished;
 
   /** The request that has used the key last, by its number in the round. */
   int lastUser = -1;
@@ -148,16 +152,25 @@ final class KeyState {
   /** A collection that a merged write has emptied exists if an element was added at the same time. */
   Optional<Root> root() {
     var shown = head.record.shown();
-    if (shown.isEmpty()) {
+    if (shown.isEmpty() || copy.origin == KeyCopy.Origin.MERGED && !isWritten() && hasExpired()) {
       return Optional.empty();
     }
     var content = shown.get().content();
     if (!content.isCollection()) {
       return content.isTombstone() ? Optional.empty() : Optional.of(Root.string(content.value(), content.expiresAtMillis()));
     }
-    boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten() ? !content.isTombstone() || head.isBehind
+    boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten() ? !content.isTombstone() || head.isBehind || survives && !isCleared()
         : head.summary.count() > 0;
     return exists ? Optional.of(new Root(content.collection().type(), Bytes.EMPTY, content.expiresAtMillis())) : Optional.empty();
+  }
+
+  boolean hasExpired() {
+    return copy.root.shown().filter(it -> it.content().isExpired(nowMillis)).isPresent();
+  }
+
+  /** The copy is of an emptied collection, and has elements all the same. */
+  void survive() {
+    survives = true;
   }
 
   /** The record of the key, without elements. */
@@ -198,6 +211,16 @@ final class KeyState {
     var record = head.record.replacedBy(content, VersionVector.EMPTY, dot);
     var layer = content.isCollection() ? new Layer(content.collection().type()) : null;
     change(new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
+  }
+
+  /**
+   * Shows staged elements in place of the key's value. Their number is not known here, so no other request may use the
+   * key in this round.
+   */
+  void publish(Work.Publish work) {
+    lastHlc = Math.max(lastHlc, work.publication().mark().hlc());
+    replace(head.record.replacement(work.publication().shown(work.type()), work.expiresAtMillis(), nowMillis));
+    isPublished = true;
   }
 
   private void change(Head next) {
@@ -269,11 +292,24 @@ final class KeyState {
    */
   KeyResult result(long rankLagMillis) {
     if (!isWritten()) {
-      return new KeyResult(copy, StoredRecord.EMPTY, head.summary, false);
+      return new KeyResult(copy, StoredRecord.EMPTY, head.summary, KeyResult.Elements.KEPT);
     }
     long inherited = copy.root.latest().map(Sibling::rank).orElse(0L);
     var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
-    return new KeyResult(copy, record.withElements(elements()), head.summary, isCleared());
+    return new KeyResult(copy, record.withElements(elements()), head.summary,
+        isPublished ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
+  }
+
+  /** The same as plain writes. A collection that has lost its last element is not deleted, so a concurrent add stays. */
+  MergedRun.Write merged() {
+    var root = root();
+    var writes = elements().stream().map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content())).toList();
+    if (head.layer == null && (root.isPresent() || writes.isEmpty())) {
+      return new MergedRun.OfKey(copy.key, root.map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
+    }
+    long expiresAtMillis = root.map(Root::expiresAtMillis).orElse(Root.NEVER);
+    boolean replaces = head.layer != null && isCleared() && (copy.root.isLive(nowMillis) || expiresAtMillis != Root.NEVER);
+    return new MergedRun.OfElements(copy.key, head.layer == null ? copy.type : type(), writes, replaces, expiresAtMillis);
   }
 
   /** The copy's elements that were removed before the key get tombstones too, which frees their space at once. */

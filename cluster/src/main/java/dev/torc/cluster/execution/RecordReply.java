@@ -12,7 +12,7 @@ import dev.torc.protocol.Bytes;
 import java.util.List;
 
 /**
- * The reply to {@link Work.OnRecord}.
+ * The reply to {@link Work.OnRecord} and {@link Work.Publish}.
  *
  * @param isWritten whether the value was replaced
  * @param existed whether the key had a value before
@@ -41,6 +41,21 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
         ? Content.of(content.value(), held.map(Content::expiresAtMillis).orElse(Content.NEVER))
         : content);
     return new RecordReply(true, held.isPresent(), new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  /** If the key has no value and is not written, a source has changed. */
+  static Bytes of(Work.Publish work, Key key, BatchKeyspace keyspace, long nowMillis) {
+    var state = keyspace.state(key);
+    boolean isInTheWay = work.onlyIfAbsent() && state.record().isLive(nowMillis);
+    boolean isWritten = !isInTheWay
+        && work.sources().stream().allMatch(source -> keyspace.state(source.key()).record().version().equals(source.version()));
+    if (isWritten) {
+      state.publish(work);
+    }
+    if (isWritten && work.moves()) {
+      keyspace.state(work.sources().getFirst().key()).replace(Content.TOMBSTONE);
+    }
+    return new RecordReply(isWritten, isInTheWay, new StoredRecord(state.record().version(), List.of())).encoded();
   }
 
   private Bytes encoded() {

@@ -89,7 +89,7 @@ public final class Round<J> {
   public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
     cache.apply(changes);
     var reads = new StoreReads(store);
-    var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc);
+    var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
     long bytes = 0;
     while (done.size() < jobs.size() && (done.isEmpty() || bytes < ENOUGH_BYTES && !isOver.getAsBoolean())) {
       int number = done.size();
@@ -101,7 +101,7 @@ public final class Round<J> {
       var keys = new ArrayList<Key>(keyspace.touched().size());
       keyspace.touched().forEach(state -> keys.add(state.copy.key));
       done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
-      bytes += keyspace.writtenBytes() + reply.size();
+      bytes += job.work instanceof Work.Publish ? ENOUGH_BYTES : keyspace.writtenBytes() + reply.size();
     }
     groups = groups(keyspace);
   }
@@ -113,6 +113,7 @@ public final class Round<J> {
       }
       var reply = switch (job.work) {
         case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);
+        case Work.Publish it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
         case Work.OnRecord it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
       };
       if (job.isKept || keyspace.hasWritten()) {

@@ -66,6 +66,26 @@ public sealed interface Request {
    */
   record Swap(Key key, Context expected, Content content, boolean keepsExpiry, Terms terms) implements Request {}
 
+  /**
+   * Replaces a key by a collection that is too large for a batch. The outcome is {@link Outcome.Swapped}, or a refusal
+   * for {@link Outcome.Reason#CONTENTION} if a source has changed meanwhile.
+   *
+   * @param random a positive number that tells publications apart
+   */
+  record Publish(Key to, Source source, boolean onlyIfAbsent, long random) implements Request {
+    /** The time is below that after which staged elements are removed. */
+    public static final long MOST_MILLIS = 10 * 60_000;
+
+    public sealed interface Source {}
+
+    /** @param moves whether the source is deleted */
+    public record Copied(Key from, boolean moves) implements Source {}
+
+    /** @param sources the keys from which they were made */
+    public record Elements(ValueType type, List<ElementWrite> writes, long expiresAtMillis, List<Work.Publish.Source> sources)
+        implements Source {}
+  }
+
   /** How a request has come to its executor. Nodes send the number. */
   enum Sending {
     /** The client's node executes it, because it holds the keys and the request only reads. */

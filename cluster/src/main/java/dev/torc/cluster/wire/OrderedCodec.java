@@ -3,11 +3,14 @@ package dev.torc.cluster.wire;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.version.Publication;
+import dev.torc.protocol.collection.ValueType;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
 final class OrderedCodec {
   private static final int PROGRAM = 1;
   private static final int ON_RECORD = 2;
+  private static final int PUBLISH = 3;
 
   private OrderedCodec() {}
 
@@ -15,6 +18,9 @@ final class OrderedCodec {
     out.i64(request.id()).varint(request.deadlineMillis()).all(request.keys(), (key, to) -> to.key(key));
     switch (request.work()) {
       case Work.Program program -> out.u8(PROGRAM).bytes(program.encoded());
+      case Work.Publish it -> CausalityCodec.writeDot(it.publication().mark(), out.u8(PUBLISH)).u8(it.type().ordinal())
+          .varint(it.expiresAtMillis()).bool(it.onlyIfAbsent())
+          .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.key(source.key()))).bool(it.moves());
       case Work.OnRecord it -> out.u8(ON_RECORD).optional(it.expected(), CausalityCodec::writeContext)
           .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
     }
@@ -35,6 +41,8 @@ final class OrderedCodec {
     int kind = in.u8();
     return switch (kind) {
       case PROGRAM -> new Work.Program(in.bytes());
+      case PUBLISH -> new Work.Publish(new Publication(CausalityCodec.readDot(in)), in.oneOf(ValueType.values()), in.varint(),
+          in.bool(), in.all(from -> new Work.Publish.Source(BatchCodec.readKey(from), RecordCodec.readVersion(from))), in.bool());
       case ON_RECORD ->
         new Work.OnRecord(in.optional(CausalityCodec::readContext), in.optional(RecordCodec::readContent), in.bool());
       default -> throw new MalformedException("work of kind " + kind);

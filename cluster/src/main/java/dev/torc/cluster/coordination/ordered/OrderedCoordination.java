@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * An ordered request at its client's node. It goes to the executor of its <em>anchor</em>, which is a slot. So requests
@@ -106,6 +107,21 @@ public final class OrderedCoordination extends Coordination {
           ? Refusals.wrongType()
           : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), reply.record().version());
     });
+  }
+
+  /** @param changed the outcome if a source has changed */
+  static Coordination of(Key to, Work.Publish work, Executor own, ReplyTarget target, Outcome changed, EventContext context) {
+    var keys = Stream.concat(Stream.of(to), work.sources().stream().map(Work.Publish.Source::key)).distinct().toList();
+    var terms = new Terms(Level.STRONG, 0, context.config().maxTimeoutMillis());
+    return new OrderedCoordination(keys, work, terms, false, false, outcome -> {
+      if (!(outcome instanceof Outcome.Executed executed)) {
+        return outcome;
+      }
+      var reply = RecordReply.decode(executed.reply());
+      return reply.isWritten() || reply.existed()
+          ? new Outcome.Swapped(reply.isWritten(), Optional.empty(), reply.record().version())
+          : changed;
+    }, own, target);
   }
 
   private static Coordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own, ReplyTarget target,

@@ -1,4 +1,4 @@
-package dev.torc.cluster.coordination.element;
+package dev.torc.cluster.coordination.ordered;
 
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.version.StoredRecord;
@@ -20,7 +20,7 @@ public final class Publications {
   private final List<Publication> completed = new ArrayList<>();
 
   /** A read that begins now finds what these have done. */
-  List<Publication> completed() {
+  public List<Publication> completed() {
     return List.copyOf(completed);
   }
 
@@ -31,7 +31,7 @@ public final class Publications {
    * @param destination as a quorum holds it
    * @param fresh for the case that no actor is free
    */
-  Publication begin(List<Publication> before, StoredRecord destination, Publication fresh) {
+  public Publication begin(List<Publication> before, StoredRecord destination, Publication fresh) {
     var free = before.stream().filter(it -> completed.contains(it) && it.isOverIn(destination)).toList();
     var earlier = free.stream().filter(it -> it.isKnownTo(destination)).findFirst().or(() -> free.stream().findFirst());
     earlier.ifPresent(completed::remove);
@@ -39,7 +39,7 @@ public final class Publications {
   }
 
   /** Only for one that is shown. Another one may have left hidden values, which a later mark would show. */
-  void onShown(Publication publication) {
+  public void onShown(Publication publication) {
     if (completed.size() < MOST) {
       completed.add(publication);
     }
