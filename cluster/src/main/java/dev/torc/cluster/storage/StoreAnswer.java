@@ -96,7 +96,8 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * Answers a merge.
    *
    * @param counts the record afterwards, if it contains more than the incoming one and that has a count. So an
-   *   increment can return the number that a quorum has. Otherwise {@link StoredRecord#EMPTY}
+   *   increment can return the number that a quorum has. Also if a later value hides the incoming write of a key that
+   *   batches write, so that its coordinator learns whether a batch has read it. Otherwise {@link StoredRecord#EMPTY}
    */
   record Merged(Before before, StoredRecord counts) implements StoreAnswer {
     public Merged(Before before) {
@@ -221,7 +222,12 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
           hasUnseen(record, incoming));
     }
 
+    /** A write that a batch may have read is not made again. */
     private static boolean hasUnseen(StoredRecord record, StoredRecord incoming) {
+      if (record.knowsBatches() && !incoming.siblings().isEmpty()
+          && record.hasSuperseded(incoming.siblings().getLast().dot())) {
+        return false;
+      }
       for (var sibling : record.siblings()) {
         if (sibling.content().isCount() && !incoming.version().covers(sibling.dot()) && !incoming.hasCounts()) {
           return true;

@@ -222,7 +222,7 @@ public sealed interface StoreStep
      * @param actor stamps the write; {@link Hint#NO_ACTOR} for the slot's own actor
      */
     Applied applyAs(long actor, StoredRecord current, StepContext at) {
-      if (hidden.isPresent() && hidden.get().isSuperseded(current)) {
+      if (hidden.isPresent() && !hidden.get().isSkipped() && current.hasSuperseded(hidden.get().dot())) {
         return new Applied(current, new StoreAnswer.Held(current));
       }
       // A write from a node with a wrong clock may already be here. Only a client that has seen it can supersede it.
@@ -377,11 +377,12 @@ public sealed interface StoreStep
    * A write whose dot is not the latest at its quorum. The coordinator's clock was slow, and its store had not seen the
    * writes that the other replicas held.
    *
-   * @param behindHlc the time of the latest write that the other replicas held before it
+   * @param behindHlc the rank of the latest write that the other replicas held before it
+   * @param isSkipped whether a batch has superseded it while it was hidden. Then it is made again all the same
    */
-  record Hidden(Dot dot, long behindHlc) {
-    private boolean isSuperseded(StoredRecord current) {
-      return current.version().covers(dot) && current.siblings().stream().noneMatch(it -> it.dot().equals(dot));
+  record Hidden(Dot dot, long behindHlc, boolean isSkipped) {
+    public Hidden(Dot dot, long behindHlc) {
+      this(dot, behindHlc, false);
     }
   }
 
@@ -413,8 +414,15 @@ public sealed interface StoreStep
       var merged = current.merge(incoming);
       var record = merged.equals(current) ? current : merged;
       boolean hasMoreCounts = incoming.hasCounts() && !merged.equals(incoming);
-      return new Applied(record, new StoreAnswer.Merged(Before.of(current, incoming, at.now().wallMillis()),
-          hasMoreCounts ? merged.withElements(List.of()) : StoredRecord.EMPTY));
+      var before = Before.of(current, incoming, at.now().wallMillis());
+      return new Applied(record, new StoreAnswer.Merged(before,
+          hasMoreCounts || isHiddenBesideBatches(before, merged) ? merged.withElements(List.of()) : StoredRecord.EMPTY));
+    }
+
+    private boolean isHiddenBesideBatches(Before before, StoredRecord merged) {
+      return merged.knowsBatches() && !incoming.siblings().isEmpty()
+          && incoming.siblings().getLast().dot().actor() != Dot.BATCHES
+          && before.isLaterThan(incoming.siblings().getLast().dot());
     }
 
     @Override

@@ -249,6 +249,16 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return elements.stream().filter(element -> element.live(deleted, wallMillis).isPresent()).toList();
   }
 
+  /** Whether a write that has seen this one has replaced it. */
+  public boolean hasSuperseded(Dot write) {
+    return version.covers(write) && siblings.stream().noneMatch(it -> it.dot().equals(write));
+  }
+
+  /** Whether a batch has written the key. */
+  public boolean knowsBatches() {
+    return version.indexOf(Dot.BATCHES) >= 0;
+  }
+
   /** Whether a sibling is a number to which replicas add at the same time. */
   public boolean hasCounts() {
     for (var sibling : siblings) {

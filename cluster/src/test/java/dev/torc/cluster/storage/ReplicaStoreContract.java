@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * The laws of {@link ReplicaStore}. Every store must pass them. A subclass provides an empty store with a clock skew of
  * {@link #SKEW_MILLIS}.
  */
-public abstract class ReplicaStoreContract extends RangeContract {
+public abstract class ReplicaStoreContract extends LookContract {
 
   @Test
   void aHiddenWriteIsMadeAgainUnlessAnotherHasSupersededIt() {

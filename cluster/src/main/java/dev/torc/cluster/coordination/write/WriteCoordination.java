@@ -19,6 +19,7 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
@@ -48,13 +49,19 @@ import java.util.Optional;
  *
  * <p>
  * <b>A slow clock</b> can stamp the write below an earlier write that this store lacks. Reads would then still return
- * the older value. The acknowledgements report its dot, and the coordinator writes the value once more above that dot.
+ * the older value. The acknowledgements report its rank, and the coordinator writes the value once more above it.
  * Only what a quorum held before this write matters, so there is no third attempt. If a later plain write of the key is
  * waiting, that one is made instead, and replaces this one ({@link CoalescedWrites}).
  *
  * <p>
  * Another client may have replaced the write in this store by then. Its value must then be above the older one, and at
  * a quorum too. Otherwise reads would still return the older value after this write was acknowledged.
+ *
+ * <p>
+ * <b>A batch</b> may have read the write and superseded it. A second write would then apply it twice. So for a key that
+ * batches write, the own store first merges the record that hides the write, and waits for its locks. Afterwards no
+ * batch reads the write any more. If a batch has superseded it, it is not made again, with one exception. If the batch's
+ * rank is still ahead of this node's wall clock, that clock is slow, and the batch has read the older value instead.
  *
  * <p>
  * <b>A collection</b> that this store had not seen stays beside the write. Then the write is made again
@@ -99,7 +106,7 @@ public final class WriteCoordination extends Coordination {
   private boolean replied;
   private Dot dot;
   private StoredRecord record = StoredRecord.EMPTY;
-  /** The counts of the replicas that have acknowledged an increment. */
+  /** What acknowledging replicas hold: the counts beside an increment, or the values that hide the write. */
   private StoredRecord counts = StoredRecord.EMPTY;
   private Context writtenContext = Context.NOTHING;
   private Before before = Before.NOTHING;
@@ -173,6 +180,10 @@ public final class WriteCoordination extends Coordination {
       case StoreAnswer.Merged caughtUp when phase == Phase.CATCHING_UP -> {
         phase = Phase.PUTTING_AGAIN;
         put(context);
+      }
+      case StoreAnswer.Merged hiding when phase == Phase.PUTTING_ABOVE -> {
+        counts = StoredRecord.EMPTY;
+        putAbove(context);
       }
       case StoreAnswer.Merged merged -> {
         counts = counts.merge(merged.counts());
@@ -338,15 +349,25 @@ public final class WriteCoordination extends Coordination {
     conclude(context);
   }
 
-  /** A quorum has the write, but an older one with a later dot hides it. */
+  /** A quorum has the write, but an older one with a later rank hides it. */
   private void putAbove(EventContext context) {
     phase = Phase.PUTTING_ABOVE;
-    put(newPut(context).above(new StoreStep.Hidden(dot, before.rank())), context);
+    if (!counts.isEmpty() && replicas.contains(context.self())) {
+      context.ask(this, context.self(), new StoreStep.Merge(write.key(), counts));
+    } else {
+      put(newPut(context).above(new StoreStep.Hidden(dot, before.rank())), context);
+    }
   }
 
   /** @param present what the own store holds instead of this write */
   private void onReplaced(StoredRecord present, EventContext context) {
-    if (present.latest().filter(latest -> latest.rank() > before.rank()).isPresent()) {
+    var latest = present.latest().orElse(new Sibling(dot, Content.TOMBSTONE));
+    boolean hasBatch = present.siblings().stream().anyMatch(it -> it.dot().actor() == Dot.BATCHES);
+    boolean isOnly = present.siblings().size() == 1 && !before.isLaterThan(latest.dot());
+    if (latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
+        && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
+      put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), true)), context);
+    } else if (hasBatch || isOnly || latest.rank() > before.rank()) {
       replicate(present, context);
     } else {
       phase = Phase.REPLACED;

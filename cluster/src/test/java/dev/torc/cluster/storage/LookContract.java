@@ -1,0 +1,190 @@
+package dev.torc.cluster.storage;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.StoreAnswer.Seen;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.CollectionState;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The laws of {@link ReplicaStore} for what batches read and write. */
+public abstract class LookContract extends RangeContract {
+  private static final Key HASH = key("hash");
+  private static final long SOON = NOW.wallMillis() + 100;
+
+  private long hlc = Hlc.atMillis(NOW.wallMillis());
+
+  @Test
+  void anAbsentKeyAndAStringHaveNoSummary() {
+    var store = store();
+    assertThat(look(store, Selected.NONE)).isEqualTo(new Seen(StoredRecord.EMPTY, Summary.NONE));
+    var stored = (StoreAnswer.Stored) one(store, put("hash", "text"));
+    assertThat(look(store, Selected.NONE)).isEqualTo(new Seen(stored.record(), Summary.NONE));
+  }
+
+  @Test
+  void theSummaryHasTheLiveElements() {
+    var store = store();
+    commit(store, value(Content.NEVER), "a", "b", "c");
+    commit(store, Content.TOMBSTONE, "b");
+    var seen = look(store, new Selected.Ids(ids("a", "b", "c", "d")));
+    assertThat(seen.record().elements()).hasSize(4);
+    long checksum = seen.record().elements().stream()
+        .mapToLong(it -> Summary.term(it.id(), it.record(), VersionVector.EMPTY)).reduce(0, (a, b) -> a ^ b);
+    assertThat(seen.summary()).isEqualTo(new Summary(2, checksum, Summary.NO_EXPIRY));
+    assertThat(names(look(store, new Selected.Page(ValueType.HASH, 0, 9)).record().elements()))
+        .containsExactly("a", "c");
+  }
+
+  @Test
+  void aReplicaThatLacksAnElementHasAnotherFingerprint() {
+    var store = store();
+    var written = commit(new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(2)),
+        value(Content.NEVER), "a", "b");
+    one(store, new StoreStep.Commit(HASH, written.withElements(written.elements().subList(0, 1))));
+    long partial = fingerprint(store);
+    one(store, new StoreStep.Merge(HASH.element(id("b")), written.element(id("b"))));
+    assertThat(fingerprint(store)).isNotEqualTo(partial);
+  }
+
+  @Test
+  void sweepsAndReapingKeepTheFingerprint() {
+    var store = store();
+    commit(store, value(Content.NEVER), IntStream.range(0, 100).mapToObj(i -> "old" + i).toArray(String[]::new));
+    one(store, new StoreStep.Put(HASH, Content.TOMBSTONE, Causality.BLIND, 0));
+    commit(store, value(Content.NEVER), "a", "b");
+    var removed = commit(store, Content.TOMBSTONE, "b").element(id("b"));
+    long before = fingerprint(store);
+    store.sweepExpired(1_000, NOW.plus(5_000));
+    one(store, new ReapStep.Release(HASH.element(id("b")), removed));
+    assertThat(fingerprint(store)).isEqualTo(before);
+    assertThat(((StoreAnswer.Page) one(store, new StoreStep.Scan(StoreStep.ELEMENTS, ALL, ScanPoint.START, 500))).keys())
+        .containsExactly(HASH.element(id("a")));
+  }
+
+  @Test
+  void fieldsThatExpireAreListedByTheirExpiry() {
+    var store = store();
+    commit(store, value(SOON + 1), "a");
+    commit(store, value(SOON), "b", "c");
+    commit(store, value(Content.NEVER), "c", "d");
+    var all = new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, 9, List.of());
+    assertThat(names(look(store, all).survey().listed())).containsExactly("b", "a");
+    assertThat(look(store, Selected.NONE).summary().nextExpiryMillis()).isEqualTo(SOON);
+    commit(store, Content.TOMBSTONE, "b");
+    assertThat(look(store, Selected.NONE).summary().nextExpiryMillis()).isEqualTo(SOON + 1);
+  }
+
+  @Test
+  void anExpiredFieldIsReportedUntilABatchHasDeletedIt() {
+    var store = store();
+    commit(store, value(SOON), "a", "b");
+    long before = fingerprint(store);
+    assertThat(overdue(store, 50)).isEmpty();
+    assertThat(overdue(store, 100)).containsExactly(HASH);
+    assertThat(overdue(store, 5_000)).containsExactly(HASH);
+    assertThat(fingerprint(store)).isEqualTo(before);
+    commit(store, Content.TOMBSTONE, "a", "b");
+    assertThat(overdue(store, 100_000)).isEmpty();
+  }
+
+  /** A tombstone in place of the root would delete the elements, and repair would bring that to the other replicas. */
+  @Test
+  void aReplicaThatHasMissedAPersistLosesNoElement() {
+    var store = store();
+    commit(store, value(Content.NEVER), "a", "b");
+    var expiring = expire(store, SOON);
+    assertThat(overdue(store, 100)).containsExactly(HASH);
+    assertThat(overdue(store, 5_000)).containsExactly(HASH);
+    assertThat(look(store, Selected.NONE).record()).isEqualTo(expiring);
+    expire(store, Content.NEVER);
+    assertThat(overdue(store, 100_000)).isEmpty();
+    assertThat(look(store, Selected.NONE).summary().count()).isEqualTo(2);
+  }
+
+  @Test
+  void anExpiryThatWasPutOffIsReportedAtItsTime() {
+    var store = store();
+    commit(store, value(Content.NEVER), "a");
+    expire(store, SOON);
+    expire(store, SOON + 100);
+    assertThat(overdue(store, 150)).isEmpty();
+    assertThat(overdue(store, 200)).containsExactly(HASH);
+  }
+
+  private static List<Key> overdue(ReplicaStore store, long afterMillis) {
+    var keys = new TreeSet<Key>();
+    store.sweepExpired(100, NOW.plus(afterMillis), new ExpiryListener() {
+      @Override
+      public void onCollapsed(Key key, long atMillis) {
+        throw new AssertionError(key);
+      }
+
+      @Override
+      public void onOverdue(Key key, long atMillis) {
+        keys.add(key);
+      }
+    });
+    return List.copyOf(keys);
+  }
+
+  private StoredRecord expire(ReplicaStore store, long atMillis) {
+    var root = look(store, Selected.NONE).record();
+    var record = root.replacedBy(root.shown().orElseThrow().content().withExpiry(atMillis, NOW.wallMillis()),
+        VersionVector.EMPTY, new Dot(Dot.BATCHES, ++hlc));
+    one(store, new StoreStep.Commit(HASH, record));
+    return record;
+  }
+
+  private StoredRecord commit(ReplicaStore store, Content content, String... names) {
+    var held = look(store, new Selected.Ids(ids(names))).record();
+    hlc = Math.max(hlc, held.version().greatestHlc()) + 1;
+    var dot = new Dot(Dot.BATCHES, hlc);
+    var record = held.replacedBy(Content.of(CollectionState.of(ValueType.HASH)), VersionVector.EMPTY, dot)
+        .withElements(held.elements().stream()
+            .map(it -> new Element(it.id(), it.record().replacedBy(content, VersionVector.EMPTY, dot))).toList());
+    one(store, new StoreStep.Commit(HASH, record));
+    return record;
+  }
+
+  private static long fingerprint(ReplicaStore store) {
+    var seen = look(store, Selected.NONE);
+    return seen.summary().fingerprint(HASH, seen.record());
+  }
+
+  private static Seen look(ReplicaStore store, Selected selected) {
+    return (Seen) one(store, new StoreStep.Look(HASH, selected));
+  }
+
+  private static Content value(long expiresAtMillis) {
+    return Content.of(Bytes.of("v"), expiresAtMillis);
+  }
+
+  private static List<String> names(List<Element> elements) {
+    return elements.stream().map(it -> it.name().text()).toList();
+  }
+
+  private static List<Bytes> ids(String... names) {
+    return Stream.of(names).map(LookContract::id).sorted().toList();
+  }
+
+  private static Bytes id(String name) {
+    return Element.id(ValueType.HASH, Bytes.of(name));
+  }
+}
