@@ -6,6 +6,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.commands.type.AnyKeys;
 import dev.torc.commands.type.Hashes;
 import dev.torc.commands.type.KeyListings;
@@ -25,6 +26,7 @@ import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Executes a command on keys, as one Redis server would. It has no state. A blocking command never waits: it answers as
@@ -33,9 +35,9 @@ import java.util.List;
 public record CommandInterpreter(CommandLimits limits) {
   /**
    * @param events of all classes, in their order. The caller sends those that are switched on, after its commit
-   * @param isTooLarge whether the reply is the error for a command that needs too much memory
+   * @param isTooLarge whether the reply is the error for a command that needs too much memory or too many elements
    */
-  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge) {}
+  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
   public static boolean executes(Command command) {
@@ -69,9 +71,9 @@ public record CommandInterpreter(CommandLimits limits) {
 
   private static Executed execute(Command command, CommandRun run) {
     try {
-      return new Executed(reply(command, run), run.events(), false);
+      return new Executed(reply(command, run), run.events(), false, run.rest());
     } catch (CommandError refused) {
-      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit());
+      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty());
     }
   }
 

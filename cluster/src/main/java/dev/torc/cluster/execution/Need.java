@@ -20,6 +20,11 @@ public sealed interface Need {
     private static final int GROWTH = 4;
     private static final int MOST_LISTED = 2_048;
 
+    /** Whether it asks only for the number of all elements. */
+    public boolean isCount() {
+      return selected instanceof Selected.Range range && range.equals(Selected.Range.count(range.type()));
+    }
+
     /** The part that a run asks for after this one; empty after the last page. */
     public static Optional<Selected> after(Selected selected, StoreAnswer.Seen seen) {
       return switch (selected) {

@@ -2,8 +2,10 @@ package dev.torc.commands.program;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.PubSubCommand;
@@ -104,6 +106,8 @@ final class ProgramCodec {
   static Bytes write(List<ProgramResult> results) {
     var out = new Writer();
     out.list(results, result -> out.flag(result.isTooLarge())
+        .list(result.rest().map(List::of).orElse(List.of()), rest -> out.number(rest.removed())
+            .list(rest.indexes().stream().toList(), range -> out.number(range.start()).number(range.stop())))
         .list(result.events(), event -> out.number(event.letter()).text(event.name()).key(event.key()))
         .list(result.messages(), message -> out.number(message.step()).number(message.publish().kind().ordinal())
             .bytes(message.publish().channel()).bytes(message.publish().message()))
@@ -122,12 +126,14 @@ final class ProgramCodec {
   /** The reply comes last, so that a large one fills its buffer exactly. */
   private static ProgramResult result(Reader in) {
     boolean isTooLarge = in.flag();
+    var rests = in.list(() -> new Rest(in.below(Integer.MAX_VALUE),
+        in.list(() -> new IndexRange(in.number(), in.number())).stream().findFirst()));
     var events = in.list(() -> new KeyspaceEvent((char) in.below(Byte.MAX_VALUE), in.text(), in.key()));
     var messages = in.list(() -> new ProgramResult.Message(in.below(Integer.MAX_VALUE),
         new PubSubCommand.Publish(in.oneOf(PubSubCommand.Kind.values()), in.bytes(), in.bytes())));
     var denials = in.list(() -> new ProgramResult.Denied(in.oneOf(Denial.Subject.values()), in.bytes()));
     var fingerprints = in.list(in::number);
-    return new ProgramResult(in.bytes(), isTooLarge, events, messages, denials, fingerprints);
+    return new ProgramResult(in.bytes(), isTooLarge, rests.isEmpty() ? Optional.empty() : Optional.of(rests.getFirst()), events, messages, denials, fingerprints);
   }
 
   // ---- numbers, texts and lists

@@ -1,10 +1,12 @@
 package dev.torc.commands.program;
 
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.command.PubSubCommand;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a program returns to its client's node, which sends the events and the messages after the commit.
@@ -12,11 +14,12 @@ import java.util.List;
  * @param reply in RESP
  * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch
  *   has. The reply is then an error
+ * @param rest of a single command that has done a part
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
  * @param fingerprints of the keys of WATCH, in their order
  */
-public record ProgramResult(Bytes reply, boolean isTooLarge, List<KeyspaceEvent> events, List<Message> messages,
+public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events, List<Message> messages,
     List<Denied> denials, List<Long> fingerprints) {
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}

@@ -7,6 +7,7 @@ import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.command.BlockingCommand;
@@ -27,6 +28,7 @@ import dev.torc.script.ScriptInput;
 import dev.torc.script.host.End;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -74,6 +76,7 @@ final class ProgramRun {
   private int database;
   private int step;
   private boolean isTooLarge;
+  private Optional<Rest> rest = Optional.empty();
 
   ProgramRun(Setting setting, Program program, long timeMicros, long seed, long startNanos) {
     this.setting = setting;
@@ -101,7 +104,7 @@ final class ProgramRun {
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
-    return new ProgramResult(Bytes.of(reply.take()), isTooLarge, events, messages, denials, fingerprints);
+    return new ProgramResult(Bytes.of(reply.take()), isTooLarge, rest, events, messages, denials, fingerprints);
   }
 
   /** The size of the reply, with the events and the messages. */
@@ -145,9 +148,10 @@ final class ProgramRun {
       answer(run(command, false));
       return;
     }
+    var alone = new CommandInterpreter(interpreter.limits().withElements(ProgramLimits.MOST_ELEMENTS_ALONE));
     var executed = isRetry
-        ? interpreter.retry(command, keyspace, input(false))
-        : interpreter.execute(command, keyspace, input(false));
+        ? alone.retry(command, keyspace, input(false))
+        : alone.execute(command, keyspace, input(false));
     if (command instanceof DataCommand.Del del) {
       del.keys().forEach(name -> keyspace.removeForGood(new KeyName(database, name)));
     }
@@ -157,6 +161,7 @@ final class ProgramRun {
     if (writesTooMuch) {
       throw new Stopped("ERR the command writes more than " + writtenLimit() + " bytes" + NOTHING_WRITTEN);
     }
+    rest = executed.rest();
     keep(executed.events(), BlockingCommand.waits(command));
     answer(executed.reply());
   }

@@ -60,7 +60,7 @@ public final class ProgramRunner {
       results.add(run.result());
       replyBytes += run.resultBytes();
       nanos = host.nanos();
-      if (results.getLast().isTooLarge() || replyBytes > ENOUGH_BYTES || nanos - startNanos > ENOUGH_NANOS
+      if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || replyBytes > ENOUGH_BYTES || nanos - startNanos > ENOUGH_NANOS
           || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES
           || keyspace.writtenRecords() - firstRecords > ENOUGH_RECORDS) {
         break;

@@ -3,11 +3,20 @@ package dev.torc.commands.run;
 /**
  * @param maxValueBytes the greatest size to which a command may extend a string
  * @param maxReadBytes the memory for all that one command reads or makes
+ * @param maxElements how many elements a command may copy, store or trim
  */
-public record CommandLimits(int maxValueBytes, long maxReadBytes) {
+public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
+  public CommandLimits(int maxValueBytes, long maxReadBytes) {
+    this(maxValueBytes, maxReadBytes, Integer.MAX_VALUE);
+  }
+
+  public CommandLimits withElements(int most) {
+    return new CommandLimits(maxValueBytes, maxReadBytes, most);
+  }
+
   /** The same with at most so much memory. */
   public CommandLimits within(long mostBytes) {
-    return mostBytes >= maxReadBytes ? this : new CommandLimits(maxValueBytes, mostBytes);
+    return mostBytes >= maxReadBytes ? this : new CommandLimits(maxValueBytes, mostBytes, maxElements);
   }
 
   /** For a command that needs more memory. */

@@ -26,6 +26,8 @@ public final class CommandRun {
   private final CommandLimits limits;
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private long readBytes;
+  private boolean hasTooManyElements;
+  private Optional<Rest> rest = Optional.empty();
   private boolean passesOverOtherTypes;
 
   public CommandRun(Keyspace keyspace, CommandInput input, CommandLimits limits) {
@@ -159,6 +161,7 @@ public final class CommandRun {
 
   /** Replaces the key by these elements, or deletes it if there are none. The reply is their number. */
   public RespValue store(Bytes name, ValueType type, List<KeyElement> elements, String event) {
+    checkElements(elements.size());
     if (elements.isEmpty()) {
       delete(key(name));
     } else {
@@ -214,7 +217,7 @@ public final class CommandRun {
     }
   }
 
-  public boolean isOverLimit() { return readBytes > limits.maxReadBytes(); }
+  public boolean isOverLimit() { return readBytes > limits.maxReadBytes() || hasTooManyElements; }
 
   public Bytes counted(Bytes value) {
     count(1, value.size());
@@ -224,5 +227,22 @@ public final class CommandRun {
   public KeyElement counted(KeyElement element) {
     count(1, (long) element.name().size() + element.value().size());
     return element;
+  }
+
+  /** Before a command makes a collection of this size. */
+  public void checkElements(int count) {
+    if (count > limits.maxElements()) {
+      hasTooManyElements = true;
+      throw new CommandError("ERR the command writes more than " + limits.maxElements() + " elements");
+    }
+  }
+
+  /** The command has done only a part. */
+  public void leave(Rest left) {
+    rest = Optional.of(left);
+  }
+
+  public Optional<Rest> rest() {
+    return rest;
   }
 }

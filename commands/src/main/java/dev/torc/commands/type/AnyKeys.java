@@ -146,14 +146,18 @@ public record AnyKeys(CommandRun run) {
   }
 
   private void duplicate(KeyName from, Root root, KeyName to) {
-    var elements = root.type() == ValueType.STRING
-        ? List.<KeyElement>of()
-        : run.collection(from, Optional.of(root), root.type()).all();
-    createAnew(to, root, elements);
+    if (root.type() == ValueType.STRING) {
+      createAnew(to, root, List.of());
+    } else {
+      var source = run.collection(from, Optional.of(root), root.type());
+      run.checkElements(source.count());
+      createAnew(to, root, source.all());
+    }
   }
 
   /** The key counts as a new one, also if it replaces another. */
   void createAnew(KeyName key, Root root, List<KeyElement> elements) {
+    run.checkElements(elements.size());
     if (run.find(key).isPresent()) {
       run.keyspace().remove(key);
     }

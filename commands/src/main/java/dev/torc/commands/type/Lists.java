@@ -4,7 +4,9 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.PositionSearch;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Errors;
@@ -133,15 +135,25 @@ public record Lists(CommandRun run) {
 
   private RespValue trim(ListCommand.Trim trim) {
     var list = open(trim.key());
-    if (list.exists()) {
-      int count = list.count();
-      var dropped = Stream
-          .concat(list.fromEnd(false, 0).limit(trim.kept().from(count)),
-              list.fromEnd(true, 0).limit(count - trim.kept().to(count)))
-          .map(item -> run.counted(item.name())).toList();
-      dropped.forEach(list::remove);
-      list.onChanged("ltrim");
+    if (!list.exists()) {
+      return RespValue.OK;
     }
+    var kept = trim.kept();
+    int count = list.count();
+    if (kept.to(count) == 0) {
+      list.emit("ltrim");
+      run.delete(run.key(trim.key()));
+      return RespValue.OK;
+    }
+    int left = Math.min(kept.from(count), run.limits().maxElements());
+    int right = Math.min(count - kept.to(count), run.limits().maxElements() - left);
+    if (count - left - right > kept.to(count) - kept.from(count)) {
+      run.leave(new Rest(left + right, Optional.of(new IndexRange(kept.start() + (kept.start() < 0 ? right : -left),
+          kept.stop() + (kept.stop() < 0 ? right : -left)))));
+    }
+    Stream.concat(list.fromEnd(false, 0).limit(left), list.fromEnd(true, 0).limit(right))
+        .map(item -> run.counted(item.name())).toList().forEach(list::remove);
+    list.onChanged("ltrim");
     return RespValue.OK;
   }
 

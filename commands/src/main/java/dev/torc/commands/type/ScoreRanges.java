@@ -4,11 +4,14 @@ import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
+import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.MemberRange;
 import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.StoredScore;
 import java.util.List;
+import java.util.Optional;
 
 /** Finds the members of a sorted set by rank, score or name. It seeks to the beginning of the range. */
 record ScoreRanges(CommandRun run, OpenCollection set) {
@@ -33,6 +36,25 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     var span = span(selection.range());
     return set.inOrder(isReversed ? span.to : span.from, isReversed, selection.offset()).takeWhile(span::contains)
         .limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count()).map(run::counted).toList();
+  }
+
+  /** The members that a command removes now. If the range has more, they are left as a {@link Rest}. */
+  List<KeyElement> firstPart(MemberRange range) {
+    int most = run.limits().maxElements();
+    if (range instanceof MemberRange.ByIndex(var ranks)) {
+      int from = ranks.from(set.count());
+      int to = ranks.to(set.count());
+      if (to - from > most) {
+        run.leave(new Rest(most, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? most : 0),
+            ranks.stop() - (ranks.stop() < 0 ? 0 : most)))));
+      }
+      return set.range(from, from + Math.min(most, to - from));
+    }
+    var members = select(new Selection(range, false, 0, most));
+    if (members.size() == most) {
+      run.leave(new Rest(most, Optional.empty()));
+    }
+    return members;
   }
 
   int count(MemberRange range) {

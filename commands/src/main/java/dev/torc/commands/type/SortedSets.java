@@ -10,7 +10,6 @@ import dev.torc.protocol.collection.Draw;
 import dev.torc.protocol.collection.MemberRange;
 import dev.torc.protocol.collection.ScoredCombination;
 import dev.torc.protocol.collection.ScoredMember;
-import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.SetOperation;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Errors;
@@ -170,7 +169,7 @@ public record SortedSets(CommandRun run) {
 
   private RespValue removeRange(SortedSetCommand.RemRange rem) {
     var set = open(rem.key());
-    var members = new ScoreRanges(run, set).select(new Selection(rem.range(), false));
+    var members = new ScoreRanges(run, set).firstPart(rem.range());
     return RespValue.integer(set.removeFound(members, switch (rem.range()) {
       case MemberRange.ByIndex ranks -> "zremrangebyrank";
       case MemberRange.ByScore scores -> "zremrangebyscore";

@@ -50,7 +50,8 @@ public final class KeyCommands {
   private final Paths paths;
   private final Lines lines;
   private final PlainCommands plain;
-  private final CollectionCommands merged;
+  private final MergedCommands merged;
+  private final LargeCommands large;
   private final Waits waits;
   private final boolean crossSlot;
 
@@ -60,7 +61,8 @@ public final class KeyCommands {
     this.paths = new Paths(requests);
     this.lines = new Lines(requests, node.notifications(), () -> node.view().policies().events(), shell.turn());
     this.plain = new PlainCommands(requests, this::runOnHash);
-    this.merged = new CollectionCommands(requests, node.notifications(), node.commandLimits());
+    this.merged = new MergedCommands(requests, node.notifications(), node.commandLimits());
+    this.large = new LargeCommands(requests, merged);
     this.waits = new Waits(context, node.clients(), node.notifications().arrivals(), lines);
     this.crossSlot = node.config().cluster().crossSlot();
   }
@@ -100,7 +102,7 @@ public final class KeyCommands {
   }
 
   private boolean isMerged(Command command, ConnectionTerms by) {
-    return CollectionCommands.merges(command)
+    return MergedCommands.merges(command)
         && (paths.prefersMerging(command, by) || requests.format() <= Format.SECOND && !paths.isStrong(command, by));
   }
 
@@ -137,7 +139,13 @@ public final class KeyCommands {
       waits.begin(words, command, work, connection, by, reply);
       return;
     }
-    lines.enter(connection, by, reply, place -> place.send(work, result -> place.answer(ProgramReplies.of(result)),
+    lines.enter(connection, by, reply, place -> place.send(work, result -> {
+      if (result.isTooLarge() || result.rest().isPresent()) {
+        large.goOn(new LargeCommands.Call(words, command, work, by, place), result);
+      } else {
+        place.answer(ProgramReplies.of(result));
+      }
+    },
         error -> {
           if (error instanceof Outcome.Refused refused && hasOtherPath(command, refused, by)) {
             runInstead(command, by, place);
@@ -153,7 +161,7 @@ public final class KeyCommands {
         || refused.reason() == Outcome.Reason.WRITE_LEVEL;
     return PlainCommands.isPlain(command)
         ? !paths.isStrong(command, by)
-        : lacksMajority && CollectionCommands.merges(command) && paths.mayLackMajority(command, by);
+        : lacksMajority && MergedCommands.merges(command) && paths.mayLackMajority(command, by);
   }
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */

@@ -80,6 +80,11 @@ public final class KeyRequests {
     return shell.random();
   }
 
+  /** Later writes of this event loop get greater dots. */
+  public void onSeen(long hlc) {
+    shell.onSeen(hlc);
+  }
+
   public KeyEvents events() {
     return events;
   }
@@ -123,7 +128,11 @@ public final class KeyRequests {
 
   /** A read of a collection. Its concurrent values are one, so there is no latest one. */
   public Request.Read read(Bytes key, Selected selected, ConnectionTerms by) {
-    var read = new Request.Read(by.key(key), levels.read(key, by), ReadBound.NONE, selected);
+    return read(by.key(key), levels.read(key, by), selected, by);
+  }
+
+  public Request.Read read(Key key, Terms terms, Selected selected, ConnectionTerms by) {
+    var read = new Request.Read(key, terms, ReadBound.NONE, selected);
     return by.session().isEmpty() ? read : sessions.read(read, by.session().get());
   }
 
