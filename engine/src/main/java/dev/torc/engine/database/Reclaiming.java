@@ -17,6 +17,7 @@ import org.slf4j.LoggerFactory;
  * Frees the space of deleted and overwritten values while the disk is nearly full. RocksDB keeps an old value until a
  * compaction reads it together with the write that superseded it, and a few tombstones cause no compaction. So a thread
  * compacts the parts of the database with the most superseded bytes.
+ * The same thread compacts the index of a collection whose deleted entries slow down its reads.
  */
 public final class Reclaiming implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reclaiming.class);
@@ -24,6 +25,8 @@ public final class Reclaiming implements AutoCloseable {
   private static final int SLOTS = Slot.COUNT / PARTS;
   /** A part is compacted if its superseded bytes reach this fraction of the average size of a part. */
   private static final int WORTHWHILE = 16;
+  /** After a compaction of the index, the thread rests so many times as long as it has worked. */
+  private static final int REST = 10;
 
   private final Database database;
   private final AtomicLongArray superseded = new AtomicLongArray(PARTS);
@@ -31,6 +34,7 @@ public final class Reclaiming implements AutoCloseable {
   private final ExecutorService compacting = Executors
       .newSingleThreadExecutor(work -> new Thread(work, "torc-reclaim"));
   private volatile boolean isWanted;
+  private volatile long restUntilMillis = Long.MIN_VALUE;
   /** The options of the running compaction; null if there is none. Guarded by this. */
   private CompactRangeOptions current;
 
@@ -54,6 +58,25 @@ public final class Reclaiming implements AutoCloseable {
     this.isWanted = isWanted;
     if (isWanted && isRunning.compareAndSet(false, true)) {
       compacting.execute(this::run);
+    }
+  }
+
+  /**
+   * Called by any shard if reads keep passing deleted entries in this range of the index of collections. If the thread
+   * is busy or rests, nothing happens, and the shard calls again.
+   */
+  public void onWaste(byte[] from, byte[] to) {
+    if (database.now().steadyMillis() >= restUntilMillis && isRunning.compareAndSet(false, true)) {
+      compacting.execute(() -> {
+        long began = database.now().steadyMillis();
+        try {
+          within(tables -> compact(options -> tables.compactOrder(from, to, options)));
+        } finally {
+          long ended = database.now().steadyMillis();
+          restUntilMillis = ended + REST * (ended - began);
+          isRunning.set(false);
+        }
+      });
     }
   }
 
@@ -94,18 +117,23 @@ public final class Reclaiming implements AutoCloseable {
 
   private boolean reclaim(int part) {
     long bytes = superseded.getAndSet(part, 0);
-    boolean isDone = within(tables -> compact(part, tables));
+    boolean isDone = within(tables -> compact(
+        options -> tables.compact(new ScanPoint(part * SLOTS, 0), new ScanPoint((part + 1) * SLOTS, 0), options)));
     if (!isDone) {
       superseded.addAndGet(part, bytes);
     }
     return isDone;
   }
 
-  private void compact(int part, Tables tables) throws RocksDBException {
+  private interface Compaction {
+    void run(CompactRangeOptions options) throws RocksDBException;
+  }
+
+  private void compact(Compaction compaction) throws RocksDBException {
     try (var options = new CompactRangeOptions().setExclusiveManualCompaction(false).setCanceled(false)) {
       begin(options);
       try {
-        tables.compact(new ScanPoint(part * SLOTS, 0), new ScanPoint((part + 1) * SLOTS, 0), options);
+        compaction.run(options);
       } finally {
         begin(null);
       }

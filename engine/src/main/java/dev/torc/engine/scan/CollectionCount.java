@@ -41,6 +41,8 @@ final class CollectionCount {
   private static final int BOUND_BYTES = 128;
   /** The bounds are read again after so many elements have left. */
   private static final int MOST_LEFT = 512;
+  /** To pass so many deleted entries takes about 10 ms. */
+  private static final int MOST_WASTED = 25_000;
   private static final int OBJECT_BYTES = 500;
   private static final int ORDER_OBJECT_BYTES = 40;
   private static final int INDEXED = 1;
@@ -74,6 +76,10 @@ final class CollectionCount {
   /** Of the live elements, ascending; null if they are not known. */
   private List<Bytes> orders = new ArrayList<>();
   private long orderBytes;
+  /** Null until a read skips many elements. */
+  private Segments segments;
+  /** How many deleted entries of the index reads have passed, beyond one time for each. */
+  private long wasted;
   /** The memory for which the cache has accounted. */
   long cachedBytes;
 
@@ -190,6 +196,23 @@ final class CollectionCount {
     return orders == null && isAllLive() && 2 * count <= MOST_LISTED && 2 * orderBytes <= MOST_LISTED_BYTES;
   }
 
+  Segments segments() {
+    segments = segments == null ? new Segments(count) : segments;
+    return segments;
+  }
+
+  /** A read has passed so many deleted entries of the index. */
+  void onPassed(long deletedEntries) {
+    wasted += deletedEntries;
+  }
+
+  /** Whether reads pass the same deleted entries again and again. It says so once for them. */
+  boolean takeWaste() {
+    boolean isWasteful = wasted >= MOST_WASTED;
+    wasted = isWasteful ? 0 : wasted;
+    return isWasteful;
+  }
+
   Bytes first() {
     return first;
   }
@@ -209,7 +232,8 @@ final class CollectionCount {
   }
 
   long memoryBytes() {
-    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count);
+    return OBJECT_BYTES + collection.bytes().size() + (orders == null ? 0 : orderBytes + ORDER_OBJECT_BYTES * count)
+        + (segments == null ? 0 : segments.memoryBytes());
   }
 
   /**
@@ -311,6 +335,9 @@ final class CollectionCount {
     count++;
     orderBytes += order.size();
     reach(order);
+    if (segments != null) {
+      segments.add(order, 1);
+    }
     if (count > MOST_LISTED || orderBytes > MOST_LISTED_BYTES) {
       orders = null;
     } else if (orders != null) {
@@ -322,6 +349,10 @@ final class CollectionCount {
     count--;
     orderBytes -= order.size();
     left += isIndexed ? 1 : 0;
+    wasted = Math.max(wasted - 1, -MOST_WASTED);
+    if (segments != null) {
+      segments.add(order, -1);
+    }
     int at = orders == null ? -1 : Collections.binarySearch(orders, order);
     if (count == 0) {
       onNoneLive();
@@ -337,6 +368,7 @@ final class CollectionCount {
     first = null;
     end = null;
     left = 0;
+    segments = null;
     orders = new ArrayList<>();
     orderBytes = 0;
   }

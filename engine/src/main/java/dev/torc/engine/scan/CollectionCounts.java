@@ -183,6 +183,18 @@ public final class CollectionCounts {
     return of(collection, type, root.deleted(0), looks, new RecordReader(cache, tables)).isComplete();
   }
 
+  /** A step has read from the index of this collection. */
+  void onRead(CollectionCount count) {
+    if (count.orders() != null) {
+      return;
+    }
+    account(count);
+    if (count.takeWaste()) {
+      database.reclaiming().onWaste(OrderKey.ofCollection(count.collection(), OrderIndex.EXPIRING),
+          OrderKey.behind(OrderKey.ofCollection(count.collection(), count.type())));
+    }
+  }
+
   /** Whether an element may have a value that readers do not see. */
   public boolean hasUnseenValues(Key collection, ValueType type, Tables tables) throws RocksDBException {
     return !find(new Id(collection, type), new RecordReader(cache, tables)).isAllLive();

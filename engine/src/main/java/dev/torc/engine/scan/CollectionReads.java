@@ -78,6 +78,7 @@ final class CollectionReads {
     counts.list(count, reader);
     var elements = new ElementPage(count.collection(), page, reader);
     int lastPlace = elements.listLive(count, counts.hasIndex(page.type()));
+    counts.onRead(count);
     return new Seen(root.withElements(elements.found()), own == null ? Summary.NONE : own.summary(), lastPlace,
         Survey.NONE);
   }
@@ -121,7 +122,9 @@ final class CollectionReads {
       return new Survey(count.isComplete(), sum, elements, List.of(), Optional.empty(), changed);
     }
     counts.list(count, reader);
-    return new OrderScan(count, range, reader).survey(sum, changed);
+    var survey = new OrderScan(count, range, reader).survey(sum, changed);
+    counts.onRead(count);
+    return survey;
   }
 
   /** The record of the key with a page of its elements, without those that a deletion of the whole key has removed. */

@@ -1,7 +1,6 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.Summary;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -10,6 +9,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
@@ -100,7 +100,8 @@ abstract class OrderCursor implements AutoCloseable {
   }
 
   private static final class InIndex extends OrderCursor {
-    private final VersionVector deleted;
+    private final CollectionCount count;
+    private final LongSupplier passedDeletions;
     private final boolean isAllLive;
     private final boolean isReversed;
     private final byte[] head;
@@ -111,7 +112,8 @@ abstract class OrderCursor implements AutoCloseable {
     private boolean hasBegun;
 
     private InIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed, Tables tables) {
-      this.deleted = count.deleted();
+      this.count = count;
+      this.passedDeletions = tables.countPassedDeletions();
       this.isAllLive = count.isAllLive();
       this.isReversed = isReversed;
       this.head = OrderKey.ofCollection(count.collection(), type);
@@ -147,11 +149,12 @@ abstract class OrderCursor implements AutoCloseable {
 
     @Override
     State state() {
-      return isAllLive ? State.LIVE : OrderIndex.state(entries.value(), deleted);
+      return isAllLive ? State.LIVE : OrderIndex.state(entries.value(), count.deleted());
     }
 
     @Override
     public void close() {
+      count.onPassed(passedDeletions.getAsLong());
       entries.close();
       options.close();
       upper.close();

@@ -42,6 +42,15 @@ final class OrderScan {
   Survey survey(long sum, List<Bytes> changed) throws RocksDBException {
     var from = range.from().orElse(Bytes.EMPTY);
     var to = range.to().orElse(null);
+    if (skipped() > Segments.SIZE && !isOfFields() && range.apart().isEmpty() && count.isAllLive()
+        && count.orders() == null) {
+      var skip = count.segments().new Skip(count, from, to, range.isReversed(), reader);
+      skip.pass(skipped(), LOOKS);
+      passed = skip.passed;
+      looks = skip.looks;
+      from = skip.from;
+      to = skip.to;
+    }
     Optional<Bytes> next;
     try (var cursor = isOfFields()
         ? OrderCursor.ofExpiring(count, from, to, range.isReversed(), reader)
@@ -52,6 +61,10 @@ final class OrderScan {
       narrow(from, to, next);
     }
     return new Survey(count.isComplete(), sum, passed, listed, next, changed);
+  }
+
+  private long skipped() {
+    return range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
   }
 
   private boolean isOfFields() { return range.type() == ValueType.HASH; }
@@ -78,7 +91,7 @@ final class OrderScan {
 
   /** Returns where the next page begins. */
   private Optional<Bytes> read(OrderCursor cursor) throws RocksDBException {
-    long skipped = range.limit() == 0 ? Long.MAX_VALUE : range.skipped();
+    long skipped = skipped();
     boolean needsNames = !range.apart().isEmpty();
     while (cursor.next()) {
       if (isFull()) {

@@ -12,10 +12,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.LongSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -206,6 +208,18 @@ public final class Tables implements AutoCloseable {
     return db.newIterator(handle(table), options);
   }
 
+  /** Counts the deleted entries that the iterators of the calling thread pass, until the result is asked for, once. */
+  public LongSupplier countPassedDeletions() {
+    var level = db.getPerfLevel();
+    db.setPerfLevel(PerfLevel.ENABLE_COUNT);
+    var counters = db.getPerfContext();
+    long before = counters.getInternalDeleteSkippedCount();
+    return () -> {
+      db.setPerfLevel(level);
+      return counters.getInternalDeleteSkippedCount() - before;
+    };
+  }
+
   /** A cursor over all keys of a table whose keys are {@link DiskKey}s. The caller closes it before this object. */
   public KeyCursor keys(Table table) {
     return keys(table, ScanPoint.END);
@@ -341,6 +355,11 @@ public final class Tables implements AutoCloseable {
     if (hasOthers) {
       compact(DiskKey.of(from, true), DiskKey.of(to, true), options);
     }
+  }
+
+  /** Rewrites a range of {@link Table#ORDER} without its deleted entries. */
+  public void compactOrder(byte[] from, byte[] to, CompactRangeOptions options) throws RocksDBException {
+    db.compactRange(handle(Table.ORDER), from, to, options);
   }
 
   private void compact(byte[] from, byte[] to, CompactRangeOptions options) throws RocksDBException {
