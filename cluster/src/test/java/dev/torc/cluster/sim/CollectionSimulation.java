@@ -8,15 +8,15 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.sim.workload.CollectionClients;
 import dev.torc.cluster.sim.workload.CollectionWorkload;
+import dev.torc.cluster.sim.workload.CommandWorkload;
 import dev.torc.cluster.sim.workload.JudgedWorkload;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A run whose clients use a collection, or counters. The faults and the quiet end are those of {@link Simulation}. */
+/** A run with the clients of one workload: of a collection, of counters, or of ordered commands. The faults and the quiet end are those of {@link Simulation}. */
 public final class CollectionSimulation {
   /** In one of so many seeds, nodes leave and join. */
   private static final long MOVES_EVERY = 4;
@@ -37,9 +37,21 @@ public final class CollectionSimulation {
   /** @param clients what the clients do */
   public static Map<Invariant, String> run(long seed, Mutant mutant, List<String> trace,
       Function<SimCluster, JudgedWorkload> clients) {
+    return run(seed, SimConfig.of(seed), mutant, trace, clients);
+  }
+
+  /** Ordered commands alone. In every other seed, the keys have another N than in {@link Simulation}. */
+  public static Map<Invariant, String> runCommands(long seed, Mutant mutant, List<String> trace) {
+    var config = SimConfig.of(seed);
+    int replicas = seed % 2 == 0 ? config.replicas() : 1 + (int) (seed / 2 % config.nodes());
+    return run(seed, config.withReplicas(replicas), mutant, trace, CommandWorkload::new);
+  }
+
+  private static Map<Invariant, String> run(long seed, SimConfig config, Mutant mutant, List<String> trace,
+      Function<SimCluster, JudgedWorkload> clients) {
     var kernel = new SimKernel(seed, trace != null);
     boolean moves = seed % MOVES_EVERY == 0;
-    var cluster = new SimCluster(kernel, SimConfig.of(seed), mutant, moves);
+    var cluster = new SimCluster(kernel, config, mutant, moves);
     kernel.trace(() -> cluster.config().toString());
     cluster.oracle().rest();
     if (seed % 3 == 0) {
@@ -48,11 +60,13 @@ public final class CollectionSimulation {
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
-    var collections = new CollectionClients(cluster, clients.apply(cluster));
-    collections.go(cluster.config().clients());
+    var workload = clients.apply(cluster);
+    for (int i = 0; i < config.clients(); i++) {
+      workload.go();
+    }
     var nemesis = new Nemesis(cluster);
     nemesis.go();
-    var keys = collections.keys();
+    var keys = workload.keys();
     cluster.useSlots(Stream.concat(keys.stream(), QuietEnd.KEYS.stream()).map(Key::slot).toList());
     if (moves) {
       new TopologyChanges(cluster, nemesis).go();
@@ -60,7 +74,7 @@ public final class CollectionSimulation {
     kernel.runUntil(cluster.config().activeMillis());
     int slot = keys.getFirst().slot();
     new QuietEnd(cluster, List.of(), keys, List.of(new SlotRange(slot, slot))).run();
-    collections.check();
+    workload.check();
     if (trace != null) {
       trace.addAll(kernel.trace());
     }

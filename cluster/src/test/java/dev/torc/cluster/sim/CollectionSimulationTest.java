@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.sim.workload.OrderedWorkload;
-import dev.torc.cluster.sim.workload.QueueWorkload;
+import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,20 +26,20 @@ class CollectionSimulationTest {
 
   @Test
   void elementsAreAsTheyWereWrittenUnderAnySeed() {
-    check(CollectionSimulation::run);
+    check(CollectionSimulation::isSafe, CollectionSimulation::run);
   }
 
   @Test
   void membersAreInTheirOrderAndCountedUnderAnySeed() {
-    check((seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, OrderedWorkload::new));
+    check(CollectionSimulation::isSafe, (seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, SortedSetWorkload::new));
   }
 
   @Test
-  void eachItemOfAQueueComesOutOnceAndInOrderUnderAnySeed() {
-    check((seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, QueueWorkload::new));
+  void orderedCommandsAreSerializableUnderAnySeed() {
+    check(seed -> true, CollectionSimulation::runCommands);
   }
 
-  private static void check(Run run) {
+  private static void check(LongPredicate isFit, Run run) {
     if (Long.getLong("sim.seed") instanceof Long seed) {
       var trace = new ArrayList<String>();
       var broken = run.of(seed, Mutant.NONE, trace);
@@ -47,7 +47,7 @@ class CollectionSimulationTest {
       assertThat(broken).isEmpty();
       return;
     }
-    LongStream.iterate(1, seed -> seed + 1).filter(CollectionSimulation::isSafe)
+    LongStream.iterate(1, seed -> seed + 1).filter(isFit)
         .limit(Integer.getInteger("sim.seeds", 30))
         .forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
   }

@@ -1,14 +1,12 @@
 package dev.torc.cluster.sim;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimTopology;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
@@ -16,15 +14,13 @@ import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.Level;
-import java.util.ArrayList;
 import java.util.List;
 
 /** The end of a run: all faults end, time passes, and the cluster must recover without loss. */
 public final class QuietEnd {
   /** The keys that only this end uses have one slot. */
-  static final List<Key> KEYS = List.of(Key.of(Bytes.of("{q}")));
+  static final List<Key> KEYS = List.of(Key.of(Bytes.of("{q}a")), Key.of(Bytes.of("{q}b")));
   /** Within this time, all slots have their wanted owners, and nodes that left have joined again. */
   private static final long MOVE_MILLIS = 60_000;
   private static final long SETTLE_MILLIS = 35_000;
@@ -34,7 +30,7 @@ public final class QuietEnd {
    */
   private static final long RECOVERY_MILLIS = 5_000;
   private static final long BOUND_MILLIS = 1_500;
-  private static final int MOST_TRIES = 3;
+  
   /** Within this time after all faults end, replicas must hold the same records without any request. */
   private static final long CONVERGENCE_MILLIS = 20_000;
   private static final long COMPARISON_MILLIS = 3_000;
@@ -54,6 +50,7 @@ public final class QuietEnd {
     this.keys = keys;
     this.others = others;
     this.ranges = ranges;
+    cluster.oracle().leaveOut(KEYS);
   }
 
   public void run() {
@@ -74,6 +71,7 @@ public final class QuietEnd {
     cluster.nodes().forEach(this::useSeveral);
     pass(SETTLE_MILLIS);
     checkNothingIsOpen();
+    cluster.nodes().forEach(this::checkLedgerIsEmpty);
     checkConverged(others);
     checkTrees();
     for (var key : keys) {
@@ -123,34 +121,17 @@ public final class QuietEnd {
     write(node, key, Level.ANY);
     write(node, key, Level.ALL);
     ask(node, new Request.Read(key, Level.STRONG), -1, Outcome.Found.class);
-    long number = cluster.clients().nextWrite();
-    var change = new Change.SetIf(Content.of(WriteNumbers.value(number, 0)), false, Condition.ALWAYS, false);
-    ask(node, new Request.Strong(key, change, Terms.of(Level.STRONG)), number, Outcome.Changed.class);
+    write(node, key, Level.STRONG);
     write(node, key, Level.SLOPPY);
     ask(node, new Request.Read(key, Level.ONE), -1, Outcome.Found.class);
     ask(node, new Request.Read(key, Level.SLOPPY), -1, Outcome.Found.class);
   }
 
-  /** Sends strong operations on several keys, a scan and a count. */
+  /** Sends ordered commands on several keys, a scan and a count. */
   private void useSeveral(SimNode node) {
-    var pair = List.of(Key.of(Bytes.of("{q}a" + node.index())), Key.of(Bytes.of("{q}b" + node.index())));
-    var values = List.of(Bytes.of("q"), Bytes.of("q"));
-    together(node, Request.StrongAll.of(pair, new TransactionChange.MSetNx(values), Terms.of(Level.STRONG)));
-    together(node, Request.StrongAll.of(pair, new TransactionChange.Rename(false), Terms.of(Level.STRONG)));
+    ask(node, SimPrograms.request("MSETNX {q}a q {q}b q", "RENAME {q}a {q}b", "DEL {q}b"), -1, Outcome.Executed.class);
     ask(node, new Request.Scan(0, ranges, ScanPoint.START, 100), -1, Outcome.Listed.class);
     ask(node, new Request.CountAll(0, SlotRange.ALL), -1, Outcome.Counted.class);
-  }
-
-  /** Other nodes may cancel an operation that a slow disk delays. Then the client tries again. */
-  private void together(SimNode node, Request.StrongAll request) {
-    var outcomes = new ArrayList<Outcome>();
-    boolean done = false;
-    for (int i = 0; i < MOST_TRIES && !done; i++) {
-      cluster.clients().ask(node.index(), request, -1, false, outcomes::add);
-      await();
-      done = !outcomes.isEmpty() && outcomes.getLast() instanceof Outcome.Changed;
-    }
-    cluster.violations().check(done, Invariant.RECOVERS, () -> request + ": " + outcomes);
   }
 
   private void readAll(SimNode node, Key key) {
@@ -182,6 +163,12 @@ public final class QuietEnd {
   private void checkReplicasAgree(Key key) {
     var records = records(key);
     cluster.violations().check(records.size() == 1, Invariant.REPLICAS_AGREE, () -> records.toString());
+  }
+
+  private void checkLedgerIsEmpty(SimNode node) {
+    var ledger = node.disk().ledger();
+    cluster.violations().check(!node.isUp() || !ledger.hasEntries(), Invariant.NO_LOCK_STAYS,
+        () -> "node " + node.index() + " has " + (ledger.hasLocks() ? "a lock" : "an entry"));
   }
 
   private void checkHoldsNothingForOthers(SimNode node) {

@@ -10,15 +10,14 @@ final class Replay {
 
         SimConfig[...]            the settings of the seed: nodes, clients, allowed faults
         client -> 1 #5 REQUEST    a client sends request 5 to node 1
-        client: PROGRAM -> ...    a client gets the outcome of its transaction on hashes
+        client: COMMANDS -> ...   a client sends these commands; after the arrow it has their outcome
         1 Reply[request=5, ...]   node 1 answers request 5; -1 is a request without a client
         1 Begin[...]              node 1 starts a request of its own
         1 Send[to=...1002, ...]   node 1 sends a message to node 2
         1 <- 2 MESSAGE            node 1 receives a message from node 2
         1 Answer[origin=2, ...]   node 1 answers a message of node 2
         1 Store[...]              node 1 passes a step to its disk
-        1 Run[...]                node 1 runs the programs of strong operations on one key
-        1 RunOnKeys[...]          node 1 runs the program of a transaction on its keys
+        1 Execute[...]            node 1 begins a round of ordered requests
         1 Announce[event=...]     node 1 counts an event
         1 peer up 2               node 1 reaches node 2; "peer down": it no longer does
         1 starts with ...         the disk of node 1 was replaced by an empty one or by an older copy

@@ -8,12 +8,13 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.sim.workload.CollectionClients;
+import dev.torc.cluster.sim.workload.CommandWorkload;
+import dev.torc.cluster.sim.workload.JudgedWorkload;
+import dev.torc.cluster.sim.workload.MergedWorkloads;
 import dev.torc.cluster.sim.workload.StringClients;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** One run of one seed: a time with faults, then the quiet end, then the verdict. */
@@ -25,7 +26,7 @@ public final class Simulation {
   private static final long COMPARES_EVERY = 3;
   /** In one of so many seeds, an operator also changes the users. */
   private static final long USERS_EVERY = 4;
-  private static final int CLIENTS_OF_COLLECTIONS = 3;
+  private static final int CLIENTS_OF_A_WORKLOAD = 3;
 
   /** @param broken the invariants that did not hold, with the first case of each */
   public record Result(long seed, Map<Invariant, String> broken, List<String> trace, long requests, long succeeded,
@@ -51,23 +52,23 @@ public final class Simulation {
 
   private Simulation() {}
 
-  /** Nodes leave and join, and clients use collections, beside all other faults and clients. */
+  /** Nodes leave and join, and clients use collections and ordered commands, beside all other faults and clients. */
   static Result run(long seed, boolean tracing) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), Mutant.NONE, true);
-    return run(seed, cluster, true, Optional.of(CollectionClients.of(cluster)));
+    return run(seed, cluster, true, List.of(MergedWorkloads.of(cluster), new CommandWorkload(cluster)));
   }
 
   /**
-   * A run without collections, which is enough to find the mutants of the other parts.
+   * A run with clients of strings only, which is enough to find the mutants of the other parts.
    *
    * @param moves whether nodes leave and join, so that slots move
    */
   public static Result run(long seed, Mutant mutant, boolean tracing, boolean moves) {
     var cluster = new SimCluster(new SimKernel(seed, tracing), SimConfig.of(seed), mutant, moves);
-    return run(seed, cluster, moves, Optional.empty());
+    return run(seed, cluster, moves, List.of());
   }
 
-  private static Result run(long seed, SimCluster cluster, boolean moves, Optional<CollectionClients> collections) {
+  private static Result run(long seed, SimCluster cluster, boolean moves, List<JudgedWorkload> judged) {
     var kernel = cluster.kernel();
     kernel.trace(() -> cluster.config().toString());
     if (seed % COMPARES_EVERY == 0) {
@@ -77,11 +78,13 @@ public final class Simulation {
     cluster.links().look(1);
     keepTime(cluster);
     var strings = StringClients.go(cluster, seed);
-    collections.ifPresent(it -> it.go(CLIENTS_OF_COLLECTIONS));
+    for (int i = 0; i < CLIENTS_OF_A_WORKLOAD; i++) {
+      judged.forEach(JudgedWorkload::go);
+    }
     var nemesis = new Nemesis(cluster);
     nemesis.go();
     var others = new ArrayList<>(strings.otherKeys());
-    collections.ifPresent(it -> others.addAll(it.keys()));
+    judged.forEach(it -> others.addAll(it.keys()));
     cluster.useSlots(Stream.of(strings.keys(), others, QuietEnd.KEYS).flatMap(List::stream).map(Key::slot).toList());
     var changes = new TopologyChanges(cluster, nemesis);
     if (moves) {
@@ -92,8 +95,7 @@ public final class Simulation {
     }
     kernel.runUntil(cluster.config().activeMillis());
     new QuietEnd(cluster, strings.keys(), others, strings.scans().ranges()).run();
-    strings.check();
-    collections.ifPresent(CollectionClients::check);
+    judged.forEach(JudgedWorkload::check);
     return new Result(seed, cluster.violations().found(), kernel.trace(), cluster.clients().requests(),
         cluster.clients().succeeded(), cluster.clients().strong(), cluster.clients().strongSucceeded(),
         kernel.happened(), cluster.counts(), cluster.ring().epoch());

@@ -1,15 +1,14 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.history.KeyHistory;
-import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.Level;
 import java.util.BitSet;
@@ -44,10 +43,9 @@ public final class ClientOracle {
   void onStart(Operation operation) {
     operation.begun = shown.next();
     operation.sloppyQuorum = sloppyQuorum(operation);
-    if (operation.request instanceof Request.Strong strong) {
-      int majority = Level.STRONG.required(replicas);
-      for (int n = replicas - majority + 1; n <= replicas; n++) {
-        operation.acknowledged.or(of(strong.key()).acknowledged[n]);
+    if (Clients.isStrong(operation.request) && operation.request instanceof Request.Write write) {
+      for (int n = replicas - Level.STRONG.required(replicas) + 1; n <= replicas; n++) {
+        operation.acknowledged.or(of(write.key()).acknowledged[n]);
       }
     } else if (operation.request instanceof Request.Read read) {
       int others = replicas - cluster.required(operation.node, read.key(), read.level());
@@ -66,17 +64,18 @@ public final class ClientOracle {
   void onOutcome(Operation operation, Outcome outcome) {
     switch (outcome) {
       case Outcome.Found found when operation.request instanceof Request.Read read -> onFound(operation, read, found);
-      case Outcome.Changed changed when operation.request instanceof Request.Strong strong ->
-        onChanged(operation, strong, changed);
+      case Outcome.Written written when operation.request instanceof Request.Write write
+          && written.dot().actor() == Dot.BATCHES -> onCommitted(operation, write.key(), written.context().version());
+      case Outcome.Swapped swapped when operation.request instanceof Request.Swap swap -> {
+        if (swapped.isDone()) {
+          onCommitted(operation, swap.key(), swapped.version());
+        } else {
+          refused.add(operation.write);
+        }
+      }
       case Outcome.Written written when operation.request instanceof Request.Write write ->
         onWritten(operation, write, written);
       case Outcome.Refused no -> onRefused(operation, no);
-      case Outcome.Changed changed when operation.request instanceof Request.StrongAll -> {
-      }
-      case Outcome.Uncertain maybe when operation.request instanceof Request.Strong
-          || operation.request instanceof Request.StrongAll ->
-        {
-        }
       case Outcome.Uncertain maybe -> violations().check(operation.write >= 0, Invariant.ANSWERS_BELONG,
           () -> operation.request + " was answered with " + outcome);
       case Outcome.Listed listed when operation.request instanceof Request.Scan -> {
@@ -109,8 +108,15 @@ public final class ClientOracle {
   private void onFound(Operation operation, Request.Read read, Outcome.Found found) {
     var history = cluster.oracle().of(read.key());
     var seen = history.covered(found.record().version());
-    history.check("a read of " + read.key().bytes(), found.record(), seen, violations());
     boolean strong = read.level() instanceof Level.Strong;
+    // The read may be in a batch between two writes, of which only the later one is stored.
+    var between = found.record().latest().map(Sibling::dot)
+        .filter(dot -> strong && dot.actor() == Dot.BATCHES && history.number(dot) < 0).flatMap(history::committedAs);
+    if (between.isPresent()) {
+      seen.set(history.number(between.get()));
+    } else {
+      history.check("a read of " + read.key().bytes(), found.record(), seen, violations());
+    }
     int required = cluster.required(operation.node, read.key(), read.level());
     var excused = lost(read.key());
     if (required < Level.QUORUM.required(replicas) && !read.level().isLocal()) {
@@ -231,36 +237,22 @@ public final class ClientOracle {
     }
   }
 
-  /** Each later read at a quorum sees what the operation saw, because a quorum holds it. */
-  private void onChanged(Operation operation, Request.Strong strong, Outcome.Changed changed) {
-    var history = cluster.oracle().of(strong.key());
-    var seen = history.covered(changed.version());
-    var excused = lost(strong.key());
+  /** Each later read at a quorum sees what the batch saw, because a majority holds that and has voted for the batch. */
+  private void onCommitted(Operation operation, Key key, VersionVector version) {
+    var history = cluster.oracle().of(key);
+    var stored = history.committedAs(version.greatest())
+        .filter(dot -> cluster.oracle().isAppliedSince(dot, operation.startedAt));
+    violations().check(stored.isPresent(), Invariant.ANSWERS_BELONG,
+        () -> "no batch has written " + version + " since " + operation.request);
+    var seen = history.covered(stored.map(version::with).orElse(version));
+    var excused = lost(key);
     excused.or(seen);
     violations().check(KeyHistory.isWithin(operation.acknowledged, excused), Invariant.STRONG_SEES_WRITES,
-        () -> strong + " misses " + history.names(operation.acknowledged, excused) + ", has seen " + changed.version());
-    int required = cluster.required(operation.node, strong.key(), Level.STRONG);
-    if (changed.result() instanceof ChangeResult.Done done) {
-      done.value().ifPresent(old -> checkStood(operation, strong.key(), WriteNumbers.of(Content.of(old))));
-    }
-    violations().check(holders(strong.key(), changed.version()) >= required, Invariant.ACKNOWLEDGED_BY_ENOUGH,
-        () -> strong + " wrote or read " + changed.version() + ", which is not on " + required);
-    of(strong.key()).acknowledged[required].or(seen);
-    seen.stream().forEach(number -> onQuorum(strong.key(), number));
-  }
-
-  /**
-   * An operation cannot find a value that was superseded by a write which was acknowledged before the operation
-   * started.
-   */
-  private void checkStood(Operation operation, Key key, long old) {
-    var history = cluster.oracle().of(key);
-    var dot = cluster.oracle().dotOf(old);
-    var surely = KeyHistory.without(operation.acknowledged, lost(key));
-    int number = old < 0 || dot == null ? -1 : history.number(dot);
-    violations().check(number < 0 || !history.isSuperseded(number, surely),
-        Invariant.STRONG_SEES_WRITES,
-        () -> operation.request + " found write " + old + ", which was superseded before");
+        () -> operation.request + " misses " + history.names(operation.acknowledged, excused) + ", has seen " + version);
+    int required = cluster.required(operation.node, key, Level.STRONG);
+    of(key).acknowledged[required].or(seen);
+    seen.stream().forEach(number -> onQuorum(key, number));
+    stored.ifPresent(dot -> shown.onAcknowledged(key, history.number(dot), operation.begun, required));
   }
 
   private void onWritten(Operation operation, Request.Write write, Outcome.Written written) {
@@ -318,26 +310,10 @@ public final class ClientOracle {
     return holders;
   }
 
-  /**
-   * How many replicas have records that cover the version, or lost them in an allowed way. If disks sync always, only
-   * records on disk count.
-   */
-  private int holders(Key key, VersionVector version) {
-    var history = cluster.oracle().of(key);
-    boolean always = cluster.config().sync() == SimConfig.Sync.ALWAYS;
-    int holders = 0;
-    for (var replica : cluster.holders(key.slot())) {
-      int node = cluster.indexOf(replica);
-      holders += history.hadOrLost(node, version, always ? history.onDisk(node) : history.seen(node)) ? 1 : 0;
-    }
-    return holders;
-  }
-
   private void onRefused(Operation operation, Outcome.Refused no) {
-    // Slots that move are no reason to refuse a request. Strong operations with a common key may hinder each other for
-    // longer than a request waits.
+    // Slots that move are no reason to refuse a request. A strong operation may meet a storm of reads.
     boolean isUnreached = (no.reason() == Outcome.Reason.READ_LEVEL || no.reason() == Outcome.Reason.WRITE_LEVEL)
-        && !Clients.isStrong(operation.request) && !(operation.request instanceof Request.StrongAll);
+        && !Clients.isStrong(operation.request) ;
     violations().check(!cluster.moves() || !operation.startedWell || !isUnreached, Invariant.RECOVERS,
         () -> "without faults, " + operation.request + " is refused: " + no);
     if (operation.write >= 0) {

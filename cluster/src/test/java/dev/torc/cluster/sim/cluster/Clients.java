@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.protocol.command.Level;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -109,12 +109,13 @@ public final class Clients {
     }
   }
 
-  /** Requests on collections and on counters that merge have judges of their own. */
+  /** Ordered commands, requests on collections and on counters that merge have judges of their own. */
   private boolean isFollowed(Request request) {
     var causal = cluster.oracle();
     return switch (request) {
       case Request.Read read -> causal.follows(read.key());
-      case Request.Strong strong -> causal.follows(strong.key());
+      case Request.Swap swap -> causal.follows(swap.key());
+      case Request.Ordered ordered -> false;
       case Request.ToReplica it -> causal.follows(it.key());
       case Request.WriteElements write -> false;
       case Request.ChangeElement change -> false;
@@ -125,8 +126,7 @@ public final class Clients {
   }
 
   static boolean isStrong(Request request) {
-    return request instanceof Request.Strong
-        || request instanceof Request.Read read && read.level() instanceof Level.Strong;
+    return !SessionRules.orderedKeys(request).isEmpty();
   }
 
   void onNodeDown(int node) {

@@ -1,18 +1,20 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.ledger.KeyLocks;
+import dev.torc.cluster.ledger.Ledger;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.Wholeness;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
 import java.util.Collection;
@@ -45,14 +47,24 @@ public class Mutant {
     return effects;
   }
 
-  /** What programs, and the changes between them, have done. */
-  public List<ChangeBatch.Applied> run(Effect.Run run) {
-    return SimPrograms.run(run);
+  /** Maps a step that arrived to the one that the ledger gets. */
+  public BatchStep toLedger(SimNode node, BatchStep step) {
+    return step;
   }
 
-  /** What the program of a transaction has done. */
-  public ProgramResult run(Effect.RunOnKeys run) {
-    return SimPrograms.run(run);
+  public List<Ledger.Answered<Effect.Store>> perform(SimNode node, Ledger<Effect.Store> ledger,
+      List<Ledger.Asked<Effect.Store>> steps) {
+    return ledger.perform(steps, node.moment());
+  }
+
+  /** The answer of a store, with the locks that its step has found. */
+  public StoreAnswer beside(KeyLocks locks, StoreStep step, StoreAnswer answer, Moment now) {
+    return locks.beside(step, answer, now);
+  }
+
+  /** What the ledger knows of a slot. */
+  public Wholeness wholeness(MemoryReplicaStore store, int slot) {
+    return store.wholeness(slot);
   }
 
   /** Maps a message that arrived to those that the coordinator receives. */

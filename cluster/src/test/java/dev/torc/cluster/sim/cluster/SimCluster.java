@@ -8,6 +8,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.history.BatchOracle;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -34,6 +35,7 @@ public final class SimCluster {
   private Ring ring;
   private final Violations violations;
   private final CausalOracle oracle;
+  private final BatchOracle batches;
   private final SimNetwork network;
   private final SimLinks links;
   private final Clients clients;
@@ -45,7 +47,7 @@ public final class SimCluster {
   private final TreeMap<String, SlotTable> targets = new TreeMap<>();
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
   private boolean compares;
-  private long longestMillis = SimConfig.COORDINATOR.timeoutMillis();
+  
   private boolean isWell;
   private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
 
@@ -65,6 +67,7 @@ public final class SimCluster {
         : Topology.first(ring);
     this.violations = new Violations(kernel);
     this.oracle = new CausalOracle(config.nodes(), kernel, violations);
+    this.batches = new BatchOracle(kernel, violations, oracle);
     this.network = new SimNetwork(this, config);
     this.links = new SimLinks(this, config.nodes());
     this.clients = new Clients(this);
@@ -202,6 +205,10 @@ public final class SimCluster {
     return oracle;
   }
 
+  public BatchOracle batches() {
+    return batches;
+  }
+
   public SimNetwork network() {
     return network;
   }
@@ -238,15 +245,6 @@ public final class SimCluster {
     return kernel.stream("hints", 0).nextInt(FEW_HINTS_EVERY) == 0;
   }
 
-  /** The greatest timeout of a request. */
-  long longestMillis() {
-    return longestMillis;
-  }
-
-  public void allowRequestsOf(long millis) {
-    longestMillis = millis;
-  }
-
   /** Starts anti-entropy at all nodes. */
   public void compare() {
     compares = true;
@@ -254,7 +252,10 @@ public final class SimCluster {
   }
 
   /** Whether there are no faults, and have been none for some time. */
-  boolean isWell() { return isWell; }
+  public boolean isWell() { return isWell; }
+
+  /** Whether the whole run has no faults, and no node leaves or joins. */
+  public boolean isHealthy() { return config.isCalm() && !moves; }
 
   public void becomeWell() {
     isWell = true;

@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.storage.AcceptorStep;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
@@ -18,11 +18,15 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -42,6 +46,8 @@ public final class SimDisk {
   private final TreeSet<Integer> stepsFrom = new TreeSet<>();
   private List<Effect.Store> queue = new ArrayList<>();
   private MemoryReplicaStore store;
+  private final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
+  private final SimLedger ledger;
   private boolean busy;
   private boolean failing;
   /** If true, half of the steps succeed while the disk fails. Otherwise only some reads do. */
@@ -50,11 +56,26 @@ public final class SimDisk {
   private long losses;
   /** The disk as it was when the process last started. A fault may restore it. */
   private MemoryReplicaStore copy;
+  private Map<Bytes, Bytes> copiedRows;
   private CausalOracle.Copy copied;
 
   SimDisk(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
     this.node = node;
+    this.ledger = new SimLedger(cluster, node, this);
+  }
+
+  public SimLedger ledger() {
+    return ledger;
+  }
+
+  Map<Bytes, Bytes> rows() {
+    return rows;
+  }
+
+  /** How often the disk has lost writes. */
+  long losses() {
+    return losses;
   }
 
   public MemoryReplicaStore store() {
@@ -73,9 +94,11 @@ public final class SimDisk {
     }
     store = opened;
     sync();
+    ledger.open();
     if (cluster.config().diskLoss()) {
       copy = new MemoryReplicaStore(clock, cluster.kernel().stream("copy", node.index()));
       copy.continueFrom(store);
+      copiedRows = new TreeMap<>(rows);
       copied = cluster.oracle().copy(node.index());
     }
   }
@@ -99,7 +122,10 @@ public final class SimDisk {
     loseHints();
     store.becomes(
         !recognised ? copy : new MemoryReplicaStore(store.clock(), cluster.kernel().stream("empty", node.index())));
-    synced.become(store);
+    rows.clear();
+    rows.putAll(recognised ? Map.of() : copiedRows);
+    synced.become(store, rows);
+    ledger.reopen();
     cluster.oracle().onDiskLost(node.index(), !recognised ? copied : CausalOracle.Copy.EMPTY);
     if (cluster.moves()) {
       node.topology().loseDisk();
@@ -131,17 +157,23 @@ public final class SimDisk {
       cluster.oracle().onDiskLost(node.index(), CausalOracle.Copy.EMPTY);
     }
     store = new MemoryReplicaStore(store.clock(), cluster.kernel().stream("replaced", node.index()));
-    synced.become(store);
+    rows.clear();
+    synced.become(store, rows);
   }
 
   /** The process ends. Steps that are queued get no answer. */
   void close() {
     life++;
+    ledger.close();
     queue = new ArrayList<>();
     busy = false;
   }
 
   void onStore(Effect.Store asked) {
+    if (EpochStep.within(asked.step()) instanceof BatchStep step) {
+      ledger.add(asked, step);
+      return;
+    }
     queue.add(asked);
     if (!busy) {
       batch();
@@ -164,17 +196,20 @@ public final class SimDisk {
     flaky = cluster.kernel().happens(0.5);
   }
 
-  public void sync() {
-    write();
-    synced.takeLocks(store);
+  void write(List<LedgerStore.Row> changed) {
+    stepsFrom.add(unsynced.size());
+    for (var row : changed) {
+      rows.compute(row.name(), (name, before) -> row.value().orElse(null));
+      unsynced.add(new Unsynced.OfRow(row));
+    }
   }
 
-  private void write() {
+  public void sync() {
     for (var write : unsynced) {
       synced.take(write);
       switch (write) {
         case Unsynced.OfRecord it -> cluster.oracle().onSynced(node.index(), it.key(), it.seen());
-        case Unsynced.OfAcceptor it -> {
+        case Unsynced.OfRow it -> {
         }
         case Unsynced.OfHint it -> cluster.oracle().onHintSynced(it.key(), it.hint().record());
       }
@@ -198,19 +233,20 @@ public final class SimDisk {
     int kept = drawn == unsynced.size() ? drawn : Objects.requireNonNullElse(stepsFrom.floor(drawn), 0);
     var lost = new ArrayList<>(unsynced.subList(kept, unsynced.size()));
     unsynced.subList(kept, unsynced.size()).clear();
-    write();
+    sync();
     boolean byRights = cluster.config().sync() != SimConfig.Sync.ALWAYS;
     for (var write : lost) {
-      synced.bringBack(write, store);
+      synced.bringBack(write, store, rows);
       switch (write) {
         case Unsynced.OfRecord it -> cluster.oracle().onRolledBack(node.index(), it.key(), byRights);
-        case Unsynced.OfAcceptor it -> {
+        case Unsynced.OfRow it -> {
         }
         case Unsynced.OfHint it -> cluster.oracle().onHintRolledBack(node.index(), it.key(), it.hint().record(),
             synced.hint(it.id()).record(), byRights);
       }
     }
     cluster.mutant().onRecordsLost(store);
+    ledger.reopen();
   }
 
   private void batch() {
@@ -219,8 +255,7 @@ public final class SimDisk {
     queue = new ArrayList<>();
     var answers = new ArrayList<StoreAnswer>();
     for (var asked : batch) {
-      stepsFrom.add(unsynced.size());
-      answers.add(perform(asked.step()));
+      answers.add(cluster.mutant().beside(ledger.locks(), asked.step(), performInEpoch(asked.step()), node.moment()));
     }
     long startedIn = life;
     long lossesBefore = losses;
@@ -236,7 +271,8 @@ public final class SimDisk {
           boolean lost = cluster.mutant().isSynced(batch.get(i).step()) && losses != lossesBefore;
           answers.set(i, lost ? LOST : answers.get(i));
         }
-        node.onStored(batch.stream().mapToLong(Effect.Store::ticket).toArray(), answers);
+        var owed = IntStream.range(0, batch.size()).filter(i -> batch.get(i).ticket() != Effect.Store.UNANSWERED).boxed().toList();
+        node.onStored(owed.stream().mapToLong(i -> batch.get(i).ticket()).toArray(), owed.stream().map(answers::get).toList());
         if (!busy && !queue.isEmpty()) {
           batch();
         }
@@ -245,23 +281,21 @@ public final class SimDisk {
   }
 
   /** The epoch is compared when the step is performed, as in the store of a real node. */
-  private StoreAnswer perform(StoreStep asked) {
+  private StoreAnswer performInEpoch(StoreStep asked) {
     if (EpochStep.isOutdated(asked, node.ring()) && cluster.mutant().comparesEpochs()) {
       return new StoreAnswer.Moved(node.ring().epoch());
     }
-    var step = EpochStep.within(asked);
-    if (failing && fails(step)) {
+    return performNow(EpochStep.within(asked));
+  }
+
+  /** The ledger and the executor borrow the store, so their steps do not wait in its queue. */
+  StoreAnswer performNow(StoreStep step) {
+    stepsFrom.add(unsynced.size());
+    boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look || step instanceof HintStep.FetchKept;
+    if (reads ? failsToRead() : failsToWrite()) {
       return cluster.mutant().failed(step);
     }
-    if (step instanceof AcceptorStep acceptor) {
-      var answer = cluster.mutant().perform(store, step, node.moment());
-      if (acceptor instanceof AcceptorStep.Accept accept) {
-        cluster.oracle().onAccept(accept);
-      }
-      unsynced.add(new Unsynced.OfAcceptor(acceptor.key(),
-          store.acceptors().getOrDefault(acceptor.key(), AcceptorState.EMPTY)));
-      return answer;
-    }
+    
     if (step instanceof HintStep.OnKey hint) {
       return perform(hint);
     }
@@ -277,6 +311,9 @@ public final class SimDisk {
     var answer = cluster.mutant().perform(store, step, node.moment());
     var after = record(onKey.key());
     cluster.oracle().onStep(node.index(), onKey, answer, after);
+    if (step instanceof StoreStep.Put put && answer instanceof StoreAnswer.Stored) {
+      cluster.batches().onStamped(put.content().value());
+    }
     onChanged(onKey.key(), before, after);
     for (int i = 0; i < elements.size(); i++) {
       onChanged(elements.get(i), elementsBefore.get(i), record(elements.get(i)));
@@ -294,13 +331,12 @@ public final class SimDisk {
     }
   }
 
-  /** The siblings of the key at all nodes, also in hints and in what acceptors hold. */
+  /** The siblings of the key at all nodes, also in hints. */
   private Set<Dot> siblings(Key key) {
     var held = new TreeSet<Dot>();
     for (var other : cluster.nodes()) {
       var at = other.disk().store();
-      var records = new ArrayList<>(List.of(at.records().getOrDefault(key, StoredRecord.EMPTY),
-          at.acceptors().getOrDefault(key, AcceptorState.EMPTY).value()));
+      var records = new ArrayList<>(List.of(at.records().getOrDefault(key, StoredRecord.EMPTY)));
       at.hints().all().forEach((id, hint) -> records.add(id.key().equals(key) ? hint.record() : StoredRecord.EMPTY));
       records.forEach(record -> record.siblings().forEach(sibling -> held.add(sibling.dot())));
     }
@@ -309,14 +345,12 @@ public final class SimDisk {
 
   public StoreAnswer perform(ReapStep step) {
     var before = store.records().getOrDefault(step.key(), StoredRecord.EMPTY);
-    var accepted = store.acceptors().getOrDefault(step.key(), AcceptorState.EMPTY).value();
     var answer = cluster.mutant().perform(store, step, node.moment());
     if (step instanceof ReapStep.Release && answer instanceof ReapAnswer.Reaped reaped && reaped.isReaped()) {
       var owners = node.ring().preferenceList(step.key().slot()).nodes().stream().map(cluster::indexOf).toList();
       cluster.oracle().onReleased(node.index(), step.key(), before, owners);
       unsynced.add(new Unsynced.OfRecord(step.key(), StoredRecord.EMPTY,
           cluster.oracle().seen(node.index(), step.key())));
-      unsynced.add(new Unsynced.OfAcceptor(step.key(), AcceptorState.EMPTY));
       return answer;
     }
     var after = store.records().getOrDefault(step.key(), StoredRecord.EMPTY);
@@ -328,10 +362,9 @@ public final class SimDisk {
       var held = cluster.ring().preferenceList(step.key().slot()).nodes().stream()
           .map(replica -> cluster.node(cluster.indexOf(replica)).disk().store().records())
           .map(records -> records.getOrDefault(step.key(), StoredRecord.EMPTY)).toList();
-      cluster.oracle().onReaped(step.key(), before, accepted, held, node.moment().wallMillis());
+      cluster.oracle().onReaped(step.key(), before, held, node.moment().wallMillis());
       unsynced.add(new Unsynced.OfRecord(step.key(), StoredRecord.EMPTY,
           cluster.oracle().seen(node.index(), step.key())));
-      unsynced.add(new Unsynced.OfAcceptor(step.key(), AcceptorState.EMPTY));
     }
     return answer;
   }
@@ -361,12 +394,15 @@ public final class SimDisk {
     return answer;
   }
 
-  private boolean fails(StoreStep step) {
-    boolean reads = step instanceof StoreStep.Fetch || step instanceof HintStep.FetchKept;
-    return cluster.kernel().happens(flaky ? 0.5 : reads ? 0.3 : 1);
+  boolean failsToRead() {
+    return failing && cluster.kernel().happens(flaky ? 0.5 : 0.3);
   }
 
-  private long latency() {
+  boolean failsToWrite() {
+    return failing && cluster.kernel().happens(flaky ? 0.5 : 1);
+  }
+
+  long latency() {
     var kernel = cluster.kernel();
     return kernel.happens(0.02) ? kernel.between(20, 300) : kernel.between(1, 4);
   }

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -12,7 +13,10 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -21,6 +25,7 @@ import dev.torc.cluster.topology.TopologyChange;
 import dev.torc.cluster.upkeep.Upkeep;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -36,7 +41,8 @@ public final class SimNode {
   private static final long LEASE_MILLIS = 2_000;
   private static final long LOOKS_MILLIS = 1_000;
   private static final int FULL_QUEUE_STEPS = 2 * SimConfig.MAX_OPEN;
-  private static final long LONGEST_RUN_MILLIS = 31;
+  private static final long LEDGER_WATCH_MILLIS = 5_000;
+  private static final long LONGEST_ROUND_MILLIS = 30;
 
   private final SimCluster cluster;
   private final int index;
@@ -279,6 +285,7 @@ public final class SimNode {
     if (isAwake()) {
       turn(() -> coordinator.onTick(moment()));
       turn(() -> upkeep.onTick(moment()));
+      disk.ledger().performWaiting();
       if (cluster.moves()) {
         topology.onTick();
       }
@@ -321,7 +328,7 @@ public final class SimNode {
       return;
     }
     long age = moment().wallMillis() - envelope.sentWallMillis();
-    boolean late = age > cluster.longestMillis() + SimConfig.SKEW_MILLIS;
+    boolean late = age > timeoutMillis(envelope.message()) + SimConfig.SKEW_MILLIS;
     var parts = new ArrayList<PeerMessage.Single>();
     for (var part : SimNetwork.parts(envelope.message())) {
       parts.addAll(cluster.mutant().received(this, part));
@@ -345,24 +352,55 @@ public final class SimNode {
     });
   }
 
+  private static long timeoutMillis(PeerMessage message) {
+    boolean isOfLedgerWatch = SimNetwork.parts(message).stream().anyMatch(part -> part instanceof PeerMessage.Perform it
+        && switch (EpochStep.within(it.step())) {
+          case BatchStep.Prepare prepare -> false;
+          case BatchStep.Check check -> false;
+          default -> EpochStep.within(it.step()) instanceof BatchStep;
+        });
+    return isOfLedgerWatch ? LEDGER_WATCH_MILLIS : SimConfig.COORDINATOR.timeoutMillis();
+  }
+
   private void turn(Supplier<List<Effect>> event) {
     List<Effect> effects = List.of();
     try {
       effects = event.get();
     } catch (RuntimeException thrown) {
-      cluster.kernel().trace(() -> index + " throws " + stackOf(thrown));
-      cluster.violations().report(Invariant.NEVER_THROWS, thrown + " at " + thrown.getStackTrace()[0]);
+      onThrown(thrown);
     }
     perform(effects);
+    if (up && coordinator.wantsRound()) {
+      turn(() -> coordinator.onRoundDue(moment()));
+    }
   }
 
-  private static String stackOf(RuntimeException thrown) {
+  private void onThrown(RuntimeException thrown) {
+    var cause = thrown.getCause() == null ? thrown : thrown.getCause();
+    cluster.kernel().trace(() -> index + " throws " + stackOf(cause));
+    cluster.violations().report(Invariant.NEVER_THROWS, cause + " at " + cause.getStackTrace()[0]);
+  }
+
+  private static String stackOf(Throwable thrown) {
     return thrown + " " + List.of(thrown.getStackTrace()).subList(0, Math.min(8, thrown.getStackTrace().length));
   }
 
   private void perform(List<Effect> effects) {
-    Bundles.of(cluster.mutant().effects(this, Bundles.apart(effects))).forEach(this::perform);
+    if (!effects.isEmpty()) {
+      var single = Bundles.apart(effects);
+      single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
+      Bundles.of(cluster.mutant().effects(this, single)).forEach(this::perform);
+    }
     checkClocks();
+  }
+
+  /** The step that an effect with a single message passes to a store. */
+  public static Optional<StoreStep> stepOf(Effect effect) {
+    return switch (effect) {
+      case Effect.Store store -> Optional.of(EpochStep.within(store.step()));
+      case Effect.Send send when send.message() instanceof PeerMessage.Perform it -> Optional.of(EpochStep.within(it.step()));
+      default -> Optional.empty();
+    };
   }
 
   /** Also performs effects that a mutant delayed. */
@@ -376,28 +414,37 @@ public final class SimNode {
       case Effect.Reply reply -> cluster.clients().onReply(reply.request(), reply.outcome());
       case Effect.Announce announce -> cluster.count(announce.event());
       case Effect.Begin begin -> onRequest(Clients.NO_CLIENT, begin.request());
-      case Effect.Run run -> run(run);
-      case Effect.RunOnKeys run -> afterRun(run.operation(),
-          () -> coordinator.onRunOnKeys(run.operation(), run.attempt(), cluster.mutant().run(run), moment()));
+      case Effect.Execute execute -> onOtherThread(() -> run(execute.round()));
+      default -> throw new AssertionError(effect);
     }
   }
 
-  private void run(Effect.Run run) {
-    var applied = cluster.mutant().run(run);
-    afterRun(run.operation(), () -> coordinator.onRun(run.operation(), run.attempt(), applied, moment()));
+  private void run(Round<?> round) {
+    disk.ledger().performWaiting();
+    String fault = null;
+    try {
+      round.run(SimPrograms::run, disk::performNow, () -> cluster.kernel().happens(0.05));
+      cluster.batches().onRound(round);
+    } catch (RuntimeException thrown) {
+      onThrown(thrown);
+      fault = thrown.toString();
+    }
+    var result = Optional.ofNullable(fault);
+    onOtherThread(() -> turn(() -> coordinator.onRound(result, moment())));
   }
 
-  /** Another thread runs the program. If the process has ended by then, its result is lost. */
-  private void afterRun(long operation, Supplier<List<Effect>> then) {
+  /** It happens a little later, unless the process has ended by then. */
+  private void onOtherThread(Runnable what) {
     var process = coordinator;
-    cluster.kernel().after(1 + (operation & LONGEST_RUN_MILLIS), () -> whenAwake(() -> {
+    var kernel = cluster.kernel();
+    kernel.after(kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1), () -> whenAwake(() -> {
       if (process == coordinator) {
-        turn(then);
+        what.run();
       }
     }));
   }
 
-  private void whenAwake(Runnable event) {
+  void whenAwake(Runnable event) {
     if (paused) {
       backlog.add(event);
     } else if (up) {

@@ -1,140 +1,217 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.ChangeBatch;
-import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.change.OperationId;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionChange;
-import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ProgramCopies;
-import dev.torc.cluster.message.ProgramResult;
+import dev.torc.cluster.execution.Interpreter;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.PeerCodec;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramHost;
+import dev.torc.commands.program.ProgramLimits;
+import dev.torc.commands.program.ProgramRequest;
+import dev.torc.commands.program.ProgramResult;
+import dev.torc.commands.program.ProgramRunner;
+import dev.torc.commands.run.CommandLimits;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
+import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.Level;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collections;
+import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.script.FunctionLibrary;
+import dev.torc.script.Script;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Programs of simulated clients. Each does what another change does, so that the same checks apply. */
+/**
+ * The real interpreter with real Lua, and programs for it that are written as lines of words. {@code EVAL} takes the
+ * name of one of the {@link #SCRIPTS} in place of a text.
+ */
 public final class SimPrograms {
-  private static final Key NO_KEY = Key.of(Bytes.EMPTY);
-  private static final int MOST_AT_ONCE = 7;
+  /** Each begins the reply to a program. No other reply of an executor begins with it. */
+  private static final byte MARK = 'P';
+  private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
+  private static final String SHOW = """
+      local function show(key)
+        local kind = redis.call('TYPE', key).ok
+        if kind == 'string' then return redis.call('GET', key) end
+        if kind == 'list' then return redis.call('LRANGE', key, 0, -1) end
+        if kind == 'hash' then return redis.call('HGETALL', key) end
+        if kind == 'set' then return redis.call('SORT_RO', key, 'ALPHA') end
+        return redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
+      end
+      """;
+  /** A script whose name begins with {@code show} only reads. The keys in its arguments are undeclared. */
+  private static final Map<String, Script> SCRIPTS = compiled(
+      "show", SHOW + "local all = {} for i, key in ipairs(KEYS) do all[i] = show(key) end return all",
+      "showUndeclared", SHOW + "return {show(KEYS[1]), show(ARGV[1]), show(ARGV[2])}",
+      "follow", """
+          local number = redis.call('INCR', KEYS[1])
+          local list = ARGV[1 + number % 2]
+          redis.call('RPUSH', list, number)
+          redis.call('LTRIM', list, -6, -1)
+          return redis.call('LRANGE', list, 0, -1)""",
+      "work", """
+          local job = redis.call('LPOP', KEYS[1])
+          if not job then return redis.call('HLEN', ARGV[1]) end
+          redis.call('HSET', ARGV[1], ARGV[3], job)
+          return {job, redis.call('ZINCRBY', ARGV[2], 1, ARGV[3])}""",
+      "transfer", """
+          local left = redis.call('HINCRBY', KEYS[1], 'sum', -ARGV[1])
+          return {left, redis.call('HINCRBY', KEYS[2], 'sum', ARGV[1])}""",
+      "unlock", "if redis.call('GET', KEYS[1]) then return redis.call('DEL', KEYS[1]) end return 0",
+      "skew", "if redis.call('EXISTS', ARGV[1]) == 0 then return redis.call('APPEND', KEYS[1], ARGV[2]) end",
+      "fail", "redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[2], 'lost') return redis.call('NO-SUCH-COMMAND')",
+      "expire", "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
+  private static final ProgramRunner RUNNER = new ProgramRunner(
+      new ProgramLimits(1 << 10, new CommandLimits(1 << 20, 64 << 20), 64 << 20, 1_000, 1_000));
+  private static final ProgramHost HOST = new Host();
 
-  private enum Kind {
-    CHANGE,
-    COUNT,
-    READ
+  /**
+   * One run of a request.
+   *
+   * @param number of the request
+   * @param nowMillis by which the run has judged what has expired
+   */
+  public record Run(long number, long nowMillis, List<ProgramResult> results) {
+    /** Empty for the reply to other work than a program. */
+    public static Optional<Run> of(Bytes reply) {
+      return reply.at(0) != MARK
+          ? Optional.empty()
+          : Optional.of(new Run(BigEndian.read(reply.slice(1, 1 + Long.BYTES)),
+              BigEndian.read(reply.slice(1 + Long.BYTES, HEAD_BYTES)),
+              ProgramResult.decode(reply.slice(HEAD_BYTES, reply.size()))));
+    }
+
+    public String text() {
+      return SimPrograms.text(results);
+    }
   }
 
   private SimPrograms() {}
 
-  public static Change.Run of(Change change) {
-    var propose = new Request.Propose(NO_KEY, change, new OperationId(0, 0), 0, Terms.of(Level.STRONG));
-    return new Change.Run(Bytes.of(PeerCodec.encode(new PeerMessage.Forward(0, 0, 0, propose))));
-  }
-
-  public static TransactionChange.Run of(List<Key> keys, TransactionChange transaction) {
-    return of(Kind.CHANGE, keys, transaction, false);
-  }
-
-  /** Writes the next number to all keys, and returns it. So the numbers tell the order of these transactions. */
-  public static TransactionChange.Run count(List<Key> keys) {
-    return of(Kind.COUNT, keys, nothingFor(keys), false);
-  }
-
-  /** Returns all values, as {@link #text} joins them. */
-  public static TransactionChange.Run read(List<Key> keys) {
-    return of(Kind.READ, keys, nothingFor(keys), true);
-  }
-
-  private static TransactionChange nothingFor(List<Key> keys) {
-    return new TransactionChange.MSetNx(Collections.nCopies(keys.size(), Bytes.EMPTY));
-  }
-
-  /** The first byte is the kind. The rest is a request with the keys and the change. */
-  private static TransactionChange.Run of(Kind kind, List<Key> keys, TransactionChange transaction, boolean onlyReads) {
-    var all = Request.StrongAll.of(keys, transaction, Terms.of(Level.STRONG));
-    var request = PeerCodec.encode(new PeerMessage.Forward(0, 0, 0, all));
-    var program = new byte[1 + request.length];
-    program[0] = (byte) kind.ordinal();
-    System.arraycopy(request, 0, program, 1, request.length);
-    return new TransactionChange.Run(Bytes.of(program), keys.size(), onlyReads);
-  }
-
-  public static Bytes text(List<Optional<Bytes>> values) {
-    return Bytes.of(values.stream().map(value -> value.map(Bytes::text).orElse("-")).collect(Collectors.joining(" ")));
-  }
-
-  private static TransactionChange.Applied countOn(List<StoredRecord> held) {
-    int last = held.stream().mapToInt(SimPrograms::numberIn).max().orElse(0);
-    var next = Content.of(Bytes.of(String.valueOf(last + 1)));
-    return new TransactionChange.Applied(Collections.nCopies(held.size(), Optional.of(next)),
-        new ChangeResult.Done(true, Optional.of(next.value())));
-  }
-
-  /** The number that such a transaction has written; 0 if there is none. */
-  public static int numberIn(StoredRecord record) {
-    return record.latest().map(sibling -> Integer.parseInt(sibling.content().value().text())).orElse(0);
-  }
-
-  /** Some programs take too long for the others in their batch. */
-  static List<ChangeBatch.Applied> run(Effect.Run run) {
-    long wallMillis = run.changes().wallMillis();
-    long longest = 1 + ((run.operation() + run.attempt()) & MOST_AT_ONCE);
-    return run.changes().apply((program, current, place) -> place >= longest
-        ? Optional.empty()
-        : Optional.of(change(program).apply(current, wallMillis)));
-  }
-
-  /** Runs the programs one after the other. Sometimes there is no time for the last ones. */
-  static ProgramResult run(Effect.RunOnKeys run) {
-    long most = 1 + ((run.operation() + run.attempt()) & MOST_AT_ONCE);
-    var copies = new ProgramCopies(run.input(), run.wallMillis());
-    var done = new ArrayList<ProgramResult.Done>();
-    var elements = new ElementPrograms(copies, run.input().parts(), run.wallMillis());
-    for (var program : run.programs().subList(0, (int) Math.min(most, run.programs().size()))) {
-      copies.begin();
-      var result = ElementPrograms.accepts(program)
-          ? elements.run(program)
-          : apply(program, copies, run.wallMillis());
-      done.add(new ProgramResult.Done(result, copies.isWritten()));
+  private static Map<String, Script> compiled(String... namesAndTexts) {
+    var scripts = new TreeMap<String, Script>();
+    for (int i = 0; i < namesAndTexts.length; i += 2) {
+      scripts.put(namesAndTexts[i], Script.compile(Bytes.of(namesAndTexts[i + 1])));
     }
-    return elements.lacks().<ProgramResult>map(lacks -> lacks)
-        .orElseGet(() -> new ProgramResult.Ran(copies.written(), done));
+    return scripts;
   }
 
-  private static ChangeResult apply(Bytes program, ProgramCopies copies, long wallMillis) {
-    var request = Arrays.copyOfRange(program.array(), 1, program.size());
-    var all = (Request.StrongAll) ((PeerMessage.Forward) PeerCodec.decode(request)).request();
-    var keys = all.registers().stream().map(Register::key).toList();
-    var held = keys.stream().map(copies::record).toList();
-    var values = held.stream().map(record -> record.latestLive(wallMillis).map(Sibling::content)).toList();
-    var applied = switch (Kind.values()[program.array()[0]]) {
-      case CHANGE -> all.transaction().apply(values);
-      case COUNT -> countOn(held);
-      case READ -> new TransactionChange.Applied(Collections.nCopies(held.size(), Optional.empty()),
-          new ChangeResult.Done(true, Optional.of(text(values.stream().map(it -> it.map(Content::value)).toList()))));
+  /** A pipeline of these commands. */
+  public static Request.Ordered request(String... lines) {
+    return request(0, Stream.of(lines).map(SimPrograms::program).toList());
+  }
+
+  public static Request.Ordered request(long number, List<Program> programs) {
+    var keys = programs.stream().flatMap(it -> keys(it.work())).distinct().map(Key::of).toList();
+    return new Request.Ordered(keys, new ProgramRequest(0, number, EventClasses.NONE, programs).encoded(),
+        Terms.of(Level.QUORUM), programs.stream().allMatch(it -> onlyReads(it.work())), false);
+  }
+
+  public static Program program(String line) {
+    return Program.of(0, step(line));
+  }
+
+  public static Program.Step step(String line) {
+    var words = Stream.of(line.split(" ")).map(Bytes::of).toList();
+    if (!words.getFirst().isWord("EVAL")) {
+      return new Program.Words(words);
+    }
+    int arguments = 3 + Integer.parseInt(words.get(2).text());
+    var name = words.get(1).text();
+    return new Program.Call(name, "", name.startsWith("show"), words.subList(3, arguments),
+        words.subList(arguments, words.size()));
+  }
+
+  private static Stream<Bytes> keys(Program.Work work) {
+    return switch (work) {
+      case Program.Words it -> CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));
+      case Program.Call it -> it.keys().stream();
+      case Program.Watch it -> it.keys().stream();
+      case Program.Find it -> Stream.of(it.key());
+      case Program.Transaction it -> Stream.concat(it.steps().stream().flatMap(SimPrograms::keys),
+          it.watched().stream().map(watched -> watched.key().name()));
+      default -> Stream.empty();
     };
-    for (int i = 0; i < keys.size(); i++) {
-      var key = keys.get(i);
-      applied.contents().get(i).ifPresent(content -> copies.write(key, content));
-    }
-    return applied.result();
   }
 
-  private static Change change(Bytes program) {
-    var forward = (PeerMessage.Forward) PeerCodec.decode(program.array());
-    return ((Request.Propose) forward.request()).change();
+  private static boolean onlyReads(Program.Work work) {
+    return switch (work) {
+      case Program.Words it -> !CommandTable.find(it.words()).flags().contains("write");
+      case Program.Call it -> it.isReadOnly();
+      case Program.Transaction it -> it.steps().stream().allMatch(SimPrograms::onlyReads);
+      default -> true;
+    };
+  }
+
+  /** The {@link Interpreter} of a simulated node. Its reply is a {@link Run}. */
+  public static Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
+    var request = ProgramRequest.decode(program);
+    var results = ProgramResult.encode(RUNNER.run(request, keyspace, nowMillis, mostBytes, HOST));
+    var reply = new byte[HEAD_BYTES + results.size()];
+    reply[0] = MARK;
+    BigEndian.put(request.seed(), reply, 1);
+    BigEndian.put(nowMillis, reply, 1 + Long.BYTES);
+    System.arraycopy(results.array(), 0, reply, HEAD_BYTES, results.size());
+    return Bytes.of(reply);
+  }
+
+  public static List<ProgramResult> run(List<Program> programs, Keyspace keyspace, long nowMillis) {
+    return RUNNER.run(new ProgramRequest(0, 0, EventClasses.NONE, programs), keyspace, nowMillis, ProgramRunner.ANY_BYTES, HOST);
+  }
+
+  /** The replies in RESP, with a space for each end of a line. Any other outcome is named. */
+  public static String text(Outcome outcome) {
+    return outcome instanceof Outcome.Executed it ? Run.of(it.reply()).orElseThrow().text() : String.valueOf(outcome);
+  }
+
+  public static String text(List<ProgramResult> results) {
+    return results.stream().map(it -> it.reply().text()).collect(Collectors.joining()).replace("\r\n", " ").strip();
+  }
+
+  /** Time stands still, so no limit depends on the machine. */
+  private static final class Host implements ProgramHost {
+    @Override
+    public long nanos() {
+      return 0;
+    }
+
+    @Override
+    public boolean isKilled() { return false; }
+
+    @Override
+    public Optional<Script> script(String name, Optional<Bytes> text) {
+      return Optional.of(SCRIPTS.get(name));
+    }
+
+    @Override
+    public Optional<FunctionLibrary> library(String sha1, Optional<Bytes> text) {
+      return Optional.empty();
+    }
+
+    @Override
+    public Optional<User> user(Bytes name) {
+      return Optional.empty();
+    }
+
+    @Override
+    public RespValue info(List<String> sections) {
+      return RespValue.NIL;
+    }
+
+    @Override
+    public void log(int level, Bytes message) {}
+
+    @Override
+    public void onFault(Throwable fault) {
+      throw new IllegalStateException(fault);
+    }
   }
 }

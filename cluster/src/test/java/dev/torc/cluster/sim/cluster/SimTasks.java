@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
+import dev.torc.cluster.decision.LedgerWatch;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.reaping.Baselines;
 import dev.torc.cluster.reaping.ElementSweep;
@@ -36,7 +37,7 @@ final class SimTasks {
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
         new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}),
-        catchUp,
+        catchUp, new LedgerWatch(disk.ledger()),
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
     if (!cluster.oracle().followsAll()) {
       tasks.add(new ElementSweep());

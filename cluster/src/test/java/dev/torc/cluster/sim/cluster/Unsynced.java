@@ -1,19 +1,19 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.MemoryHints;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.BitSet;
 
-/** A write that the disk accepted but may still lose: a record, the state of an acceptor, or a hint. */
+/** A write that the disk accepted but may still lose: a record, a row of the ledger, or a hint. */
 sealed interface Unsynced {
-  Key key();
+  
 
   record OfRecord(Key key, StoredRecord record, BitSet seen) implements Unsynced {}
 
-  record OfAcceptor(Key key, AcceptorState state) implements Unsynced {}
+  record OfRow(LedgerStore.Row row) implements Unsynced {}
 
   record OfHint(Key key, MemoryHints.Id id, Hint hint) implements Unsynced {}
 }

@@ -1,26 +1,21 @@
 package dev.torc.cluster.sim.history;
 
-import dev.torc.cluster.change.KeyLock;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * Observes each step of each store and records the true histories: what each write had seen, and what each replica has
@@ -33,7 +28,7 @@ public final class CausalOracle {
   private final TreeMap<Key, KeyHistory> histories = new TreeMap<>();
   private final TreeMap<Long, Dot> applied = new TreeMap<>();
   private final TreeMap<Dot, Long> appliedAt = new TreeMap<>();
-  private final TreeMap<Dot, VersionVector> proposed = new TreeMap<>();
+  
   /** Keys with a judge of their own. */
   private final TreeSet<Key> leftOut = new TreeSet<>();
   private boolean rests;
@@ -52,6 +47,7 @@ public final class CausalOracle {
   /** These keys have a judge of their own, so this oracle records nothing of them and of their elements. */
   public void leaveOut(List<Key> keys) {
     leftOut.addAll(keys);
+    keys.forEach(this::of);
   }
 
   public boolean followsAll() {
@@ -85,24 +81,18 @@ public final class CausalOracle {
     return applied.get(write);
   }
 
-  /**
-   * An acceptor accepts a value. A new value is a record with one sibling. The sibling has seen everything that the
-   * record covers.
-   *
-   * <p>
-   * If the value also locks the key, the lock has a dot. A later write under this dot has seen what stands now, and
-   * nothing else.
-   */
-  public void onAccept(AcceptorStep.Accept accept) {
-    if (!follows(accept.key())) {
+  /** A batch is committed. Its write has seen everything that its record covers. */
+  void onCommitted(Key key, StoredRecord writes) {
+    if (!follows(key) || writes.isEmpty()) {
       return;
     }
-    accept.results().locks().lock().flatMap(KeyLock::dot)
-        .ifPresent(dot -> proposed.putIfAbsent(dot, accept.value().version().with(dot)));
-    var siblings = accept.value().siblings();
-    if (siblings.size() == 1 && of(accept.key()).number(siblings.getFirst().dot()) < 0) {
-      proposed.putIfAbsent(siblings.getFirst().dot(), accept.value().version());
-    }
+    var history = of(key);
+    var written = writes.siblings().getFirst();
+    history.covered(writes.version()).stream().forEach(i -> violations.check(history.dot(i).hlc() < written.dot().hlc(),
+        Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " after " + history.dot(i)));
+    int number = history.addStrong(written, writes.version());
+    violations.check(history.isInChain(number), Invariant.STRONG_WRITES_ARE_A_CHAIN, () -> written.dot().toString());
+    onApplied(WriteNumbers.of(written.content()), written.dot());
   }
 
   public void onStep(int node, StoreStep.OnKey step, StoreAnswer answer, StoredRecord now) {
@@ -118,13 +108,11 @@ public final class CausalOracle {
       }
       case StoreStep.Merge merge -> {
         if (answer instanceof StoreAnswer.Merged) {
-          merge.incoming().siblings().forEach(sibling -> onStrongWrite(sibling, history));
           history.seen(node).or(history.covered(merge.incoming().version()));
         }
       }
       case StoreStep.Commit commit -> {
         if (answer instanceof StoreAnswer.Merged) {
-          commit.incoming().siblings().forEach(sibling -> onStrongWrite(sibling, history));
           history.seen(node).or(history.covered(commit.incoming().version()));
         }
       }
@@ -133,7 +121,6 @@ public final class CausalOracle {
       case StoreStep.Confirm confirm -> {
       }
     }
-    history.onClaim(node, now.version());
     history.check("node " + node + " at " + step.key().bytes(), now, history.seen(node), violations);
   }
 
@@ -172,19 +159,18 @@ public final class CausalOracle {
    * A replica removes a deletion. This is allowed only if all replicas held the same deletion before. A replica may
    * also hold a newer record that covers the deletion and was written after the replicas were asked.
    *
-   * @param accepted the value that the replica accepted for strong operations
    * @param held the records of all replicas now
    */
-  public void onReaped(Key key, StoredRecord before, StoredRecord accepted, List<StoredRecord> held, long wallMillis) {
+  public void onReaped(Key key, StoredRecord before, List<StoredRecord> held, long wallMillis) {
     if (!follows(key)) {
       return;
     }
     boolean same = held.stream()
         .allMatch(record -> record.isEmpty() || record.equals(before) || wasWrittenSince(record, before, wallMillis));
-    boolean deleted = Stream.of(before, accepted).flatMap(record -> record.siblings().stream())
+    boolean deleted = before.siblings().stream()
         .noneMatch(sibling -> sibling.content().isLive(wallMillis));
     violations.check(same && deleted, Invariant.REAPED_IS_DELETED_EVERYWHERE,
-        () -> key.bytes() + " was " + before + " and " + accepted + ", others " + held);
+        () -> key.bytes() + " was " + before +  ", others " + held);
     if (same && deleted) {
       of(key).onReaped(before);
     }
@@ -217,9 +203,7 @@ public final class CausalOracle {
       return;
     }
     var history = of(step.key());
-    if (step instanceof HintStep.Keep keep) {
-      keep.incoming().siblings().forEach(sibling -> onStrongWrite(sibling, history));
-    }
+    
     if (step instanceof HintStep.PutKept kept && answer instanceof StoreAnswer.Stored stored) {
       var put = kept.put();
       var all = history.covered(stored.record().version());
@@ -289,23 +273,6 @@ public final class CausalOracle {
         () -> held + " was deleted, but is on no disk of " + nodes);
   }
 
-  /**
-   * Records a strong write when it is first seen in a record. Proposers create its dot, not stores. It is in a record,
-   * so it was chosen.
-   */
-  private void onStrongWrite(Sibling sibling, KeyHistory history) {
-    var version = proposed.get(sibling.dot());
-    if (history.number(sibling.dot()) >= 0 || version == null) {
-      return;
-    }
-    var past = history.covered(version);
-    past.stream().forEach(i -> violations.check(history.dot(i).hlc() < sibling.dot().hlc(),
-        Invariant.DOTS_FOLLOW_THEIR_PAST, () -> sibling.dot() + " after " + history.dot(i)));
-    int number = history.addStrong(sibling.dot(), version);
-    violations.check(history.isInChain(number), Invariant.STRONG_WRITES_ARE_A_CHAIN, () -> sibling.dot().toString());
-    onApplied(WriteNumbers.of(sibling.content()), sibling.dot());
-  }
-
   private void onApplied(long write, Dot dot) {
     violations.check(write < 0 || !applied.containsKey(write), Invariant.APPLIED_ONCE,
         () -> "write " + write + " as " + applied.get(write) + " and as " + dot);
@@ -332,7 +299,7 @@ public final class CausalOracle {
   /**
    * The version vector became shorter. It may claim writes that were lost, but none that any node still holds.
    *
-   * @param held the siblings that any node holds, also as a hint or as an acceptor
+   * @param held the siblings that any node holds, also as a hint
    */
   public void onSettled(int node, Key key, StoredRecord after, Set<Dot> held) {
     if (!follows(key)) {
@@ -351,7 +318,7 @@ public final class CausalOracle {
     var disk = of(key).onDisk(node);
     disk.clear();
     disk.or(seen);
-    of(key).complete(disk);
+    
     of(key).onDisk(disk);
     of(key).losses().onDisk(node, disk, kernel.now());
   }
@@ -378,7 +345,6 @@ public final class CausalOracle {
     }
     histories.forEach((key, history) -> {
       var held = (BitSet) copy.seen.getOrDefault(key, new BitSet()).clone();
-      history.complete(held);
       history.losses().lost(node, KeyHistory.without(history.seen(node), held));
       history.wiped(node).or(KeyHistory.without(history.onDisk(node), held));
       history.seen(node).clear();

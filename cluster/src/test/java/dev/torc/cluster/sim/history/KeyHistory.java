@@ -2,15 +2,17 @@ package dev.torc.cluster.sim.history;
 
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Violations;
+import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -23,15 +25,13 @@ public final class KeyHistory {
   private final List<Dot> dots = new ArrayList<>();
   private final List<BitSet> pasts = new ArrayList<>();
   private final TreeMap<Dot, Integer> numbers = new TreeMap<>();
-  private final TreeMap<Integer, VersionVector> strong = new TreeMap<>();
-  /** Strong writes that were recorded after another write had already seen them, each with these other writes. */
-  private final TreeMap<Integer, BitSet> late = new TreeMap<>();
+  /** The writes of batches, with their ranks. */
+  private final TreeMap<Integer, Long> strong = new TreeMap<>();
   private boolean latestOnly;
   private final BitSet[] seen;
   private final BitSet[] onDisk;
   private final BitSet[] wiped;
-  /** For each node, the largest version that its record ever had. */
-  private final VersionVector[] claimed;
+  
   private final Losses losses;
   /** Writes that were deleted and then removed in an allowed way. */
   private final BitSet reaped = new BitSet();
@@ -52,8 +52,7 @@ public final class KeyHistory {
     seen = sets(nodes);
     onDisk = sets(nodes);
     wiped = sets(nodes);
-    claimed = new VersionVector[nodes];
-    Arrays.fill(claimed, VersionVector.EMPTY);
+    
     losses = new Losses(nodes);
   }
 
@@ -104,22 +103,6 @@ public final class KeyHistory {
     return losses;
   }
 
-  /** The node's record now has this version. */
-  void onClaim(int node, VersionVector version) {
-    claimed[node] = claimed[node].merge(version);
-  }
-
-  /**
-   * Whether the node's record once covered the version, and everything that it lacks now is an allowed loss.
-   *
-   * @param has the writes that it has now
-   */
-  public boolean hadOrLost(int node, VersionVector version, BitSet has) {
-    var hadOrLost = (BitSet) has.clone();
-    hadOrLost.or(losses.of(node));
-    return claimed[node].covers(version) && isWithin(covered(version), hadOrLost);
-  }
-
   /** The writes that the node had on a disk that was replaced. */
   BitSet wiped(int node) {
     return wiped[node];
@@ -132,46 +115,16 @@ public final class KeyHistory {
     return ever;
   }
 
-  /** Whether one of these writes had seen the write with this number. */
-  public boolean isSuperseded(int number, BitSet by) {
-    return by.stream().anyMatch(later -> pasts.get(later).get(number));
-  }
-
-  /**
-   * Records a strong write that is seen for the first time. A later write may have found it accepted, and may have been
-   * recorded earlier. Then each set that contains the later write must contain this one, too.
-   */
-  int addStrong(Dot dot, VersionVector version) {
-    int number = add(dot, covered(version));
-    var after = new BitSet();
-    strong.forEach((other, seen) -> after.set(other, seen.covers(dot)));
-    strong.put(number, version);
-    if (!after.isEmpty()) {
-      after.stream().forEach(other -> pasts.get(other).set(number));
-      pasts.forEach(past -> addTo(past, number, after));
-      for (int i = 0; i < pasts.size(); i++) {
-        after.set(i, after.get(i) || i != number && pasts.get(i).get(number));
-      }
-      late.put(number, after);
-      for (int node = 0; node < seen.length; node++) {
-        complete(seen[node]);
-        complete(onDisk[node]);
-        complete(wiped[node]);
-      }
-      losses.complete(this::complete);
-    }
+  /** Records the write of a committed batch. */
+  int addStrong(Sibling written, VersionVector version) {
+    int number = add(written.dot(), covered(version));
+    strong.put(number, written.rank());
     return number;
   }
 
-  /** Adds the strong writes that were recorded after the set was made and belong to it. */
-  public void complete(BitSet set) {
-    late.forEach((number, after) -> addTo(set, number, after));
-  }
-
-  private static void addTo(BitSet set, int number, BitSet after) {
-    if (set.intersects(after)) {
-      set.set(number);
-    }
+  /** The dot that a batch has stored, for that of one of its requests. A later request may have written the key too. */
+  public Optional<Dot> committedAs(Dot dot) {
+    return strong.keySet().stream().map(dots::get).filter(it -> it.hlc() >= dot.hlc()).findFirst();
   }
 
   /** Whether, for each other strong write, one of the two has seen the other. */
@@ -262,9 +215,13 @@ public final class KeyHistory {
         () -> holder + " still holds " + names(judged, mayHold) + " in " + record);
   }
 
+  private Sibling ranked(int number) {
+    return new Sibling(dot(number), Content.TOMBSTONE, strong.getOrDefault(number, dot(number).hlc()));
+  }
+
   private BitSet latest(BitSet set) {
     var latest = new BitSet();
-    set.stream().boxed().max(Comparator.comparing(dots::get)).ifPresent(latest::set);
+    set.stream().boxed().max(Comparator.comparing(this::ranked, Sibling::byRank)).ifPresent(latest::set);
     return latest;
   }
 

@@ -2,7 +2,6 @@ package dev.torc.cluster.sim.history;
 
 import java.util.BitSet;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /**
  * The writes of a key that nodes held and lost in an allowed way, in a power cut or with a disk. A write that is on the
@@ -49,15 +48,6 @@ public final class Losses {
       found.stream().forEach(number -> foundAt.put(number, now));
       lacking[node].andNot(writes);
     }
-  }
-
-  /** Adds strong writes that were recorded late to all sets. */
-  void complete(Consumer<BitSet> completing) {
-    for (int node = 0; node < lacking.length; node++) {
-      completing.accept(lacking[node]);
-      completing.accept(hints[node]);
-    }
-    count();
   }
 
   /** The writes that so many nodes lacked at one time. */

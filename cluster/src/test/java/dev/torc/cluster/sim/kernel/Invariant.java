@@ -39,15 +39,13 @@ public enum Invariant {
   /** A later read of any client does not show an older state. */
   READS_ARE_MONOTONIC,
   /**
-   * The answers of strong operations on a key are those of one register that performs one operation at a time, in the
-   * order of real time.
+   * The answers to ordered commands, and to plain reads and writes at a quorum, are those of one server. It performs one
+   * request at a time, in the order of real time.
    */
-  STRONG_IS_LINEARIZABLE,
-  /** The same holds for strong operations on several keys: together, the keys behave like one object. */
-  TRANSACTION_IS_ATOMIC,
-  /** After a client has seen a part of a transaction, each later read at a quorum sees the whole transaction. */
-  TRANSACTION_IS_SEEN_WHOLE,
-  /** At the end, no operation on several keys still locks a key. */
+  COMMANDS_ARE_SERIALIZABLE,
+  /** No node sends another outcome of a batch than the first one did. */
+  BATCH_HAS_ONE_OUTCOME,
+  /** At the end, no ledger has a lock or an entry. */
   NO_LOCK_STAYS,
   /**
    * A strong operation sees each write, ordinary or strong, that a quorum acknowledged before the operation started.

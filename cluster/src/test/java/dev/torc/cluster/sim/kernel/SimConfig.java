@@ -119,6 +119,12 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
     return with(true, farJumps, activeMillis);
   }
 
+  public SimConfig withReplicas(int count) {
+    return new SimConfig(nodes, count, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+        clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
+        activeMillis);
+  }
+
   private SimConfig with(boolean losesDisks, boolean jumpsFar, long active) {
     return new SimConfig(nodes, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, losesDisks,

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.sim.workload.OrderedWorkload;
+import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -16,17 +16,12 @@ import org.junit.jupiter.api.Test;
 class CollectionMutantTest {
   /** If the simulation changes, another seed may find the mutant. */
   private static final long FORGETFUL_SEED = 2;
-  private static final long MIXED_SEED = 2;
+  
   private static final long MOST_SEEDS = 300;
 
   @Test
   void aDeletionThatForgetsWhatItHasDeletedIsFound() {
     assertThat(isFound(new CollectionMutants.ForgetsWhatIsDeleted(), FORGETFUL_SEED)).isTrue();
-  }
-
-  @Test
-  void twoResultsThatMixUnderOneNameAreFound() {
-    assertThat(isFound(new CollectionMutants.ForgetsTheOrigin(), MIXED_SEED)).isTrue();
   }
 
   /** {@code -Dsim.seeds=N} runs N seeds. */
@@ -61,7 +56,7 @@ class CollectionMutantTest {
 
   private static boolean isFoundInOrder(Supplier<Mutant> mutant) {
     return LongStream.rangeClosed(1, MOST_SEEDS).filter(CollectionSimulation::isSafe)
-        .anyMatch(seed -> CollectionSimulation.run(seed, mutant.get(), null, OrderedWorkload::new)
+        .anyMatch(seed -> CollectionSimulation.run(seed, mutant.get(), null, SortedSetWorkload::new)
             .containsKey(Invariant.ELEMENTS_ARE_AS_WRITTEN));
   }
 }

@@ -35,26 +35,6 @@ public final class CollectionMutants {
     }
   }
 
-  /** The record of a key does not say which write replaced it as a whole. */
-  public static final class ForgetsTheOrigin extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      if (step instanceof StoreStep.OnKey onKey) {
-        store.records().computeIfPresent(onKey.key(), (key, record) -> new StoredRecord(record.version(),
-            record.siblings().stream().map(it -> new Sibling(it.dot(), without(it.content()))).toList()));
-      }
-      return answer;
-    }
-
-    private static Content without(Content content) {
-      var state = content.collection();
-      return new Content(content.isTombstone(), content.value(), content.expiresAtMillis(),
-          new CollectionState(state.type(), state.deleted(), state.strong(), state.expirySetMillis()),
-          content.counter());
-    }
-  }
-
   /** The record of a key does not say which elements were deleted. */
   public static final class ForgetsWhatIsDeleted extends Mutant {
     @Override
@@ -71,18 +51,6 @@ public final class CollectionMutants {
           .map(it -> new Sibling(it.dot(), new Content(it.content().isTombstone(), it.content().value(),
               it.content().expiresAtMillis(), CollectionState.of(it.content().collection().type()))))
           .toList());
-    }
-  }
-
-  /** Readers see the elements of a copy while it is made. */
-  public static final class HidesNothing extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      if (step instanceof StoreStep.OnKey) {
-        store.records().replaceAll((key, record) -> key.isElement() ? ForgetsWhatIsDeleted.without(record) : record);
-      }
-      return answer;
     }
   }
 

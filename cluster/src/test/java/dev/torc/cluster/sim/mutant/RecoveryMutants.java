@@ -1,9 +1,6 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
@@ -11,7 +8,6 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
 
 /** Replicas that recover from a loss in a wrong way. */
@@ -48,14 +44,6 @@ public final class RecoveryMutants {
     }
   }
 
-  /** Agrees to ignore all ballots up to a limit, but does not store the limit. */
-  public static final class RaisesNothing extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      return step instanceof SlotStep.Raise ? new AcceptorAnswer.Accepted() : super.perform(store, step, now);
-    }
-  }
-
   /** Keeps its old trees after the disk lost records under the running process. */
   public static final class BelievesItsTrees extends Mutant {
     @Override
@@ -77,33 +65,6 @@ public final class RecoveryMutants {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       return super.perform(store, step, now).content();
-    }
-  }
-
-  /** Lets an acceptor that may have lost writes take part before it has fetched the record. */
-  public static final class RejoinsWithoutTheRecord extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      if (step instanceof AcceptorStep acceptor && answer instanceof AcceptorAnswer.Abstained) {
-        super.perform(store, new AcceptorStep.Rejoin(acceptor.key(), acceptor.epoch()), now);
-        return super.perform(store, step, now);
-      }
-      return answer;
-    }
-  }
-
-  /** Lets an acceptor take part although it may have lost writes. */
-  public static final class NeverAbstains extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      if (!(step instanceof AcceptorStep acceptor)) {
-        return super.perform(store, step, now);
-      }
-      var judged = acceptor.apply(store.records().getOrDefault(acceptor.key(), StoredRecord.EMPTY),
-          store.acceptors().getOrDefault(acceptor.key(), AcceptorState.EMPTY), new AlwaysWhole(store, now));
-      store.acceptors().put(acceptor.key(), judged.state());
-      return judged.answer();
     }
   }
 }

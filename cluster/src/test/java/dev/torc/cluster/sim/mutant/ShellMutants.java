@@ -218,9 +218,7 @@ final class ShellMutants {
         case PeerMessage.Spread ask -> new PeerMessage.Spread(
             new PeerMessage.Perform(ask.id(), never, ask.hlc(), ask.perform().step()), ask.further());
         case PeerMessage.Forward ask -> new PeerMessage.Forward(ask.id(), never, ask.hlc(), ask.request());
-        case PeerMessage.Performed answer -> answer;
-        case PeerMessage.Forwarded answer -> answer;
-        case PeerMessage.OfTopology other -> other;
+        default -> message;
       });
     }
   }

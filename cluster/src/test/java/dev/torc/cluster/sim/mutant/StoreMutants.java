@@ -2,8 +2,6 @@ package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -28,31 +26,6 @@ import java.util.TreeMap;
  */
 public final class StoreMutants {
   private StoreMutants() {}
-
-  /** Keeps a lock only on the primary key of an operation on several keys. */
-  static final class CommitsWithoutLock extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      if (step instanceof AcceptorStep.Accept it
-          && it.results().locks().lock().filter(of -> !of.primary().key().equals(it.key())).isPresent()) {
-        var forgets = it.results().with(it.results().locks().withoutLock());
-        return super.perform(store, new AcceptorStep.Accept(it.key(), it.epoch(), it.ballot(), it.value(), forgets,
-            it.next(), it.isCached()), now);
-      }
-      return super.perform(store, step, now);
-    }
-  }
-
-  /** A read ignores locks and shows what the replica holds. */
-  static final class ReadsPastLocks extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      var answer = super.perform(store, step, now);
-      return answer instanceof AcceptorAnswer.Queried it
-          ? new AcceptorAnswer.Queried(it.accepted(), it.value(), it.held())
-          : answer;
-    }
-  }
 
   /** Rule 1: assumes that counters have no gaps, so a dot follows from its place as in a compact DVVSet. */
   static final class ImpliedDots extends Mutant {

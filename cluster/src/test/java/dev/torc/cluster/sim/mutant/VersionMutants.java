@@ -1,8 +1,6 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -13,7 +11,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
 
-/** Stores with wrong version vectors, and stores that keep hints or locks too long. */
+/** Stores with wrong version vectors, and stores that keep hints too long. */
 final class VersionMutants {
   private VersionMutants() {}
 
@@ -72,21 +70,6 @@ final class VersionMutants {
     @Override
     public long clockSkewMillis() {
       return 100;
-    }
-  }
-
-  /** Keeps the lock of a key that an operation leaves unchanged. */
-  static final class KeepsLocks extends Mutant {
-    @Override
-    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      if (step instanceof AcceptorStep.Accept it && store.acceptors().get(it.key()) instanceof AcceptorState held
-          && it.value().equals(held.value()) && it.results().locks().lock().isEmpty()) {
-        var keeps = held.results().locks().lock().map(it.results().locks()::with)
-            .orElse(it.results().locks());
-        return super.perform(store, new AcceptorStep.Accept(it.key(), it.epoch(), it.ballot(), it.value(),
-            it.results().with(keeps), it.next(), it.isCached()), now);
-      }
-      return super.perform(store, step, now);
     }
   }
 }

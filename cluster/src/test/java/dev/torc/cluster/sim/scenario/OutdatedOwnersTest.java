@@ -2,11 +2,8 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.TopologyMember.Standing;
@@ -14,6 +11,7 @@ import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
@@ -88,9 +86,8 @@ class OutdatedOwnersTest {
     handOver(new IsHeldBack());
     count(stays);
     count(isCutOff);
-    assertThat(outcomes.getFirst()).isInstanceOfSatisfying(Outcome.Changed.class,
-        it -> assertThat(it.result()).isEqualTo(new ChangeResult.Number(1)));
-    assertThat(outcomes.getLast()).isNotInstanceOf(Outcome.Changed.class);
+    assertThat(SimPrograms.text(outcomes.getFirst())).isEqualTo(":1");
+    assertThat(outcomes.getLast()).isNotInstanceOf(Outcome.Executed.class);
   }
 
   @Test
@@ -98,8 +95,7 @@ class OutdatedOwnersTest {
     handOver(new CountsOwnersAlone());
     count(stays);
     count(isCutOff);
-    assertThat(outcomes).allSatisfy(outcome -> assertThat(outcome).isInstanceOfSatisfying(Outcome.Changed.class,
-        it -> assertThat(it.result()).isEqualTo(new ChangeResult.Number(1))));
+    assertThat(outcomes).map(SimPrograms::text).containsExactly(":1", ":1");
   }
 
   private void handOver(IsHeldBack mutant) {
@@ -143,7 +139,7 @@ class OutdatedOwnersTest {
   }
 
   private void count(SimNode node) {
-    var request = new Request.Strong(KEY, new Change.Add(1), Terms.of(Level.STRONG));
+    var request = SimPrograms.request("INCR " + KEY.bytes());
     cluster.clients().ask(node.index(), request, -1, false, outcomes::add);
     pass(2_000);
   }

@@ -2,11 +2,9 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -18,7 +16,6 @@ import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -105,8 +102,7 @@ class PausedReplicaTest {
     return switch (count % 3) {
       case 0 -> new Request.Read(key, Level.QUORUM);
       case 1 -> Request.Write.blind(key, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
-      default -> new Request.Strong(key, new Change.SetIf(Content.of(WriteNumbers.value(write, 0)), false,
-          Condition.ALWAYS, false), Terms.of(Level.STRONG));
+      default -> Request.Write.blind(key, Content.of(WriteNumbers.value(write, 0)), Level.STRONG);
     };
   }
 

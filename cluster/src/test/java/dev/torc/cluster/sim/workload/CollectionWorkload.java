@@ -1,20 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.check.Call;
-import dev.torc.cluster.check.Linearizability;
-import dev.torc.cluster.check.RegisterModel;
-import dev.torc.cluster.check.RegisterOp;
-import dev.torc.cluster.check.RegisterResult;
-import dev.torc.cluster.check.Verdict;
-import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
-import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
@@ -32,14 +22,13 @@ import java.util.List;
 public final class CollectionWorkload implements JudgedWorkload {
   public static final Key KEY = Key.of(Bytes.of("cart"));
   static final int FIELDS = 3;
-  /** A hash with one field, which only strong operations change. */
-  private static final Key TALLY = Key.of(Bytes.of("tally"));
+  
   private static final ValueType HASH = ValueType.HASH;
   private static final Selected.Page ALL = new Selected.Page(HASH, 0, 100);
 
   private final SimCluster cluster;
   private final List<CollectionOp> history = new ArrayList<>();
-  private final List<Call<RegisterOp, RegisterResult>> sums = new ArrayList<>();
+  
   /** Some runs have no operations on the whole key, so that nothing excuses a lost field. */
   private final int kinds;
 
@@ -51,7 +40,7 @@ public final class CollectionWorkload implements JudgedWorkload {
   /** The key and its elements. */
   @Override
   public List<Key> keys() {
-    var keys = new ArrayList<>(List.of(KEY, TALLY, TALLY.element(id(0))));
+    var keys = new ArrayList<>(List.of(KEY));
     for (int field = 0; field < FIELDS; field++) {
       keys.add(KEY.element(id(field)));
     }
@@ -74,10 +63,7 @@ public final class CollectionWorkload implements JudgedWorkload {
   }
 
   private void next(int node) {
-    if (cluster.kernel().happens(0.1)) {
-      count(node);
-      return;
-    }
+    
     long dice = cluster.kernel().between(0, kinds - 1);
     int field = (int) cluster.kernel().between(0, FIELDS - 1);
     if (dice < 30) {
@@ -116,22 +102,6 @@ public final class CollectionWorkload implements JudgedWorkload {
     ask(op, node, Request.Write.blind(KEY, content, Level.QUORUM), this::go);
   }
 
-  private void count(int node) {
-    long by = cluster.kernel().between(1, 9);
-    long invoked = cluster.kernel().now();
-    int client = sums.size();
-    var request = new Request.ChangeElement(TALLY, HASH, id(0), new Change.Add(by), Terms.of(Level.STRONG));
-    cluster.clients().ask(node, request, -1, false, outcome -> {
-      var op = new RegisterOp.Add(by);
-      if (outcome instanceof Outcome.Changed changed && changed.result() instanceof ChangeResult.Number sum) {
-        sums.add(Call.known(client, op, new RegisterResult.Number(sum.number()), invoked, cluster.kernel().now()));
-      } else if (!(outcome instanceof Outcome.Refused)) {
-        sums.add(Call.unknown(client, op, invoked));
-      }
-      go();
-    });
-  }
-
   private void get(int node, int field, Runnable then) {
     read(begin(CollectionOp.Kind.GET, List.of(field)), node, new Selected.Ids(List.of(id(field))), then);
   }
@@ -166,9 +136,7 @@ public final class CollectionWorkload implements JudgedWorkload {
       cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
     }
     new CollectionJudge(history, cluster.violations()).judge();
-    var verdict = Linearizability.check(new RegisterModel(), sums);
-    cluster.violations().check(verdict instanceof Verdict.Linearizable, Invariant.ELEMENTS_ARE_AS_WRITTEN,
-        () -> verdict.toString());
+    
   }
 
   static Bytes id(int field) {

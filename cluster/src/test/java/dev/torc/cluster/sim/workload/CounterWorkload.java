@@ -1,12 +1,11 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
@@ -87,7 +86,7 @@ public final class CounterWorkload implements JudgedWorkload {
     var drawn = onlyCounts ? LEVELS.get((int) cluster.kernel().between(0, LEVELS.size() - 1)) : Level.QUORUM;
     var level = drawn.countsHints() && cluster.hasFewHints() ? Level.ONE : drawn;
     ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong
-        ? new Request.Strong(key(key), new Change.Add(by, true), Terms.of(Level.STRONG))
+        ? SimPrograms.request("INCRBY " + key(key).bytes() + " " + by)
         : Request.Write.blind(key(key), Content.adding(by), level), this::go);
   }
 
@@ -117,6 +116,8 @@ public final class CounterWorkload implements JudgedWorkload {
             .map(it -> Long.parseLong(it.content().value().text())).orElse(0L));
       } else if (outcome instanceof Outcome.Changed changed) {
         op.end(cluster.kernel().now(), ((ChangeResult.Number) changed.result()).number());
+      } else if (outcome instanceof Outcome.Executed) {
+        op.end(cluster.kernel().now(), Long.parseLong(SimPrograms.text(outcome).substring(1)));
       } else if (outcome instanceof Outcome.Written) {
         op.end(cluster.kernel().now(), 0);
       }

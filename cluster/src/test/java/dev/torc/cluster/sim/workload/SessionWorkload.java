@@ -1,6 +1,5 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
@@ -17,7 +16,6 @@ import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.Level;
 import java.util.BitSet;
 import java.util.List;
@@ -111,8 +109,7 @@ public final class SessionWorkload {
       ask(client, node, new Request.Write(key, content, false, causality, Terms.of(level())), number);
     } else {
       long number = cluster.clients().nextWrite();
-      var change = new Change.SetIf(Content.of(WriteNumbers.value(number, 0)), false, Condition.ALWAYS, false);
-      ask(client, node, new Request.Strong(key, change, Terms.of(Level.STRONG)), number);
+      ask(client, node, Request.Write.blind(key, Content.of(WriteNumbers.value(number, 0)), Level.STRONG), number);
     }
   }
 
@@ -126,7 +123,8 @@ public final class SessionWorkload {
   }
 
   private void ask(Client client, int node, Request request, long write) {
-    var before = rules(client, node).before(request);
+    var before = SessionRules.orderedKeys(request).stream().findFirst()
+        .flatMap(key -> rules(client, node).before(key, Terms.of(Level.STRONG)));
     if (before.isEmpty()) {
       send(client, node, request, write, outcome -> next(client));
       return;
@@ -155,8 +153,9 @@ public final class SessionWorkload {
   private void check(Client client, Request request, Outcome outcome, long write) {
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
       covers(client, read.key(), cluster.oracle().of(read.key()).covered(found.record().version()), request);
-    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Strong strong) {
-      covers(client, strong.key(), cluster.oracle().of(strong.key()).covered(changed.version()), request);
+    } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write put
+        && put.level() instanceof Level.Strong) {
+      covers(client, put.key(), cluster.oracle().of(put.key()).covered(written.context()), request);
     } else if (outcome instanceof Outcome.Written && request instanceof Request.Write put) {
       onWritten(client, put, write);
     }
@@ -167,7 +166,7 @@ public final class SessionWorkload {
     var excused = (BitSet) answer.clone();
     excused.or(cluster.clients().oracle().lost(key));
     var mine = client.of(key);
-    history.complete(mine);
+    
     cluster.violations().check(KeyHistory.isWithin(mine, excused), Invariant.SESSIONS_SEE_WHAT_THEY_SAW,
         () -> request + " misses " + history.names(mine, excused));
     mine.or(answer);
@@ -177,7 +176,7 @@ public final class SessionWorkload {
     var history = cluster.oracle().of(put.key());
     int number = history.number(cluster.oracle().dotOf(write));
     var mine = client.of(put.key());
-    history.complete(mine);
+    
     var excused = (BitSet) history.past(number).clone();
     excused.or(cluster.clients().oracle().lost(put.key()));
     cluster.violations().check(!client.remembersAll || KeyHistory.isWithin(mine, excused),

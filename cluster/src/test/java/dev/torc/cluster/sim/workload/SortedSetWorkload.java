@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * Clients that use one key as a sorted set, at the level {@code QUORUM}. They change scores, and read members by their
  * scores, in pages of one or several members. {@link CollectionJudge} compares the answers with what was written.
  */
-public final class OrderedWorkload implements JudgedWorkload {
+public final class SortedSetWorkload implements JudgedWorkload {
   private static final Key KEY = Key.of(Bytes.of("board"));
   private static final ValueType TYPE = ValueType.SORTED_SET;
   private static final int MEMBERS = 4;
@@ -35,7 +35,7 @@ public final class OrderedWorkload implements JudgedWorkload {
   private final List<CollectionOp> history = new ArrayList<>();
   private final int kinds;
 
-  public OrderedWorkload(SimCluster cluster) {
+  public SortedSetWorkload(SimCluster cluster) {
     this.cluster = cluster;
     this.kinds = cluster.kernel().happens(0.5) ? 95 : 100;
   }

@@ -1,0 +1,172 @@
+package dev.torc.cluster.sim.cluster;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.ledger.KeyLocks;
+import dev.torc.cluster.ledger.Ledger;
+import dev.torc.cluster.ledger.LedgerState;
+import dev.torc.cluster.ledger.LedgerStore;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.Wholeness;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The real {@link Ledger} of a node, as its thread runs it. Its rows are in the same log as the records. It performs all
+ * waiting steps at once, and an answer that needs a sync leaves after it.
+ */
+public final class SimLedger implements LedgerStore, LedgerState {
+  private static final StoreAnswer.Failed UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
+
+  private final SimCluster cluster;
+  private final SimNode node;
+  private final SimDisk disk;
+  private final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
+  private List<Ledger.Asked<Effect.Store>> waiting = new ArrayList<>();
+  /** Null while no process runs. */
+  private Ledger<Effect.Store> ledger;
+  /** Changes when the process ends. */
+  private long life;
+
+  SimLedger(SimCluster cluster, SimNode node, SimDisk disk) {
+    this.cluster = cluster;
+    this.node = node;
+    this.disk = disk;
+  }
+
+  KeyLocks locks() {
+    return locks;
+  }
+
+  void open() {
+    ledger = new Ledger<>(this, locks, SimConfig.SKEW_MILLIS);
+    disk.rows().forEach((name, value) -> ledger.load(name, value, node.moment()));
+  }
+
+  /** The disk has lost rows. A running process reads them again. */
+  void reopen() {
+    if (ledger != null) {
+      deliver(ledger.close());
+      open();
+    }
+  }
+
+  void close() {
+    life++;
+    ledger = null;
+    waiting = new ArrayList<>();
+  }
+
+  void add(Effect.Store asked, BatchStep step) {
+    waiting.add(new Ledger.Asked<>(asked, cluster.mutant().toLedger(node, step)));
+    if (waiting.size() == 1) {
+      later(cluster.kernel().between(0, 1), this::performWaiting);
+    }
+  }
+
+  void performWaiting() {
+    if (waiting.isEmpty() && !ledger.isAwaited()) {
+      return;
+    }
+    var steps = waiting;
+    waiting = new ArrayList<>();
+    var atOnce = new ArrayList<Ledger.Answered<Effect.Store>>();
+    var afterSync = new ArrayList<Ledger.Answered<Effect.Store>>();
+    for (var answered : cluster.mutant().perform(node, ledger, steps)) {
+      (answered.needsSync() ? afterSync : atOnce).add(answered);
+    }
+    deliver(atOnce);
+    if (!afterSync.isEmpty()) {
+      long losses = disk.losses();
+      later(disk.latency(), () -> {
+        if (losses == disk.losses() && !disk.failsToWrite()) {
+          disk.sync();
+        } else {
+          afterSync.replaceAll(it -> new Ledger.Answered<>(it.to(), UNSYNCED, false));
+        }
+        deliver(afterSync);
+      });
+    }
+  }
+
+  private void deliver(List<Ledger.Answered<Effect.Store>> all) {
+    var owed = all.stream().filter(it -> it.to().ticket() != Effect.Store.UNANSWERED).toList();
+    if (!owed.isEmpty()) {
+      later(0, () -> node.onStored(owed.stream().mapToLong(it -> it.to().ticket()).toArray(),
+          owed.stream().map(Ledger.Answered::answer).toList()));
+    }
+  }
+
+  private void later(long millis, Runnable what) {
+    long startedIn = life;
+    cluster.kernel().after(millis, () -> node.whenAwake(() -> {
+      if (startedIn == life) {
+        what.run();
+      }
+    }));
+  }
+
+  @Override
+  public long overdueAtMillis() {
+    return ledger.overdueAtMillis();
+  }
+
+  @Override
+  public boolean hasEntries() {
+    return ledger.hasEntries();
+  }
+
+  @Override
+  public List<StoreAnswer> perform(List<StoreStep> steps) {
+    return steps.stream().map(disk::performNow).toList();
+  }
+
+  @Override
+  public Optional<StoreAnswer.Failed> write(List<Row> rows) {
+    if (disk.failsToWrite()) {
+      return Optional.of(UNSYNCED);
+    }
+    disk.write(rows);
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Bytes> read(Bytes name) {
+    return Optional.ofNullable(disk.rows().get(name)).filter(row -> !disk.failsToRead());
+  }
+
+  @Override
+  public Optional<String> refusal(boolean storesValue) {
+    return disk.failsToWrite() ? Optional.of("the disk fails") : Optional.empty();
+  }
+
+  @Override
+  public Ring ring() {
+    return node.ring();
+  }
+
+  @Override
+  public NodeId self() {
+    return node.id();
+  }
+
+  @Override
+  public Wholeness wholeness(int slot) {
+    return cluster.mutant().wholeness(disk.store(), slot);
+  }
+
+  @Override
+  public boolean isInDoubt() { return false; }
+
+  @Override
+  public boolean keepsAll() {
+    return false;
+  }
+}

@@ -1,0 +1,99 @@
+package dev.torc.cluster.sim.history;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.execution.Round;
+import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.sim.kernel.Violations;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Observes the batches of all executors and recoveries. A batch is decided when the first node sends its outcome. So the
+ * oracle knows which runs of requests are committed, also if no client gets their replies.
+ */
+public final class BatchOracle {
+  /**
+   * The run of a request in a committed batch.
+   *
+   * @param decidedAt the time of the simulation
+   */
+  public record Committed(Bytes reply, boolean hasWritten, long decidedAt) {}
+
+  private final SimKernel kernel;
+  private final Violations violations;
+  private final CausalOracle causal;
+  /** By the identity of their writes. */
+  private final Map<StoredRecord, Round.Group<?>> groups = new IdentityHashMap<>();
+  private final Map<Long, List<Round.Group<?>>> open = new TreeMap<>();
+  private final Map<Long, Verdict> verdicts = new TreeMap<>();
+  private final List<Committed> committed = new ArrayList<>();
+  private final Map<Bytes, Integer> stamps = new TreeMap<>();
+
+  public BatchOracle(SimKernel kernel, Violations violations, CausalOracle causal) {
+    this.kernel = kernel;
+    this.violations = violations;
+    this.causal = causal;
+  }
+
+  /** In the order of their decisions. */
+  public List<Committed> committed() {
+    return committed;
+  }
+
+  /** How many dots stores have given to plain writes of this value. */
+  public int stamps(Bytes value) {
+    return stamps.getOrDefault(value, 0);
+  }
+
+  public void onStamped(Bytes value) {
+    stamps.merge(value, 1, Integer::sum);
+  }
+
+  public void onRound(Round<?> round) {
+    for (var group : round.groups()) {
+      group.keys().stream().filter(key -> !key.writes().isEmpty()).forEach(key -> groups.put(key.writes(), group));
+    }
+  }
+
+  /** A node sends the step to a store, which may be its own. */
+  public void onSent(StoreStep step) {
+    switch (step) {
+      case BatchStep.Prepare it -> onPrepare(it.batch());
+      case BatchStep.End it -> onEnd(it.id(), it.verdict());
+      default -> {
+      }
+    }
+  }
+
+  private void onPrepare(Batch batch) {
+    for (var part : batch.keys()) {
+      if (groups.remove(part.writes()) instanceof Round.Group<?> group) {
+        var known = open.computeIfAbsent(batch.header().id(), id -> new ArrayList<>());
+        if (known.stream().noneMatch(other -> other.jobs().getFirst().id().equals(group.jobs().getFirst().id()))) {
+          known.add(group);
+        }
+      }
+    }
+  }
+
+  private void onEnd(long id, Verdict verdict) {
+    var first = verdicts.putIfAbsent(id, verdict);
+    violations.check(first == null || first == verdict, Invariant.BATCH_HAS_ONE_OUTCOME,
+        () -> "batch " + id + " was " + first + ", and is " + verdict);
+    if (verdict == Verdict.COMMITTED && open.containsKey(id)) {
+      for (var group : open.remove(id)) {
+        group.jobs().forEach(job -> committed.add(new Committed(job.reply(), job.hasWritten(), kernel.now())));
+        group.keys().forEach(key -> causal.onCommitted(key.key(), key.writes()));
+      }
+    }
+  }
+}
