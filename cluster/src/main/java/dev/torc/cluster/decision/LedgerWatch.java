@@ -69,6 +69,8 @@ public final class LedgerWatch implements BackgroundTask {
     if (voters.isEmpty()) {
       return;
     }
+    // A node that is gone would never correct its last answer.
+    watermarks.keySet().removeIf(context.ring()::isGone);
     context.ask(context.self(), new BatchStep.Forget(new TreeMap<>(watermarks)), TIMEOUT_MILLIS, (answer, later) -> {});
     watermarks.keySet().retainAll(voters);
     for (var voter : voters) {
