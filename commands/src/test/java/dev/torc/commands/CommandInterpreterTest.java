@@ -120,7 +120,7 @@ class CommandInterpreterTest {
     small.repeat(1_000, "SADD s #");
     small.execute("SADD one " + "m".repeat(1_000));
     small.execute("SET d kept");
-    assertThat(small.ask(command)).startsWith("-ERR the command needs more than the 10000 bytes");
+    assertThat(small.ask(command)).startsWith("-ERR ").contains("needs more than the 10000 bytes");
     assertThat(small.events()).isEmpty();
     assertThat(small.ask("SCARD s") + " " + small.ask("GET d")).isEqualTo("1000 kept");
   }

@@ -7,11 +7,14 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.StoredRecord;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
  * only after the locks that the step has found have ended. A read is then performed again. A write is stored already.
+ * The answer to an increment must contain what the batch has done to its counter, so its record is merged once more.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time, and then takes the first answer.
@@ -47,15 +50,39 @@ final class LockWait extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isFree) {
-      finish(answer, context);
+      finish(counted().isPresent() ? withCounts(answer) : answer, context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
+    } else if (counted().isPresent()) {
+      isFree = true;
+      context.ask(this, replica, counted().get());
     } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly()) {
       finish(locked.answer(), context);
     } else {
       isFree = true;
       context.ask(this, replica, call.step());
     }
+  }
+
+  /** The merge of the counts that the step has stored; empty for other steps. */
+  private Optional<StoreStep.Merge> counted() {
+    if (call.step() instanceof StoreStep.Put put && put.content().isIncrement()
+        && locked.answer() instanceof StoreAnswer.Stored stored) {
+      return Optional.of(new StoreStep.Merge(put.key(), stored.record()));
+    }
+    return call.step() instanceof StoreStep.Merge merge && merge.incoming().hasCounts()
+        ? Optional.of(merge)
+        : Optional.empty();
+  }
+
+  /** The first answer, with the counts that the replica holds now. */
+  private StoreAnswer withCounts(StoreAnswer again) {
+    var counts = again instanceof StoreAnswer.Merged merged ? merged.counts() : StoredRecord.EMPTY;
+    return switch (locked.answer()) {
+      case StoreAnswer.Stored it -> new StoreAnswer.Stored(it.dot(), it.record().merge(counts), it.before(), it.unseen());
+      case StoreAnswer.Merged it -> new StoreAnswer.Merged(it.before(), it.counts().merge(counts));
+      default -> locked.answer();
+    };
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.Level;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Random;
@@ -65,6 +66,17 @@ class PolicyCodecTest {
         .isLessThanOrEqualTo(600 - GossipCodec.overheadBytes("c".repeat(64)));
     var full = PolicyTable.of(IntStream.range(0, PolicyTable.MAX_ENTRIES).mapToObj(PolicyCodecTest::longest).toList());
     assertThat(PolicyCodec.encode(full).length).isBetween(280 * PolicyTable.MAX_ENTRIES, 1 << 20);
+  }
+
+  @Test
+  void onlyATableWithTheModeMergeNeedsVersionThree() {
+    for (var mode : Mode.values()) {
+      var policy = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(), Optional.of(mode));
+      var table = PolicyTable.of(List.of(new PolicyEntry(Bytes.of("p"), Optional.of(policy), 1, new NodeId(1))));
+
+      assertThat(PolicyCodec.encode(table)[0]).isEqualTo((byte) (mode == Mode.MERGE ? 3 : 2));
+      assertThat(PolicyCodec.decode(PolicyCodec.encode(table)).entries()).isEqualTo(table.entries());
+    }
   }
 
   private static PolicyEntry longest(int number) {

@@ -20,7 +20,9 @@ public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptB
   public static final long MOST_WRITTEN_BYTES = 32 << 20;
   private static final long BESIDE_VALUE_BYTES = 1 << 20;
 
-  long writtenBytes() {
-    return Math.max(MOST_WRITTEN_BYTES, command.maxValueBytes() + BESIDE_VALUE_BYTES);
+  /** A node with little memory for replies gives scripts and transactions as little for their writes. */
+  long writtenBytes(boolean isSingleCommand) {
+    long bytes = isSingleCommand ? MOST_WRITTEN_BYTES : Math.min(MOST_WRITTEN_BYTES, command.maxReadBytes());
+    return Math.max(bytes, command.maxValueBytes() + BESIDE_VALUE_BYTES);
   }
 }

@@ -152,14 +152,14 @@ final class ProgramRun {
     var executed = isRetry
         ? alone.retry(command, keyspace, input(false))
         : alone.execute(command, keyspace, input(false));
-    if (command instanceof DataCommand.Del del) {
+    if (command instanceof DataCommand.Del del && !executed.reply().equals(RespValue.integer(del.keys().size()))) {
       del.keys().forEach(name -> keyspace.removeForGood(new KeyName(database, name)));
     }
-    boolean writesTooMuch = keyspace.writtenBytes() - firstBytes > writtenLimit();
+    boolean writesTooMuch = keyspace.writtenBytes() - firstBytes > writtenLimit(true);
     refuseIfRepeated(executed.isTooLarge() || writesTooMuch);
     isTooLarge = executed.isTooLarge() || writesTooMuch;
     if (writesTooMuch) {
-      throw new Stopped("ERR the command writes more than " + writtenLimit() + " bytes" + NOTHING_WRITTEN);
+      throw new Stopped("ERR the command writes more than " + writtenLimit(true) + " bytes" + NOTHING_WRITTEN);
     }
     rest = executed.rest();
     keep(executed.events(), BlockingCommand.waits(command));
@@ -289,18 +289,19 @@ final class ProgramRun {
     }
   }
 
-  private long writtenLimit() {
-    return Math.min(setting.limits.writtenBytes(), setting.mostBytes);
+  private long writtenLimit(boolean isSingleCommand) {
+    return Math.min(setting.limits.writtenBytes(isSingleCommand), setting.mostBytes);
   }
 
   private void checkWrites() {
-    boolean hasTooManyBytes = keyspace.writtenBytes() - firstBytes > writtenLimit();
+    boolean hasTooManyBytes = keyspace.writtenBytes() - firstBytes > writtenLimit(false);
     refuseIfRepeated(hasTooManyBytes);
     if (hasTooManyBytes || keyspace.writtenRecords() - firstRecords > ProgramLimits.MOST_RECORDS) {
-      throw new Stopped((program.work() instanceof Program.Transaction
-          ? Errors.TRANSACTION_TOO_LARGE
-          : "ERR the script writes too much") + "; allowed: " + ProgramLimits.MOST_RECORDS + " keys and elements, and "
-          + writtenLimit() + " bytes" + NOTHING_WRITTEN);
+      var subject = program.work() instanceof Program.Transaction
+          ? Errors.TRANSACTION_TOO_LARGE + "; it"
+          : "ERR the script";
+      throw new Stopped(subject + " needs more than the " + ProgramLimits.MOST_RECORDS + " keys and elements or the "
+          + writtenLimit(false) + " bytes of a batch" + NOTHING_WRITTEN);
     }
   }
 

@@ -21,7 +21,16 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
 
   /** For a command that needs more memory. */
   public String error() {
-    return "ERR the command needs more than the " + maxReadBytes
-        + " bytes of memory that client.reply-limit leaves for it";
+    return "ERR " + need();
+  }
+
+  /** The same if it reads elements. */
+  String errorOfElements() {
+    return "ERR the collection is too large for one reply: " + need()
+        + "; read it in parts, as with HSCAN, SSCAN, ZSCAN or a range";
+  }
+
+  private String need() {
+    return "the command needs more than the " + maxReadBytes + " bytes of memory that client.reply-limit leaves for it";
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
  */
 public final class CommandRun {
   /** The memory of a value in a reply, beside its bytes. */
-  private static final int EACH_BYTES = 64;
+  private static final int EACH_BYTES = 128;
 
   private final Keyspace keyspace;
   private final CommandInput input;
@@ -225,7 +225,10 @@ public final class CommandRun {
   }
 
   public KeyElement counted(KeyElement element) {
-    count(1, (long) element.name().size() + element.value().size());
+    readBytes += (long) EACH_BYTES + element.name().size() + element.value().size();
+    if (isOverLimit()) {
+      throw new CommandError(limits.errorOfElements());
+    }
     return element;
   }
 

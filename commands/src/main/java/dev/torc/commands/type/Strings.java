@@ -214,7 +214,10 @@ public record Strings(CommandRun run) {
   }
 
   private RespValue setBits(StrongCommand.SetBitFields fields) {
-    CommandError.unless(BitField.sizeAfter(fields.steps()) <= run.limits().maxValueBytes(), Errors.BIT_OFFSET);
+    int maxBytes = run.limits().maxValueBytes();
+    CommandError.unless(fields.steps().stream().allMatch(step -> step.field().offset() >>> 3 < maxBytes),
+        Errors.BIT_OFFSET);
+    CommandError.unless(BitField.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
     var old = run.findString(fields.key());
     var result = BitField.apply(valueOf(old), fields.steps());
     if (!result.value().equals(valueOf(old))) {

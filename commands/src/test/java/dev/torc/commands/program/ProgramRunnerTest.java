@@ -221,7 +221,7 @@ class ProgramRunnerTest {
   void aSingleCommandIsLimitedOnlyByBytesAndIsMarkedAboveThem() {
     var add = Stream.concat(split("SADD s").stream(),
         IntStream.rangeClosed(0, ProgramLimits.MOST_RECORDS).mapToObj(i -> Bytes.of("m" + i))).toList();
-    assertThat(node.ask(multi(new Program.Words(add)))).contains("allowed: 100000 keys and elements");
+    assertThat(node.ask(multi(new Program.Words(add)))).contains("the 100000 keys and elements");
     assertThat(node.ask(new Program.Words(add))).isEqualTo(":100001");
 
     var value = Bytes.of(new byte[Executing.MAX_VALUE_BYTES]);

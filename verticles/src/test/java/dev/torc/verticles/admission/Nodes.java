@@ -9,8 +9,8 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.config.NodeConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.Proxy;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /** Nodes in this process, by name. A name keeps its ports and its directory. */
-final class Nodes implements AutoCloseable {
+public final class Nodes implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 60;
 
   private final Path directory;
@@ -43,7 +43,7 @@ final class Nodes implements AutoCloseable {
   };
   private final int[] free = OneNode.freePorts(32);
 
-  Nodes(Path directory) {
+  public Nodes(Path directory) {
     this.directory = directory;
     appender.start();
     root.addAppender(appender);
@@ -58,7 +58,7 @@ final class Nodes implements AutoCloseable {
     return ports(name)[1];
   }
 
-  int clientPort(String name) {
+  public int clientPort(String name) {
     return ports(name)[0];
   }
 
@@ -67,7 +67,7 @@ final class Nodes implements AutoCloseable {
   }
 
   /** A seed is named by its peer port less 10,000. */
-  String seeds(String... names) {
+  public String seeds(String... names) {
     return "cluster.seeds="
         + Stream.of(names).map(name -> "127.0.0.1:" + (peerPort(name) - 10_000)).collect(Collectors.joining(","));
   }
@@ -82,7 +82,7 @@ final class Nodes implements AutoCloseable {
     return OneNode.config(data(name), keys);
   }
 
-  void start(String name, String... settings) {
+  public void start(String name, String... settings) {
     start(config(name, settings));
   }
 
@@ -90,12 +90,12 @@ final class Nodes implements AutoCloseable {
     running.put(config.name(), OneNode.start(config));
   }
 
-  void stop(String name) {
+  public void stop(String name) {
     running.remove(name).close();
   }
 
   /** @param password empty for none */
-  String ask(String name, String password, String command) {
+  public String ask(String name, String password, String command) {
     try (var client = running.get(name).connect()) {
       if (!password.isEmpty()) {
         client.ask("AUTH " + password);
@@ -128,7 +128,7 @@ final class Nodes implements AutoCloseable {
     return String.join("\n", lines);
   }
 
-  void await(String what, BooleanSupplier holds) {
+  public void await(String what, BooleanSupplier holds) {
     long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!holds.getAsBoolean()) {
       assertThat(System.nanoTime() - endNanos).as(what).isNegative();

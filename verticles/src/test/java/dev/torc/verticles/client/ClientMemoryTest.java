@@ -131,19 +131,17 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
-  void theElementsOfOneReadAndOfOneTransactionHaveALimit() {
+  void fieldsWhoseValuesAreNotReturnedMayHaveAnySizeTogether() {
     IntStream.range(0, 150).forEach(i -> client.ask("HSET wide f" + i + " " + HALF.substring(1 << 18)));
-    assertThat(client.ask("HTTL wide FIELDS 80" + words("f", 80))).startsWith("-").contains("engine.queue-limit");
-    assertThat(client.ask("HTTL wide FIELDS 2 f0 f1")).isEqualTo("[:-1, :-1]");
     assertThat(client.askAll("MULTI", "HTTL wide FIELDS 150" + words("f", 150), "HLEN wide", "EXEC").getLast())
-        .startsWith("-ERR the elements of a transaction or a script may have");
+        .isEqualTo("[" + Collections.nCopies(150, ":-1") + ", :150]");
   }
 
   @Test
-  void aPopEndsBeforeItsElementsTakeTheHeap() {
+  void aPopWhoseElementsDoNotFitRemovesNone() {
     IntStream.range(0, 24).forEach(i -> client.ask("RPUSH queue " + MIB));
-    client.send("CLIENT REPLY SKIP", "LPOP queue 24");
-    assertThat(Integer.parseInt(client.ask("LLEN queue").substring(1))).isBetween(1, 8);
+    assertThat(client.ask("LPOP queue 24")).contains(NEEDS_MORE, "client.reply-limit");
+    assertThat(client.ask("LLEN queue")).isEqualTo(":24");
   }
 
   @Test
@@ -156,10 +154,10 @@ class ClientMemoryTest extends SharedNode {
   @Test
   void productsOfTwoLimitedQuantitiesAreRefused() {
     for (var command : List.of("SORT list" + " GET #".repeat(1_000), "SORT list BY *" + HALF,
-        "MGET" + words("large", 10), "BITOP OR to" + " large0".repeat(10), "SRANDMEMBER set -1000000")) {
+        "MGET" + words("large", 10), "BITOP OR to" + " large0".repeat(10), "SRANDMEMBER set -1000000",
+        "SRANDMEMBER set -1000")) {
       assertThat(client.ask(command)).contains(NEEDS_MORE, "client.reply-limit");
     }
-    assertThat(client.ask("SRANDMEMBER set -1000")).contains("client.output-limit");
   }
 
   @Test
@@ -187,8 +185,8 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
-  void aProgramWhoseKeysDoNotFitIsRefusedBeforeItLocksThem() {
-    assertThat(client.ask("EVAL return(1) 10" + words("large", 10))).contains(NEEDS_MORE);
+  void aProgramHoldsNoValuesThatItDoesNotRead() {
+    assertThat(client.ask("EVAL return(1) 10" + words("large", 10))).isEqualTo(":1");
     assertThat(client.ask("EVAL return(1) 100" + words("none", 100))).isEqualTo(":1");
   }
 
@@ -198,10 +196,10 @@ class ClientMemoryTest extends SharedNode {
   }
 
   @Test
-  void aNameFarLongerThanAnyFieldIsNotLocked() {
-    assertThat(client.ask("HGETDEL h FIELDS 1 " + MIB)).contains("cannot be locked");
-    assertThat(client.ask("EVAL return(redis.call('hget',KEYS[1],ARGV[1])) 1 h " + HALF)).contains("cannot be locked");
-    assertThat(client.ask("HGET h " + MIB)).isEqualTo("nil");
+  void aFieldOrMemberMayBeAsLargeAsAValue() {
+    assertThat(client.askAll("HSET h " + MIB + " 1", "EVAL return(redis.call('hget',KEYS[1],ARGV[1])) 1 h " + MIB,
+        "HGETDEL h FIELDS 1 " + MIB, "ZADD z 1 " + MIB, "ZPOPMIN z"))
+        .containsExactly(":1", "'1'", "['1']", ":1", "['" + MIB + "', '1']");
   }
 
   @Test
@@ -215,7 +213,7 @@ class ClientMemoryTest extends SharedNode {
   @Test
   void unreadRepliesOfUnknownSizeDoNotAddUpWithoutLimit() {
     for (int i = 0; i < 12; i++) {
-      other().send("SRANDMEMBER set -130", "SET done" + i + " 1");
+      other().send("SRANDMEMBER set -65", "SET done" + i + " 1");
       while (!client.ask("EXISTS done" + i).equals(":1")) {
         Thread.onSpinWait();
       }

@@ -96,7 +96,7 @@ class CollectionTransactionTest extends SharedNode {
     node.connect().ask("HSET watched b 1");
     assertThat(exec("HSET watched a 2")).isEqualTo("nil[]");
     client.ask("WATCH watched");
-    assertThat(exec("HSET watched a 2", "HVALS watched")).isEqualTo("[:0, ['1', '2']]");
+    assertThat(exec("HSET watched a 2", "HVALS watched")).isEqualTo("[:0, ['2', '1']]");
   }
 
   @Test

@@ -211,6 +211,8 @@ public final class ClientConnection {
     return closing.isBegun() || hasHungUp();
   }
 
+  public boolean isClosed() { return closed; }
+
   /** Whether the client has left so long ago that its commands no longer begin. */
   public boolean isAbandoned() { return commands.isAbandoned(); }
 

@@ -156,15 +156,19 @@ public final class Line extends CommandScope {
     }
     if (places.isEmpty()) {
       sender.onEmpty.accept(connection);
-    } else if (!places.peek().isWaiting()) {
-      return;
-    } else if (connection.isAbandoned()) {
-      places.stream().filter(Place::isWaiting).toList().forEach(place -> place.answer(OutcomeReplies.CLIENT_HAS_LEFT));
     } else if (connection.isOutputFull()) {
       connection.afterOutput(this::schedule);
-    } else {
+    } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())) {
       send(next());
     }
+  }
+
+  /** After its client has left, a read ends at once. A write still begins for the time of one request. */
+  private boolean dropsAny() {
+    var dropped = places.stream()
+        .filter(place -> place.isWaiting() && (place.work.onlyReads() || connection.isAbandoned())).toList();
+    dropped.forEach(place -> place.answer(OutcomeReplies.CLIENT_HAS_LEFT));
+    return !dropped.isEmpty();
   }
 
   /** The first commands that fit into one request. */
@@ -261,7 +265,7 @@ public final class Line extends CommandScope {
     }
   }
 
-  /** Nobody knows which commands the exception concerns, so all of them end. */
+  /** The exception may concern any command of the line, so all of them end. */
   @Override
   public void onFault(Throwable fault) {
     List.copyOf(places).forEach(place -> place.onFault(fault));

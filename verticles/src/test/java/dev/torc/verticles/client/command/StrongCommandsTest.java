@@ -72,10 +72,10 @@ class StrongCommandsTest extends SharedNode {
   }
 
   @Test
-  void valuesThatWouldNotTravelTogetherAreRefused() {
+  void valuesMayBeLargerTogetherThanOneOfThem() {
     var value = "x".repeat(600);
-    assertThat(client.ask("MSETNX {t}a " + value + " {t}b " + value)).startsWith("-ERR the values of one MSETNX");
-    assertThat(client.ask("EXISTS {t}a {t}b")).isEqualTo(":0");
+    assertThat(client.ask("MSETNX {t}a " + value + " {t}b " + value)).isEqualTo(":1");
+    assertThat(client.ask("EXISTS {t}a {t}b")).isEqualTo(":2");
   }
 
   @Test
