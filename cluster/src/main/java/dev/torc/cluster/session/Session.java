@@ -157,17 +157,7 @@ public final class Session {
         true);
   }
 
-  /** A quorum of the key's replicas may hold a write of the client, whose version is not known. */
-  public void onUnknownWrite(Key key) {
-    var id = KeyId.of(key);
-    var seen = keys.get(id);
-    if (seen != null) {
-      keys.put(id, new Seen(seen.context, seen.isOnQuorum, false, seen.isOnReplica));
-    }
-    forget(id, true);
-  }
-
-  /** The same for any key. */
+  /** A quorum of any key's replicas may hold a write of the client, whose version is not known. */
   public void onUnknownWrites() {
     keys.replaceAll((id, seen) -> new Seen(seen.context, seen.isOnQuorum, false, seen.isOnReplica));
     quorumBuckets = -1;

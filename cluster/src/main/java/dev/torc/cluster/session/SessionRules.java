@@ -29,14 +29,9 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
   }
 
   /**
-   * The read that must come before the request; empty if there is none. A strong operation asks a majority and takes no
-   * context. So it could miss what the client has seen. This read first brings that to a majority.
+   * The read that must come before an ordered request on the key; empty if there is none. Such a request asks a majority
+   * and takes no context. So it could miss what the client has seen. This read first brings that to a majority.
    */
-  public Optional<Request.Read> before(Request request) {
-    return strongKey(request).flatMap(key -> before(key, termsOf(request)));
-  }
-
-  /** The same for one key of an ordered request. */
   public Optional<Request.Read> before(Key key, Terms terms) {
     if (!session.isBeyondQuorum(key)) {
       return Optional.empty();
@@ -44,6 +39,11 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     var bound = new ReadBound(Session.bound(Context.NOTHING, session.seen(key)), ReadBound.ANY_AGE, false,
         provesReaped(key, terms));
     return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound));
+  }
+
+  /** The same for the first key of a request that needs it; empty for a request that is not ordered. */
+  public Optional<Request.Read> before(Request request) {
+    return orderedKeys(request).stream().flatMap(key -> before(key, termsOf(request)).stream()).findFirst();
   }
 
   /** The keys that an ordered request names; empty for other requests. */
@@ -80,15 +80,6 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       session.onChanged(swap.key(), swapped.version(), holders);
     } else if (outcome instanceof Outcome.Executed executed) {
       learn(executed);
-    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Strong strong) {
-      session.onChanged(strong.key(), changed.version(), holders);
-    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.ChangeElement change) {
-      session.onChanged(change.key(), changed.version(), holders);
-    } else if (outcome instanceof Outcome.Changed && request instanceof Request.StrongAll all) {
-      all.registers().forEach(it -> session.onUnknownWrite(it.key()));
-    } else if (outcome instanceof Outcome.Changed && request instanceof Request.Transfer transfer) {
-      session.onUnknownWrite(transfer.from().key());
-      session.onUnknownWrite(transfer.to().key());
     }
   }
 
@@ -112,28 +103,13 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     return replicas >= Level.QUORUM.required(holders) ? Level.QUORUM : replicas > 0 ? Level.ONE : Level.SLOPPY;
   }
 
-  /** The key of a strong operation; empty for other requests. */
-  private static Optional<Key> strongKey(Request request) {
-    if (request instanceof Request.Strong strong) {
-      return Optional.of(strong.key());
-    }
-    return request instanceof Request.Read read && read.level() instanceof Level.Strong
-        ? Optional.of(read.key())
-        : Optional.empty();
-  }
-
   private static Terms termsOf(Request request) {
     return switch (request) {
       case Request.Read read -> read.terms();
       case Request.Write write -> write.terms();
       case Request.WriteElements write -> write.terms();
-      case Request.ChangeElement change -> change.terms();
       case Request.Ordered ordered -> ordered.terms();
       case Request.Swap swap -> swap.terms();
-      case Request.Pop pop -> pop.terms();
-      case Request.Strong strong -> strong.terms();
-      case Request.StrongAll all -> all.terms();
-      case Request.Transfer transfer -> Terms.of(Level.STRONG);
       default -> throw new IllegalArgumentException("not a request of a session: " + request);
     };
   }

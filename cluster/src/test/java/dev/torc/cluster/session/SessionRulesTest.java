@@ -2,8 +2,6 @@ package dev.torc.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
@@ -18,7 +16,6 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SessionRulesTest {
@@ -70,9 +67,8 @@ class SessionRulesTest {
   @Test
   void keysThatATransactionHasWrittenAreReadAtAQuorum() {
     rules.learn(new Request.Read(KEY, Level.QUORUM), found(StoredRecord.EMPTY, 2));
-    var renamed = new Outcome.Changed(new ChangeResult.Done(true, Optional.empty()), VersionVector.EMPTY, 2);
-    rules.learn(Request.StrongAll.of(List.of(KEY, OTHER), new TransactionChange.Rename(false), Terms.of(Level.STRONG)),
-        renamed);
+    rules.learn(new Request.Ordered(List.of(KEY), Bytes.EMPTY, Terms.of(Level.QUORUM), false, true),
+        new Outcome.Executed(Bytes.EMPTY, List.of(), false, 2));
     for (var key : List.of(KEY, OTHER)) {
       assertThat(rules.read(new Request.Read(key, Level.ONE)).level()).isEqualTo(Level.QUORUM);
     }

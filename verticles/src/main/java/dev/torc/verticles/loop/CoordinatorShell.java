@@ -1,13 +1,11 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -38,11 +36,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final LoopTurn turn;
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
-  private final LongPredicate isOpen;
   private final LongPredicate isAwaited;
   private final Context context;
-  private Programs programs;
-  private ProgramValues made = new ProgramValues(new ByteBudget(Long.MAX_VALUE));
   private ExecutorThread executor;
   private LoopRelay relay;
   private NodeId self;
@@ -59,7 +54,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   public CoordinatorShell(Coordinator coordinator, List<StorageShard> stores, Context context, LoopTurn turn,
       ValueSizes sizes, Consumer<Effect.Event> announce) {
     this.coordinator = coordinator;
-    this.isOpen = coordinator::isOpen;
     this.isAwaited = coordinator::isAwaited;
     this.turn = turn;
     this.announce = announce;
@@ -70,17 +64,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   public void connect(Peers affinity, Pulse tick) {
     this.peers = affinity;
     this.pulse = tick;
-  }
-
-  /** Must be called before the first operation with a program. */
-  public void runWith(Programs threads) {
-    programs = threads;
-  }
-
-  /** @param budget counts the values that programs have made, until their operations end */
-  public void runWith(Programs threads, ByteBudget budget) {
-    runWith(threads);
-    made = new ProgramValues(budget);
   }
 
   /**
@@ -208,9 +191,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   private void perform(Supplier<List<Effect>> event) {
     try {
-      var effects = event.get();
-      made.keepOnly(isOpen);
-      perform(effects);
+      perform(event.get());
       if (!isRoundDue && coordinator.wantsRound()) {
         isRoundDue = true;
         turn.atEnd(this::beginRound);
@@ -241,23 +222,9 @@ public final class CoordinatorShell implements PeerEvents, Requests {
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> request(begin.request(), nobodyWaits -> {});
-        case Effect.Run run ->
-          programs.run(run, applied -> context.runOnContext(nothing -> onRun(run, applied)));
-        case Effect.RunOnKeys run ->
-          programs.run(run, result -> context.runOnContext(nothing -> onRun(run, result)));
+        default -> throw new IllegalStateException("no event loop performs " + effects.get(i));
       }
     }
-  }
-
-  /** The turn goes on, so that what follows from several results leaves together. */
-  private void onRun(Effect.Run run, List<ChangeBatch.Applied> applied) {
-    made.onRun(run, applied);
-    perform(() -> coordinator.onRun(run.operation(), run.attempt(), applied, SystemClock.now()));
-  }
-
-  private void onRun(Effect.RunOnKeys run, ProgramResult result) {
-    made.onRun(run, result);
-    perform(() -> coordinator.onRunOnKeys(run.operation(), run.attempt(), result, SystemClock.now()));
   }
 
   private void onUndelivered(long id) {

@@ -3,10 +3,8 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
-import java.util.random.RandomGenerator;
 
 /** Takes the requests that the commands of a client make. */
 public interface Requests {
@@ -18,11 +16,6 @@ public interface Requests {
 
   /** Passes on the timestamp that a client has seen, before the client writes. */
   void onSeen(long hlc);
-
-  /** Chooses at random. A program that runs again gets the same numbers, so that it needs the same keys. */
-  default RandomGenerator random() {
-    return ThreadLocalRandom.current();
-  }
 
   /** The {@link dev.torc.cluster.message.Format} of the cluster. */
   int format();

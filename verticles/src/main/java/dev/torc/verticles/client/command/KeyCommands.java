@@ -60,7 +60,7 @@ public final class KeyCommands {
     this.requests = node.requests(shell);
     this.paths = new Paths(requests);
     this.lines = new Lines(requests, node.notifications(), () -> node.view().policies().events(), shell.turn());
-    this.plain = new PlainCommands(requests, this::runOnHash);
+    this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, node.notifications(), node.commandLimits());
     this.large = new LargeCommands(requests, merged);
     this.waits = new Waits(context, node.clients(), node.notifications().arrivals(), lines);
@@ -117,12 +117,12 @@ public final class KeyCommands {
   /** Runs a command that is not {@link #isOrdered ordered}. */
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     if (command instanceof DataCommand.Get get) {
-      plain.get(get, connection, by, reply);
+      plain.get(get, by, reply, words -> runOnHash(words, command, connection, by, reply));
     } else if (command instanceof DataCommand.Set set) {
       plain.set(set, by, reply);
     } else if (!isRefused(command, connection, by, reply)) {
       if (PlainCommands.isPlain(command) || command instanceof StrongCommand.Add) {
-        plain.run(command, connection, by, reply);
+        plain.run(command, by, reply, words -> runOnHash(words, command, connection, by, reply));
       } else {
         merged.run(command, by, reply);
       }
@@ -145,14 +145,15 @@ public final class KeyCommands {
       } else {
         place.answer(ProgramReplies.of(result));
       }
-    },
-        error -> {
-          if (error instanceof Outcome.Refused refused && hasOtherPath(command, refused, by)) {
-            runInstead(command, by, place);
-          } else {
-            place.fail(error);
-          }
-        }));
+    }, error -> onError(command, error, by, place)));
+  }
+
+  private void onError(Command command, Outcome error, ConnectionTerms by, Line.Place place) {
+    if (error instanceof Outcome.Refused refused && hasOtherPath(command, refused, by)) {
+      runInstead(command, by, place);
+    } else {
+      place.fail(error);
+    }
   }
 
   /** Nothing of a refused request was applied. A plain command was ordered only to keep its place in the pipeline. */
@@ -167,8 +168,7 @@ public final class KeyCommands {
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
   private void runInstead(Command command, ConnectionTerms by, Line.Place place) {
     if (PlainCommands.isPlain(command)) {
-      new PlainCommands(requests, (words, same, connection, terms, reply) -> merged.run(same, terms, reply))
-          .run(command, null, by, place::answer);
+      plain.run(command, by, place::answer, words -> merged.run(command, by, place::answer));
     } else {
       merged.run(command, by, place::answer);
     }

@@ -12,7 +12,6 @@ import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.Expiry;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
@@ -30,18 +29,10 @@ final class PlainCommands {
   private static final Bytes GET = Bytes.of("GET");
   private static final Bytes EXISTS = Bytes.of("EXISTS");
 
-  /** Runs a command that has found a hash. All its fields may have expired, and its root does not show that. */
-  interface OfHash {
-    void run(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
-        Consumer<RespValue> reply);
-  }
-
   private final KeyRequests requests;
-  private final OfHash ofHash;
 
-  PlainCommands(KeyRequests requests, OfHash ofHash) {
+  PlainCommands(KeyRequests requests) {
     this.requests = requests;
-    this.ofHash = ofHash;
   }
 
   /** Whether it is plain at each level but STRONG, whatever the policies of its keys are. */
@@ -51,21 +42,25 @@ final class PlainCommands {
         || command instanceof DataCommand.Exists;
   }
 
-  void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+  /**
+   * @param onHash instead of a reply, gets the words of a command that has found a hash. All its fields may have
+   *   expired, and its root does not show that
+   */
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<Bytes>> onHash) {
     switch (command) {
-      case DataCommand.Get get -> get(get, connection, by, reply);
+      case DataCommand.Get get -> get(get, by, reply, onHash);
       case DataCommand.Set set -> set(set, by, reply);
       case DataCommand.MGet get -> requests.sendAll(get.keys().stream().map(key -> requests.read(key, by)).toList(), by,
           reply, PlainCommands::values);
       case DataCommand.MSet set -> setAll(set, by, reply);
-      case DataCommand.Exists exists -> exists(exists, connection, by, reply);
+      case DataCommand.Exists exists -> exists(exists, by, reply, onHash);
       case StrongCommand.Add add ->
         requests.send(requests.add(add.key(), add.by(), by), by, reply, ValueReplies::sum);
       default -> throw new IllegalArgumentException("not plain: " + command);
     }
   }
 
-  void get(DataCommand.Get get, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+  void get(DataCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply, Consumer<List<Bytes>> onHash) {
     requests.ask(requests.read(get.key(), by), by, outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         reply.accept(OutcomeReplies.error(outcome));
@@ -75,7 +70,7 @@ final class PlainCommands {
       if (latest.isEmpty() || !latest.get().content().isCollection()) {
         reply.accept(ValueReplies.bulk(latest));
       } else if (typeOf(latest.get()) == ValueType.HASH) {
-        ofHash.run(List.of(GET, get.key()), get, connection, by, reply);
+        onHash.accept(List.of(GET, get.key()));
       } else {
         reply.accept(RespValue.error(Errors.WRONG_TYPE));
       }
@@ -96,12 +91,12 @@ final class PlainCommands {
     requests.sendAll(writes, by, reply, outcomes -> RespValue.OK);
   }
 
-  private void exists(DataCommand.Exists exists, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
+  private void exists(DataCommand.Exists exists, ConnectionTerms by, Consumer<RespValue> reply,
+      Consumer<List<Bytes>> onHash) {
     requests.readFacts(exists.keys(), by, found -> ValueReplies.latest(found).map(PlainCommands::typeOf), reply,
         types -> {
           if (types.contains(Optional.of(ValueType.HASH))) {
-            ofHash.run(Stream.concat(Stream.of(EXISTS), exists.keys().stream()).toList(), exists, connection, by, reply);
+            onHash.accept(Stream.concat(Stream.of(EXISTS), exists.keys().stream()).toList());
           } else {
             reply.accept(RespValue.integer(types.stream().filter(Optional::isPresent).count()));
           }

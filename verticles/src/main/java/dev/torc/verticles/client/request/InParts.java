@@ -44,7 +44,7 @@ public final class InParts {
     new InParts(requests, sender, memory, each, end).sendNext();
   }
 
-  /** The requests of a program end at once. If each part called the next one, many parts would need a deep stack. */
+  /** A refused request ends at once. If each part called the next one, many parts would need a deep stack. */
   private void sendNext() {
     isSending = true;
     while (open == 0 && sent < requests.size()) {

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.request;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
@@ -19,11 +18,9 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;
@@ -33,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -47,7 +45,6 @@ import java.util.stream.IntStream;
  */
 public final class KeyRequests {
   private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
-  private static final int MOST_STRONG_NAME_BYTES = 256 << 10;
 
   private final Requests shell;
   private final NodeMemory memory;
@@ -75,12 +72,11 @@ public final class KeyRequests {
     return shell.format();
   }
 
-  /** As in {@link Requests#random}. */
   public RandomGenerator random() {
-    return shell.random();
+    return ThreadLocalRandom.current();
   }
 
-  /** Later writes of this event loop get greater dots. */
+  /** As in {@link Requests#onSeen}. */
   public void onSeen(long hlc) {
     shell.onSeen(hlc);
   }
@@ -173,27 +169,6 @@ public final class KeyRequests {
   public Request add(Bytes key, long number, ConnectionTerms by) {
     return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, levels.write(key, by),
         by.line());
-  }
-
-  public Request strong(Bytes key, Change change, ConnectionTerms by) {
-    return strong(by.key(key), change);
-  }
-
-  public Request strong(Key key, Change change) {
-    return new Request.Strong(key, change, levels.strong(key.bytes()));
-  }
-
-  /**
-   * A strong operation stores its state under the name of the element, even if there is no such element. A name of many
-   * MB would stall the disk for all clients.
-   *
-   * @throws NoRoomException if the name is that long
-   */
-  public static void checkStrongName(Bytes name) {
-    if (name.size() > MOST_STRONG_NAME_BYTES) {
-      throw new NoRoomException(ErrorCode.ERR.text("a field or member of " + name.size()
-          + " bytes cannot be locked; allowed: " + MOST_STRONG_NAME_BYTES));
-    }
   }
 
   /** @param made makes the reply of an outcome that is no error */
