@@ -141,6 +141,7 @@ final class ReapCost {
         case Effect.Begin begin -> throw new IllegalStateException(begin.toString());
         case Effect.Run run -> throw new IllegalStateException(run.toString());
         case Effect.RunOnKeys run -> throw new IllegalStateException(run.toString());
+        case Effect.Execute run -> throw new IllegalStateException(run.toString());
       }
     }
     if (!steps.isEmpty()) {

@@ -86,8 +86,9 @@ record Architecture(String root) {
         .layer("cluster").definedBy(below("cluster")).layer("engine").definedBy(below("engine")).layer("verticles")
         .definedBy(below("verticles")).whereLayer("protocol").mayNotAccessAnyLayer().whereLayer("script")
         .mayOnlyAccessLayers("protocol").whereLayer("cluster")
-        .mayOnlyAccessLayers("protocol").whereLayer("engine").mayOnlyAccessLayers("protocol", "cluster")
-        .whereLayer("commands").mayOnlyAccessLayers("protocol").whereLayer("verticles").mayNotBeAccessedByAnyLayer();
+        .mayOnlyAccessLayers("protocol", "commands").whereLayer("engine").mayOnlyAccessLayers("protocol", "cluster")
+        .whereLayer("commands").mayOnlyAccessLayers("protocol", "script").whereLayer("verticles")
+        .mayNotBeAccessedByAnyLayer();
   }
 
   ArchRule packagesKeepTheirOrder() {

@@ -153,6 +153,7 @@ final class ThreeNodes {
         case Effect.Begin begin -> throw new IllegalStateException("no coordinator begins " + begin);
         case Effect.Run run -> throw new IllegalStateException("no program: " + run);
         case Effect.RunOnKeys run -> throw new IllegalStateException("no program: " + run);
+        case Effect.Execute run -> throw new IllegalStateException("no program: " + run);
         case Effect.Announce announce -> {
         }
       }

@@ -106,6 +106,7 @@ class BundlesTest {
       case Effect.Begin begin -> false;
       case Effect.Run run -> false;
       case Effect.RunOnKeys run -> false;
+      case Effect.Execute run -> false;
     }).toList();
   }
 

@@ -173,6 +173,7 @@ final class HandoffNode {
         case Effect.Begin begin -> throw new AssertionError(begin);
         case Effect.Run run -> throw new AssertionError(run);
         case Effect.RunOnKeys run -> throw new AssertionError(run);
+        case Effect.Execute run -> throw new AssertionError(run);
       }
     }
   }

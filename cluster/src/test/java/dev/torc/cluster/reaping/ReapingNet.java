@@ -101,6 +101,7 @@ final class ReapingNet {
         case Effect.Begin begin -> acceptedAgain.add((Request.Strong) begin.request());
         case Effect.Run run -> throw new AssertionError(run);
         case Effect.RunOnKeys run -> throw new AssertionError(run);
+        case Effect.Execute run -> throw new AssertionError(run);
         case Effect.Announce announce -> {
         }
       }
