@@ -102,7 +102,7 @@ class CollectionReadsTest {
     batches.sweep();
     assertThat(store.hasElements(KEY)).isFalse();
     batches.delete(Batches.key("any"));
-    assertThat(List.of(Table.ORDER, Table.SUMMARIES, Table.EXPIRY)).allMatch(this::isEmpty);
+    assertThat(List.of(Table.ORDER, Table.SUMMARIES, Table.EXPIRY)).allMatch(table -> Scratch.isEmpty(database, table));
   }
 
   @ParameterizedTest
@@ -232,15 +232,6 @@ class CollectionReadsTest {
     work.run();
     return new Cost(counted.getFromMemtableCount(), counted.getSeekChildSeekCount(),
         counted.getInternalKeySkippedCount() + counted.getInternalDeleteSkippedCount(), tables.sequence() - before);
-  }
-
-  private boolean isEmpty(Table table) {
-    try (var entries = database.enter().iterate(table)) {
-      entries.seekToFirst();
-      return !entries.isValid();
-    } finally {
-      database.leave();
-    }
   }
 
   private void restart() {

@@ -4,8 +4,10 @@ import static dev.torc.engine.Scratch.read;
 import static dev.torc.engine.Scratch.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.storage.Selected;
 import dev.torc.engine.config.Boot;
 import dev.torc.engine.database.Database;
+import dev.torc.protocol.collection.ValueType;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
@@ -40,6 +42,8 @@ class KillTest {
         for (var key : acknowledged.keySet()) {
           assertThat(read(store, key)).isEqualTo("v" + key.substring(1));
         }
+        var set = new Batches(store).look(WritingProcess.SET, new Selected.Page(ValueType.SET, 0, Integer.MAX_VALUE));
+        assertThat(set.summary().count()).isPositive().isEqualTo(set.record().elements().size());
         var last = acknowledged.entrySet().stream().reduce((one, other) -> other).orElseThrow();
         assertThat(write(store, last.getKey(), "after").dot().actor()).isEqualTo(last.getValue());
         database.close(new long[] {store.clock().last()});

@@ -28,6 +28,7 @@ import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,6 +82,15 @@ public final class Scratch {
 
   public static RocksReplicaStore store(Database database, long seed) {
     return new RocksReplicaStore(database, 0, new SplittableRandom(seed), new StoreMeters());
+  }
+
+  static boolean isEmpty(Database database, Table table) {
+    try (var entries = database.enter().iterate(table)) {
+      entries.seekToFirst();
+      return !entries.isValid();
+    } finally {
+      database.leave();
+    }
   }
 
   public static StoreStep put(String key, String value) {

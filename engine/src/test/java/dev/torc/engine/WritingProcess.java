@@ -1,9 +1,18 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.CollectionState;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.engine.config.EngineHost;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -15,6 +24,8 @@ import java.util.List;
  * actor}.
  */
 final class WritingProcess {
+  /** Each batch also adds a member to this set. */
+  static final Key SET = Batches.key("set");
   private static final int BATCH = 20;
 
   private WritingProcess() {}
@@ -23,12 +34,15 @@ final class WritingProcess {
     var host = EngineHost.ofThisMachine(
         () -> new Moment(System.nanoTime() / 1_000_000, System.currentTimeMillis()), new SecureRandom(), broken -> {});
     var engine = RocksEngine.open(Scratch.config(Path.of(arguments[0])), host);
+    engine.onFormat(Format.CURRENT);
     var shard = engine.shards().getFirst();
     for (int i = 0;; i += BATCH) {
       var steps = new ArrayList<StoreStep>();
       for (int j = i; j < i + BATCH; j++) {
         steps.add(Scratch.put("k" + j, "v" + j));
       }
+      steps.add(new StoreStep.Put(SET, Content.of(CollectionState.of(ValueType.SET)), Causality.BLIND, 0,
+          SiblingLimits.NONE, List.of(new ElementWrite(Batches.id(ValueType.SET, i), Content.of(Bytes.EMPTY)))));
       int first = i;
       while (!shard.submit(new StepBatch(steps, answers -> say(first, answers, System.out)))) {
         Thread.onSpinWait();
@@ -37,7 +51,7 @@ final class WritingProcess {
   }
 
   private static void say(int first, List<?> answers, PrintStream out) {
-    for (int i = 0; i < answers.size(); i++) {
+    for (int i = 0; i < BATCH; i++) {
       out.println("k" + (first + i) + " " + ((Stored) answers.get(i)).dot().actor());
     }
     out.flush();

@@ -38,6 +38,8 @@ final class NodeTasks {
   private static final int MOST_VERSION_ENTRIES = 8;
   /** How much a node reads to find such version vectors. */
   private static final long READ_BYTES_PER_SECOND = 1 << 20;
+  /** A busy store drops some ten million deleted elements in this time. */
+  private static final long DROP_MILLIS = 10 * 60_000;
   private static final int REAPED_AT_ONCE = 256;
   /**
    * So many entries take 16 MiB. At two minutes or more between two passes, that allows some thousands of deletions a
@@ -56,7 +58,7 @@ final class NodeTasks {
         new NewSlots(node.engine().slots(), () -> replicas(node)), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> replicas(node), NOTICE_MILLIS, node.shared()::onProgress),
-        new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()), new ElementSweep(),
+        new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()), new ElementSweep(DROP_MILLIS),
         new CollectionExpiry(node.engine().expired()::nextOverdue, interpreter::finding, interpreter::onFound,
             replicasOf(node)),
         new ExpiryWatch(node.engine().expired()::next, node.notifications()::nextExpired, replicasOf(node),

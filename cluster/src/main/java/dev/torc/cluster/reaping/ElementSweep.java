@@ -1,5 +1,6 @@
 package dev.torc.cluster.reaping;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.ScanPoint;
@@ -15,9 +16,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Replaces deleted elements of collections by tombstones, so that their space is freed and the {@link Reaper} can
- * remove them. A deletion of a whole key, or its expiry, writes only the record of the key. That record says which
- * elements it has deleted.
+ * Replaces deleted values of elements by tombstones, so that their space is freed and the {@link Reaper} can remove
+ * them. A deletion of a whole key writes only the record of the key, which says what it has deleted. From format 3 on,
+ * a store drops such elements by itself ({@link StoredRecord#isDroppedBy}). This task finds the rest: deleted values
+ * beside live ones, hidden values that will never be shown, and whatever a store has missed.
  *
  * <p>
  * Each node does this for its own store, one page of elements after the other. Every replica makes the same tombstones,
@@ -32,11 +34,21 @@ public final class ElementSweep implements BackgroundTask {
   /** A copy of a collection has ended after this time. Its elements that are still hidden will never be seen. */
   private static final long FORGOTTEN_AFTER_MILLIS = 60 * 60_000;
 
+  private final long patienceMillis;
   private ScanPoint next = ScanPoint.START;
   private long restUntilMillis = Long.MIN_VALUE;
   private long beganMillis;
   private int open;
   private boolean hasDeleted;
+
+  public ElementSweep() {
+    this(0);
+  }
+
+  /** @param patienceMillis how long after a deletion it leaves the elements to the store, from format 3 on */
+  public ElementSweep(long patienceMillis) {
+    this.patienceMillis = patienceMillis;
+  }
 
   @Override
   public void onTick(TaskContext context) {
@@ -69,9 +81,11 @@ public final class ElementSweep implements BackgroundTask {
     if (answer.content() instanceof StoreAnswer.Held held) {
       var deleted = held.record().deletedForGood();
       long forgottenHlc = Hlc.atMillis(Math.max(0, context.now().wallMillis() - FORGOTTEN_AFTER_MILLIS));
+      boolean isRecent = patienceMillis > 0 && context.format() >= Format.CURRENT
+          && Hlc.millis(deleted.greatestHlc()) > context.now().wallMillis() - patienceMillis;
       for (var element : held.record().elements()) {
         var collapsed = element.record().collapse(deleted).withoutForgotten(deleted, forgottenHlc);
-        if (collapsed != element.record()) {
+        if (collapsed != element.record() && !(isRecent && element.record().isDroppedBy(held.record()))) {
           delete(key.element(element.id()), collapsed, context);
         }
       }

@@ -1,0 +1,104 @@
+package dev.torc.cluster.reaping;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ExpiryWatch.Expired;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.upkeep.Upkeep;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class CollectionExpiryTest {
+  private static final Moment NOW = new Moment(1_000, 1_000_000);
+  private static final Ring RING = Ring.of(
+      IntStream.range(0, 3).mapToObj(i -> new RingMember(new NodeId(i + 1), i, 1, "", "")).toList(), 3);
+  private static final List<NodeId> OWNERS = RING.preferenceList(key(0).slot()).nodes();
+
+  private final ArrayDeque<Expired> overdue = new ArrayDeque<>();
+  private final List<Bytes> results = new ArrayList<>();
+
+  @Test
+  void theFirstReplicaBeginsABatchAndPassesOnItsResult() {
+    var node = node(0);
+    var begun = begun(node, 0, 1);
+    assertThat(begun).extracting(Effect.Begin::request).containsExactly(
+        new Request.Ordered(List.of(key(0)), key(0).bytes(), Terms.of(Level.QUORUM), false, false));
+    assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
+    node.onOutcome(begun.getFirst().ticket(), executed(), NOW);
+    assertThat(results).containsExactly(Bytes.of("events"));
+  }
+
+  @Test
+  void anotherReplicaBeginsOneIfTheKeyIsStillThereLater() {
+    var node = node(1);
+    assertThat(begun(node, CollectionExpiry.PATIENCE_MILLIS - 1, 1)).isEmpty();
+    assertThat(begun(node, CollectionExpiry.PATIENCE_MILLIS, 1)).hasSize(1);
+  }
+
+  @Test
+  void theSecondReplicaDoesNotWaitForAFirstOneThatIsDown() {
+    var node = node(1);
+    node.onPeerDown(OWNERS.getFirst(), NOW);
+    assertThat(begun(node, 0, 1)).hasSize(1);
+  }
+
+  @Test
+  void theEndOfARequestBeginsTheNextOneUnlessItFailed() {
+    var node = node(0);
+    var begun = begun(node, 0, 2 * CollectionExpiry.MOST_OPEN);
+    assertThat(begun).hasSize(CollectionExpiry.MOST_OPEN);
+    assertThat(node.onOutcome(begun.get(0).ticket(), executed(), NOW)).hasSize(1);
+    assertThat(node.onOutcome(begun.get(1).ticket(), new Outcome.Uncertain("no answer"), NOW)).isEmpty();
+    assertThat(node.onTick(NOW)).hasSize(1);
+  }
+
+  /** Otherwise the waiting keys would keep the store from expiring strings. */
+  @Test
+  void keysAreDroppedWhileNoBatchIsPossible() {
+    var alone = node(0);
+    OWNERS.forEach(peer -> alone.onPeerDown(peer, NOW));
+    assertThat(begun(alone, 0, 1_000)).isEmpty();
+    var upgrading = node(0);
+    upgrading.onFormat(Format.SECOND);
+    assertThat(begun(upgrading, 0, 1_000)).isEmpty();
+    assertThat(overdue).isEmpty();
+  }
+
+  private List<Effect.Begin> begun(Upkeep node, long sinceMillis, int keys) {
+    IntStream.range(0, keys).forEach(i -> overdue.add(new Expired(key(i), NOW.wallMillis() - sinceMillis)));
+    return node.onTick(NOW).stream().map(Effect.Begin.class::cast).toList();
+  }
+
+  private Upkeep node(int place) {
+    var task = new CollectionExpiry(() -> Optional.ofNullable(overdue.poll()), Key::bytes, results::add, key -> 0);
+    var node = new Upkeep(OWNERS.get(place), new HybridClock(0, 5_000), new SplittableRandom(1), List.of(task));
+    node.onRing(RING, NOW);
+    OWNERS.forEach(peer -> node.onPeerUp(peer, NOW));
+    return node;
+  }
+
+  private static Outcome executed() {
+    return new Outcome.Executed(Bytes.of("events"), List.of(), 3, true);
+  }
+
+  private static Key key(int number) {
+    return Key.of(Bytes.of("{one slot}" + number));
+  }
+}
