@@ -17,6 +17,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.SiblingLimits;
+import dev.torc.engine.database.Database;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
@@ -41,14 +42,14 @@ class OrderDiskTest {
 
   /** An older release refuses a database with a table that it does not know. */
   @Test
-  void onlyADatabaseWithAListHasTheTable() throws RocksDBException {
-    try (var database = Scratch.database(directory, BOOT)) {
+  void inFormatTwoOnlyADatabaseWithAListHasTheTable() throws RocksDBException {
+    try (var database = Database.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
       var store = Scratch.store(database, 1);
       one(store, put("a", "string"));
       one(store, write(ValueType.HASH, Content.of(Bytes.of("v")), 0, 1));
     }
     assertThat(tables()).doesNotContain(name(Table.ORDER)).contains(name(Table.LEFTOVERS));
-    try (var database = Scratch.database(directory, BOOT)) {
+    try (var database = Database.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
       one(Scratch.store(database, 1), write(ValueType.LIST, Content.of(Bytes.of("v")), 0, 3));
     }
     assertThat(tables()).contains(name(Table.ORDER));

@@ -95,7 +95,7 @@ class CollectionExpiryTest {
   }
 
   private static Outcome executed() {
-    return new Outcome.Executed(Bytes.of("events"), List.of(), 3, true);
+    return new Outcome.Executed(Bytes.of("events"), List.of(), true, 3);
   }
 
   private static Key key(int number) {

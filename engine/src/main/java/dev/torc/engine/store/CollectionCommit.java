@@ -7,6 +7,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Visit;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.Tables;
@@ -26,8 +27,10 @@ final class CollectionCommit {
   private final CollectionCounts counts;
   private final ExpiryIndex expiry;
   private final StepContext context;
+  private final StoreMeters meters;
 
-  CollectionCommit(CollectionCounts counts, ExpiryIndex expiry, StepContext context) {
+  CollectionCommit(CollectionCounts counts, ExpiryIndex expiry, StepContext context, StoreMeters meters) {
+    this.meters = meters;
     this.counts = counts;
     this.expiry = expiry;
     this.context = context;
@@ -72,6 +75,7 @@ final class CollectionCommit {
       return;
     }
     if (before.isPresent()) {
+      meters.expired.add(root.before.collectionExpiredAt(context.now().wallMillis()).isPresent() ? 1 : 0);
       onDeleted(root, before.get(), tables, records);
     }
     if (now.isPresent() && !now.equals(before)) {

@@ -89,7 +89,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.collections = new CollectionCounts(database, hot, expiry, shard);
     this.summarizing = new Summarizing(database, collections, hot, shard);
     this.commit = new ShardCommit(database, actors, new ClockLease(shard, clock), expiry,
-        new HintCommit(shard), hot, unsettled, collections, this);
+        new HintCommit(shard), hot, unsettled, collections, this, meters);
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
         shard, config.shards());
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, unsettled, collections);

@@ -12,6 +12,7 @@ import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.OtherKeys;
+import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.JournalWriter;
@@ -46,9 +47,9 @@ final class ShardCommit {
 
   /** @param hot contains the acceptor's state of each key that had one a moment ago */
   ShardCommit(Database database, Actors actors, ClockLease lease, ExpiryIndex expiry, HintCommit hints,
-      HotRecords hot, UnsettledKeys unsettled, CollectionCounts collections, StepContext context) {
+      HotRecords hot, UnsettledKeys unsettled, CollectionCounts collections, StepContext context, StoreMeters meters) {
     this.context = context;
-    this.elements = new CollectionCommit(collections, expiry, context);
+    this.elements = new CollectionCommit(collections, expiry, context, meters);
     this.collections = collections;
     this.unsettled = unsettled;
     this.database = database;
