@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -26,12 +28,13 @@ class RollingUpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final int KEYS = 500;
   private static final int COUNTERS = 10;
+  private static final int CLIENTS = 18;
   private static final String PASSWORD = "the-password-of-the-cluster";
 
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
   @Test
-  void clientsSeeNoErrorDuringAnUpgradeAndTheChangeOfNodesAfterIt() {
+  void aClusterOfTheFirstFormatRefusesASingleNewNodeAndIsUpgradedAsAWhole() {
     var former = FormerRelease.of(FormerRelease.FORMAT_1);
     try (nodes) {
       for (int node = 0; node < 3; node++) {
@@ -39,14 +42,13 @@ class RollingUpgradeTest {
       }
       awaitThreeNodes();
       write();
+      nodes.stop("n1");
+      nodes.start("n1", server(0));
+      Eventually.that("n1 names the reason", LIMIT, () -> nodes.log("n1").contains("Stop all nodes, upgrade them"));
+      IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
+      IntStream.range(0, 3).forEach(node -> nodes.start(name(node), server(node)));
+      awaitMigration();
       try (var load = Load.lightlyThrough("upgrade", nodes.ports())) {
-        load.awaitProgress(100);
-        for (int node = 0; node < 3; node++) {
-          nodes.stop(name(node));
-          nodes.start(name(node), server(node));
-          awaitThreeNodes();
-          load.awaitProgress(100);
-        }
         nodes.awaitSettled(0, load, "n1", "n2", "n3");
 
         nodes.start("n4", "join", "127.0.0.1:" + nodes.port(0), "--name", "n4", "--port", "" + nodes.port(3));
@@ -61,6 +63,84 @@ class RollingUpgradeTest {
       }
       assertHasWhatTheFormerReleaseWrote();
     }
+  }
+
+  @Test
+  void plainAndMergedCommandsWorkThroughBothReleasesAndOrderedOnesAfterTheLastUpgrade() {
+    var former = FormerRelease.of(FormerRelease.FORMAT_2);
+    try (nodes) {
+      IntStream.range(0, 3).forEach(node -> nodes.start(former::start, name(node), server(node)));
+      awaitThreeNodes();
+      assertThat(nodes.ask(0, "KV.POLICY", "SET", "hits", "CONFLICT", "COUNTER")).isEqualTo("OK");
+      assertThat(nodes.ask(0, "KV.POLICY", "SET", "merged", "READ", "ONE", "WRITE", "ONE")).isEqualTo("OK");
+      assertThat(nodes.ask(0, "SETNX", "former", "v")).isEqualTo("1");
+      try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3))) {
+        restart(0, Torc::start, load);
+        assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
+        assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("1");
+        restart(1, Torc::start, load);
+        for (int node = 0; node < 3; node++) {
+          assertThat(nodes.ask(node, "INCR", "hits")).isEqualTo("" + (node + 1));
+          assertThat(nodes.ask(node, "HSET", "merged", name(node), "v")).isEqualTo("1");
+          assertThat(nodes.ask(node, "HGET", "merged", name(node))).isEqualTo("v");
+        }
+        restart(1, former::start, load);
+        assertThat(nodes.ask(1, "INCR", "ordered")).isEqualTo("2");
+        restart(1, Torc::start, load);
+        restart(2, Torc::start, load);
+        awaitMigration();
+        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("3");
+        assertThat(nodes.ask(1, "HLEN", "merged")).isEqualTo("3");
+        var written = load.stop();
+        assertThat(load.failures()).isEmpty();
+        written.forEach((key, value) -> assertThat(nodes.ask(2, "GET", key)).as(key).isEqualTo(value));
+      }
+    }
+  }
+
+  @Test
+  void transactionsThatAKillHasInterruptedAreWholeAfterTheUpgrade() {
+    var former = FormerRelease.of(FormerRelease.FORMAT_2);
+    var acknowledged = new AtomicIntegerArray(CLIENTS);
+    try (nodes) {
+      IntStream.range(0, 3).forEach(node -> nodes.start(former::start, name(node), server(node)));
+      awaitThreeNodes();
+      var clients = IntStream.range(0, CLIENTS)
+          .mapToObj(client -> CompletableFuture.runAsync(() -> count(client, acknowledged), Thread::startVirtualThread))
+          .toList();
+      Eventually.that("each client has had some transactions", LIMIT,
+          () -> IntStream.range(0, CLIENTS).allMatch(client -> acknowledged.get(client) >= 3));
+      IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
+      clients.forEach(client -> client.exceptionally(closed -> null).join());
+      IntStream.range(0, 3).forEach(node -> nodes.start(name(node), server(node)));
+      awaitThreeNodes();
+      for (int client = 0; client < CLIENTS; client++) {
+        var count = nodes.ask(0, "GET", "a" + client);
+        assertThat(Integer.parseInt(count) - acknowledged.get(client)).isBetween(0, 1);
+        assertThat(nodes.ask(1, "INCRBY", "b" + client, "0")).isEqualTo(count);
+        assertThat(nodes.ask(2, "HGET", "hash" + client, "count")).isEqualTo(count);
+        assertThat(nodes.ask(0, "LLEN", "list" + client)).isEqualTo(count);
+      }
+      awaitMigration();
+    }
+  }
+
+  /** Counts in four keys at once, until a transaction fails. */
+  private void count(int client, AtomicIntegerArray acknowledged) {
+    var script = "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) redis.call('HINCRBY', KEYS[3], 'count', 1) "
+        + "return redis.call('RPUSH', KEYS[4], 'item')";
+    try (var socket = RespSocket.connect(nodes.port(client % 3))) {
+      while (socket.call("EVAL", script, "4", "a" + client, "b" + client, "hash" + client,
+          "list" + client) instanceof Long) {
+        acknowledged.incrementAndGet(client);
+      }
+    }
+  }
+
+  private void awaitMigration() {
+    awaitThreeNodes();
+    Eventually.that("all nodes have migrated", LIMIT, () -> IntStream.range(0, 3)
+        .allMatch(node -> nodes.log(name(node)).contains("the migration to format 3 is complete")));
   }
 
   /** The password is in no configuration, so the nodes know only its hash. */

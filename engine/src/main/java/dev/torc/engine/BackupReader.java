@@ -1,9 +1,9 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.restore.KeyCopies;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.HintCodec;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.cluster.wire.RecordCodec;
@@ -188,7 +188,7 @@ public final class BackupReader implements AutoCloseable {
           case RECORDS -> found.add(RecordCodec.decode(values.of(key, entries)));
           case ACCEPTORS -> {
             if (isReplica.test(copy.backup.node(), of)) {
-              found.add(AcceptorCodec.decode(entries.value()));
+              found.add(FormerState.decode(entries.value()));
             }
           }
           case HINTS -> found.add(HintCodec.decode(entries.value()).record());

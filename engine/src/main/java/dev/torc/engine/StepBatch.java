@@ -1,8 +1,8 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -22,7 +22,6 @@ import java.util.function.Consumer;
  */
 public record StepBatch(List<StoreStep> steps, long bytes, boolean isBackground,
     Consumer<List<StoreAnswer>> onAnswers) {
-
   public StepBatch {
     if (steps.isEmpty()) {
       throw new IllegalArgumentException("a batch needs at least one step");
@@ -41,9 +40,9 @@ public record StepBatch(List<StoreStep> steps, long bytes, boolean isBackground,
   public static boolean isReadOnly(StoreStep step) {
     return switch (EpochStep.within(step)) {
       case StoreStep.OnKey onKey -> onKey.isReadOnly();
-      case AcceptorStep acceptor -> !acceptor.isSynced();
       case HintStep.OnKey hint -> hint.isReadOnly();
       case ReapStep reap -> false;
+      case MigrationStep migration -> false;
       case SlotStep.OnSlot slot -> false;
       default -> true;
     };

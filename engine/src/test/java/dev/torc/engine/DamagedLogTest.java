@@ -3,8 +3,14 @@ package dev.torc.engine;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.migration.FormerState;
+import dev.torc.cluster.migration.FormerStateBytes;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -121,10 +127,11 @@ class DamagedLogTest {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 1);
       for (int i = 0; i < 500; i++) {
-        Scratch.one(store, Scratch.prepare("k" + i, Scratch.ballot(5)));
+        var sealed = FormerStateBytes.accepted(5, StoredRecord.EMPTY).in(FormerState.Stage.SEALED);
+        Scratch.one(store, new MigrationStep.Advance(Key.of(Bytes.of("k" + i)), sealed.encode()));
       }
-      // A log is closed when the table of records is written to a file. There are few promises, so they stay in the
-      // first log.
+      // A log is closed when the table of records is written to a file. The few synced states are in another table, so
+      // they stay in the first log.
       for (int i = 0; logs().size() < 3; i++) {
         Scratch.write(store, "large" + i, "x".repeat(50_000));
       }

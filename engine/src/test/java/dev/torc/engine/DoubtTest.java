@@ -2,7 +2,6 @@ package dev.torc.engine;
 
 import static dev.torc.engine.Scratch.BOOT;
 import static dev.torc.engine.Scratch.NOW;
-import static dev.torc.engine.Scratch.ballot;
 import static dev.torc.engine.Scratch.one;
 import static dev.torc.engine.Scratch.put;
 import static dev.torc.engine.Scratch.write;
@@ -10,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
@@ -70,14 +68,6 @@ class DoubtTest {
     assertThat(inDoubt).isNotEqualTo(before);
     database.book().doubt(false);
     assertThat(stamper()).isNotIn(before, inDoubt);
-  }
-
-  @Test
-  void anAcceptorInDoubtAbstains() {
-    database.book().doubt(true);
-    assertThat(one(store, Scratch.prepare("a", ballot(1)))).isEqualTo(new AcceptorAnswer.Abstained());
-    database.book().doubt(false);
-    assertThat(one(store, Scratch.prepare("a", ballot(1)))).isInstanceOf(AcceptorAnswer.Promised.class);
   }
 
   @Test

@@ -2,13 +2,10 @@ package dev.torc.engine;
 
 import static dev.torc.engine.Scratch.BOOT;
 import static dev.torc.engine.Scratch.NOW;
-import static dev.torc.engine.Scratch.ballot;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.AcceptorAnswer.Accepted;
-import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.VersionVector;
@@ -22,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A ballot floor is on disk before it is answered, although the shard does not wait for the sync. */
+/** A write is on disk before it is confirmed, although the shard does not wait for the sync. */
 @Timeout(180)
 class LateAnswersTest {
-  private static final StoreStep RAISE = new SlotStep.Raise(7, 11, ballot(1));
+  private static final StoreStep CONFIRM = new StoreStep.Confirm(Key.of(Bytes.of("k")), VersionVector.EMPTY, true);
   @TempDir
   private Path directory;
 
@@ -36,7 +33,7 @@ class LateAnswersTest {
       var late = new LateAnswers(database);
       assertThat(store.performBackground(List.of(put("k", "v")), NOW)).hasSize(1);
       assertThat(store.awaitsSync()).isFalse();
-      assertThat(store.performBackground(List.of(RAISE), NOW)).containsExactly(new Accepted());
+      assertThat(store.performBackground(List.of(CONFIRM), NOW)).containsExactly(new StoreAnswer.Confirmed(true));
       assertThat(store.awaitsSync()).isTrue();
       assertThat(isAllOnDisk(database)).isFalse();
       var told = new CompletableFuture<Boolean>();
@@ -62,14 +59,14 @@ class LateAnswersTest {
 
   /** The answer depends on an earlier write that may not be on disk yet. */
   @Test
-  void aFloorThatIsThereAlreadyIsToldAsLate() throws Exception {
+  void aSecondConfirmationWaitsForTheDiskToo() throws Exception {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 1);
-      store.performBackground(List.of(RAISE), NOW);
+      store.performBackground(List.of(CONFIRM), NOW);
       store.performBackground(List.of(put("k", "v")), NOW);
       assertThat(store.awaitsSync()).isFalse();
-      assertThat(store.performBackground(List.of(new SlotStep.RaiseAtLeast(7, 11, ballot(1))), NOW))
-          .containsExactly(new Accepted());
+      assertThat(store.performBackground(List.of(CONFIRM), NOW))
+          .containsExactly(new StoreAnswer.Confirmed(true));
       assertThat(store.awaitsSync()).isTrue();
     }
   }
@@ -77,7 +74,7 @@ class LateAnswersTest {
   @Test
   void whoeverDoesNotWaitForItHasItOnDiskAtOnce() throws Exception {
     try (var database = Scratch.database(directory, BOOT)) {
-      Scratch.store(database, 1).perform(List.of(RAISE), NOW);
+      Scratch.store(database, 1).perform(List.of(put("k", "v"), CONFIRM), NOW);
       assertThat(isAllOnDisk(database)).isTrue();
     }
   }
@@ -86,8 +83,8 @@ class LateAnswersTest {
   void aShardHasItToldByAnotherThreadAndToldBeforeItStops() throws Exception {
     var told = new CompletableFuture<String>();
     try (var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
-      engine.shards().getFirst().submit(new StepBatch(List.of(RAISE), 0, true, answers -> {
-        assertThat(answers).containsExactly(new Accepted());
+      engine.shards().getFirst().submit(new StepBatch(List.of(CONFIRM), 0, true, answers -> {
+        assertThat(answers).containsExactly(new StoreAnswer.Confirmed(true));
         told.complete(Thread.currentThread().getName());
       }));
     }

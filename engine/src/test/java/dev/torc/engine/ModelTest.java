@@ -2,15 +2,8 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.Age;
-import dev.torc.cluster.change.KeyLock;
-import dev.torc.cluster.change.Locks;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionId;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.ScanPoint;
@@ -32,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -111,7 +103,6 @@ class ModelTest {
     int first = random.nextInt(16_000);
     var ranges = List.of(new SlotRange(first / 2, first), new SlotRange(first + 2, 16_383));
     return switch (random.nextInt(18)) {
-      case 12, 13, 14, 15 -> acceptorStep(random, key, now);
       case 16 -> new StoreStep.Confirm(key, new Dot(random.nextInt(1, 4), hlc(random, now)), random.nextBoolean());
       case 0, 1, 2 -> new StoreStep.Put(key, content(random, now), Causality.BLIND, 0);
       case 3 -> new StoreStep.Put(key, content(random, now), Causality.after(Context.of(version(random, now))), 0);
@@ -126,31 +117,6 @@ class ModelTest {
 
   private static int database(SplittableRandom random) {
     return List.of(0, OTHER, StoreStep.EVERY_DATABASE).get(random.nextInt(3));
-  }
-
-  private static StoreStep acceptorStep(SplittableRandom random, Key key, Moment now) {
-    var ballot = ballot(random, now);
-    return switch (random.nextInt(5)) {
-      case 0 -> new AcceptorStep.Prepare(key, Scratch.EPOCH, ballot);
-      case 1 -> new AcceptorStep.Query(key, Scratch.EPOCH);
-      case 2 -> new AcceptorStep.Rejoin(key, Scratch.EPOCH);
-      default -> new AcceptorStep.Accept(key, Scratch.EPOCH, ballot, foreign(random, now),
-          Scratch.results(ballot).with(locks(random, key, now)),
-          random.nextBoolean() ? ballot : ballot(random, now), random.nextBoolean());
-    };
-  }
-
-  private static Locks locks(SplittableRandom random, Key key, Moment now) {
-    var stamp = new KeyLock.Stamp(new Dot(random.nextInt(1, 4), hlc(random, now)), VersionVector.EMPTY, Age.YOUNGEST);
-    return random.nextInt(3) > 0
-        ? Locks.NONE
-        : Locks.NONE.with(new KeyLock(new TransactionId(1, random.nextInt(9)), new Register(key, 0),
-            now.wallMillis(), Optional.of(stamp)));
-  }
-
-  /** Ballots that mostly rise. */
-  private static Ballot ballot(SplittableRandom random, Moment now) {
-    return new Ballot(now.wallMillis() + random.nextInt(40) << 16, random.nextInt(1, 4));
   }
 
   private static StoredRecord foreign(SplittableRandom random, Moment now) {

@@ -135,13 +135,11 @@ final class ReapCost {
           steps.add(store.step());
         }
         case Effect.Send send -> queue.add(() -> send((int) send.to().value() - 1, send.message()));
+        case Effect.Execute round -> throw new AssertionError(round);
         case Effect.Announce announce -> reaped++;
         case Effect.Answer answer -> throw new IllegalStateException(answer.toString());
         case Effect.Reply reply -> throw new IllegalStateException(reply.toString());
         case Effect.Begin begin -> throw new IllegalStateException(begin.toString());
-        case Effect.Run run -> throw new IllegalStateException(run.toString());
-        case Effect.RunOnKeys run -> throw new IllegalStateException(run.toString());
-        case Effect.Execute run -> throw new IllegalStateException(run.toString());
       }
     }
     if (!steps.isEmpty()) {

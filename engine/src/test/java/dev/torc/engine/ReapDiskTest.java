@@ -1,15 +1,11 @@
 package dev.torc.engine;
 
 import static dev.torc.engine.Scratch.BOOT;
-import static dev.torc.engine.Scratch.EPOCH;
 import static dev.torc.engine.Scratch.NOW;
-import static dev.torc.engine.Scratch.ballot;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Envelope;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreStep;
@@ -73,32 +69,8 @@ class ReapDiskTest {
       assertThat(listed(database)).isEqualTo(1);
       store.perform(List.of(Scratch.put("key", "value")), NOW.plus(6_000));
       assertThat(listed(database)).isZero();
-      var round = ballot(3);
-      store.perform(List.of(new AcceptorStep.Prepare(KEY, EPOCH, round), delete), NOW.plus(7_000));
+      store.perform(List.of( delete), NOW.plus(7_000));
       assertThat(listed(database)).isEqualTo(1);
-    }
-  }
-
-  @Test
-  void aPromiseThatBecomesADeletionIsListedOnce() throws Exception {
-    try (var database = Scratch.database(directory, BOOT)) {
-      var store = Scratch.store(database, 1);
-      one(store, new AcceptorStep.Prepare(KEY, EPOCH, ballot(3)));
-      one(store, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0));
-      assertThat(listed(database)).isEqualTo(1);
-    }
-  }
-
-  @Test
-  void aKeyThatHadPromisesAndNeverARecordIsNotListedForEver() throws Exception {
-    try (var database = Scratch.database(directory, BOOT)) {
-      var store = Scratch.store(database, 1);
-      var round = ballot(3);
-      one(store, new AcceptorStep.Prepare(KEY, EPOCH, round));
-      one(store, new AcceptorStep.Accept(KEY, EPOCH, round, StoredRecord.EMPTY, Envelope.EMPTY, round, false));
-      assertThat(listed(database)).isEqualTo(1);
-      assertThat(one(store, new ReapStep.Reap(KEY, StoredRecord.EMPTY, round))).isEqualTo(new ReapAnswer.Reaped(true));
-      assertThat(listed(database)).isZero();
     }
   }
 

@@ -2,8 +2,7 @@ package dev.torc.engine;
 
 import static dev.torc.engine.Scratch.BOOT;
 import static dev.torc.engine.Scratch.NOW;
-import static dev.torc.engine.Scratch.ballot;
-import static dev.torc.engine.Scratch.chosen;
+import static dev.torc.engine.Scratch.foreign;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -81,9 +80,9 @@ class SalvagedHintsTest {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 1);
       for (int i = 0; i < HINTS; i++) {
-        one(store, new HintStep.Keep(OWNER, key(i), chosen("v" + i, ballot(i + 1))));
+        one(store, new HintStep.Keep(OWNER, key(i), foreign("v" + i, i + 1)));
       }
-      one(store, new HintStep.Keep(OTHER, key(1), chosen("v", ballot(1))));
+      one(store, new HintStep.Keep(OTHER, key(1), foreign("v", 1)));
     }
   }
 

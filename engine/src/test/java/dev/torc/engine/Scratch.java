@@ -1,17 +1,11 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.change.ChangeResult;
-import dev.torc.cluster.change.OperationId;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
-import dev.torc.cluster.paxos.Epoch;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -28,6 +22,7 @@ import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
@@ -35,7 +30,10 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
 
 /** Stores and steps for the engine's tests, without threads, with a fixed time and with actors from a seed. */
 public final class Scratch {
@@ -45,7 +43,6 @@ public final class Scratch {
   /** A cluster of one node that has a topology. */
   static final Ring ALONE = Ring.of(Topology.first(Ring.of(List.of(new RingMember(SELF, 0, 1, "", "")), 1)),
       Ring.empty());
-  static final Epoch EPOCH = new Epoch(11, 3);
   private static final long MEGABYTE = 1 << 20;
 
   private Scratch() {}
@@ -101,32 +98,23 @@ public final class Scratch {
     return new StoreStep.Fetch(Key.of(Bytes.of(key)), StoreStep.Fetch.NO_LIMIT);
   }
 
-  /** The ballot with this number. */
-  public static Ballot ballot(int number) {
-    return new Ballot((NOW.wallMillis() << 16) + number, 77);
-  }
-
-  public static AcceptorStep prepare(String key, Ballot ballot) {
-    return new AcceptorStep.Prepare(Key.of(Bytes.of(key)), EPOCH, ballot);
-  }
-
-  public static AcceptorStep accept(String key, Ballot ballot, String value) {
-    return new AcceptorStep.Accept(Key.of(Bytes.of(key)), EPOCH, ballot, chosen(value, ballot), results(ballot), ballot,
-        false);
-  }
-
-  public static AcceptorStep query(String key) {
-    return new AcceptorStep.Query(Key.of(Bytes.of(key)), EPOCH);
-  }
-
-  /** The record that a strong operation in this round would write for a new key. */
-  public static StoredRecord chosen(String value, Ballot ballot) {
-    return StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(ballot.proposer(), ballot.counter()),
+  /** The record of a new key that another replica has written, so many events after {@link #NOW}. */
+  public static StoredRecord foreign(String value, int events) {
+    return StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(77, (NOW.wallMillis() << 16) + events),
         Content.of(Bytes.of(value)));
   }
 
-  public static Envelope results(Ballot ballot) {
-    return Envelope.EMPTY.with(new OperationId(5, ballot.counter()), 0, new ChangeResult.Number(1), ballot.counter());
+  /** Writes the states of acceptors as a former release did. No store of this opening may have performed a step. */
+  public static void leave(Database database, Map<Key, byte[]> states) throws RocksDBException {
+    var tables = database.enter();
+    try (var batch = new WriteBatch()) {
+      for (var state : states.entrySet()) {
+        tables.put(batch, Table.ACCEPTORS, DiskKey.of(state.getKey()), state.getValue());
+      }
+      tables.write(batch);
+    } finally {
+      database.leave();
+    }
   }
 
   public static StoreAnswer one(ReplicaStore store, StoreStep step) {

@@ -2,14 +2,10 @@ package dev.torc.engine;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
@@ -22,25 +18,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
-import java.util.function.Function;
 
 /**
  * Measures the CPU that a step takes on the shard's thread, in nanoseconds, in batches of 32. The second figure of a
- * put is that of the whole process, with flushes and compactions. Then it measures CPU and time of acceptances beside
- * writes. It is not a test, and is started by hand. The arguments are the data directory, the number of keys, the
+ * put is that of the whole process, with flushes and compactions.  It is not a test, and is started by hand. The arguments are the data directory, the number of keys, the
  * megabytes of hot records, and the bytes of a value (100).
  */
 final class StoreCost {
   private static final int BATCH = 32;
   private static final int ROUNDS = 6;
   private static final int BATCHES = 15_000;
-  private static final int SYNCED_BATCHES = 3_000;
 
   private final RocksReplicaStore store;
   private final Key[] keys;
   private final int valueBytes;
   private final SplittableRandom random = new SplittableRandom(7);
-  private int rounds;
 
   private StoreCost(RocksReplicaStore store, int keys, int valueBytes) {
     this.store = store;
@@ -67,10 +59,6 @@ final class StoreCost {
         double put = cost.puts();
         double whole = (process.getProcessCpuTime() - before) / (double) BATCH / BATCHES;
         System.out.printf(Locale.ROOT, "put %5.0f ns (%5.0f ns)   get %5.0f ns%n", put, whole, cost.gets());
-      }
-      for (int batch : new int[] {1, BATCH}) {
-        System.out.printf(Locale.ROOT, "batches of %d: %s, %s%n", batch, cost.timed("put", batch, cost::put),
-            cost.timed("accept", batch, cost::accept));
       }
     }
   }
@@ -114,37 +102,6 @@ final class StoreCost {
     long from = thread.getCurrentThreadCpuTime();
     batches.forEach(this::perform);
     return (thread.getCurrentThreadCpuTime() - from) / (double) BATCH / BATCHES;
-  }
-
-  /** CPU and time of a step, after a round to warm up. A batch of acceptances takes one fsync. */
-  private String timed(String name, int batch, Function<Key, StoreStep> step) {
-    double cpuMicros = 0;
-    double waitMicros = 0;
-    var thread = ManagementFactory.getThreadMXBean();
-    for (int round = 0; round < 2; round++) {
-      long cpu = thread.getCurrentThreadCpuTime();
-      long time = System.nanoTime();
-      for (int i = 0; i < SYNCED_BATCHES; i++) {
-        var steps = new ArrayList<StoreStep>(batch);
-        for (int j = 0; j < batch; j++) {
-          steps.add(step.apply(keys[random.nextInt(keys.length)]));
-        }
-        perform(steps);
-      }
-      cpuMicros = (thread.getCurrentThreadCpuTime() - cpu) / 1e3 / SYNCED_BATCHES / batch;
-      waitMicros = (System.nanoTime() - time) / 1e3 / SYNCED_BATCHES;
-    }
-    return String.format(Locale.ROOT, "%s %.1f us of CPU, a batch answered after %.0f us", name, cpuMicros, waitMicros);
-  }
-
-  /** Accepts like a proposer that uses the ballot of its last round. */
-  private StoreStep accept(Key key) {
-    var value = new byte[valueBytes];
-    random.nextBytes(value);
-    var ballot = Scratch.ballot(++rounds);
-    var record = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(ballot.proposer(), ballot.counter()),
-        Content.of(Bytes.of(value)));
-    return new AcceptorStep.Accept(key, Scratch.EPOCH, ballot, record, Scratch.results(ballot), ballot, false);
   }
 
   private void perform(List<StoreStep> steps) {

@@ -5,6 +5,7 @@ import dev.torc.cluster.antientropy.AntiEntropyConfig;
 import dev.torc.cluster.decision.LedgerWatch;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
+import dev.torc.cluster.migration.Migration;
 import dev.torc.cluster.notification.ExpiryWatch;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.reaping.Baselines;
@@ -58,6 +59,7 @@ final class NodeTasks {
         new NewSlots(node.engine().slots(), () -> replicas(node)), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> replicas(node), NOTICE_MILLIS, node.shared()::onProgress),
+        new Migration(node.engine()::isMigrated, replicasOf(node)),
         new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()), new ElementSweep(DROP_MILLIS),
         new CollectionExpiry(node.engine().expired()::nextOverdue, interpreter::finding, interpreter::onFound,
             replicasOf(node)),

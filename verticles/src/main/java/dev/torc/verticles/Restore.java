@@ -45,7 +45,7 @@ import java.util.TreeMap;
  *
  * <p>
  * The new nodes are written as if they had formed a cluster and were then stopped. Each gets the keys of which it is a
- * replica. What is left of strong operations is completed here, so the acceptors of the new nodes are empty.
+ * replica. What is left of the strong operations of format 2 is completed here, so the new nodes need no migration.
  *
  * @param copies directories that {@code torc backup} made, of different nodes
  * @param nodes the addresses of the new nodes
@@ -191,8 +191,8 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
   private static void fill(BackupReader reader, FormerCluster former, Plan plan, List<NewNode> made) {
     var nodes = new TreeMap<NodeId, NewNode>();
     made.forEach(node -> nodes.put(node.member().id(), node));
-    var decisions = new Decisions(new SecureRandom().nextLong());
-    reader.readAcceptors(former::isReplica, (key, found) -> decisions.learn(found.locks()));
+    var decisions = new Decisions();
+    reader.readAcceptors(former::isReplica, (key, found) -> decisions.learn(found));
     reader.read(former::isReplica, (key, found) -> add(key, found, decisions, plan, nodes));
     made.forEach(NewNode::write);
   }

@@ -3,12 +3,12 @@ package dev.torc.verticles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.paxos.Epoch;
+import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationAnswer;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
@@ -103,8 +103,8 @@ class ReleasedDataTest {
     assertThat(values(engine, "expired")).isEmpty();
     for (var strong : List.of(List.of("counter", "9"), List.of("once", "first"), List.of("ledger:a", "5"))) {
       assertThat(values(engine, strong.getFirst())).containsExactly(strong.getLast());
-      var step = new AcceptorStep.Query(Key.of(Bytes.of(strong.getFirst())), new Epoch(0, 3));
-      var remembered = (AcceptorAnswer.Queried) one(engine, step);
+      var step = new MigrationStep.Advance(Key.of(Bytes.of(strong.getFirst())), FormerState.NONE.encode());
+      var remembered = FormerState.decode(((MigrationAnswer.Held) one(engine, step)).state().array());
       assertThat(live(remembered.value())).containsExactly(strong.getLast());
     }
   }

@@ -2,12 +2,10 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.StoreStep;
 
 /** The receiver of an expected answer. */
 sealed interface Call {
-
   /**
    * An operation of this coordinator. The answer comes from a replica.
    *
@@ -18,9 +16,6 @@ sealed interface Call {
   record OfOperation(long id, Coordination operation, NodeId replica, StoreStep step, boolean isForward, long askedAt)
       implements
         Call {}
-
-  /** A peer that proposes a strong operation. This node's store is an acceptor for it. */
-  record OfProposer(long origin, long id, AcceptorStep step) implements Call {}
 
   /**
    * A peer that has this node's store perform a step.

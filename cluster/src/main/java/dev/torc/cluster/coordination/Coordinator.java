@@ -1,6 +1,5 @@
 package dev.torc.cluster.coordination;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.Coordination.Failure;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
@@ -12,8 +11,6 @@ import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.coordination.ordered.ContendedWrites;
 import dev.torc.cluster.coordination.ordered.Executor;
 import dev.torc.cluster.coordination.read.CoalescedReads;
-import dev.torc.cluster.coordination.strong.Proposer;
-import dev.torc.cluster.coordination.strong.RejoinCoordination;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
 import dev.torc.cluster.effect.Bundles;
@@ -22,8 +19,6 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ProgramInput;
-import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.ring.NodeId;
@@ -31,17 +26,13 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SharedSlots;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
-import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +61,6 @@ public final class Coordinator {
   private final CoordinatorConfig config;
   private final HybridClock clock;
   private final OpenOperations open;
-  private final Proposer proposer;
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
   private final Operations operations;
@@ -95,9 +85,8 @@ public final class Coordinator {
     this.config = config;
     this.clock = clock;
     this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
-    this.proposer = new Proposer(clock, random);
     this.executor = new Executor(random);
-    this.operations = new Operations(proposer, executor, writes, contended);
+    this.operations = new Operations( executor, writes, contended);
     follow(ring);
   }
 
@@ -264,6 +253,9 @@ public final class Coordinator {
         spread.further().forEach(it -> event.open(new PassOnCoordination(origin, spread, it, event)));
       }
       case PeerMessage.Forward forward -> coordinate(origin, forward, event);
+      case PeerMessage.Retired it -> event.effects.add(new Effect.Answer(origin, it.isForward()
+          ? new PeerMessage.Forwarded(it.id(), clock.last(), Refusals.of(Refusals.RETIRED))
+          : new PeerMessage.Performed(it.id(), clock.last(), Refusals.RETIRED)));
       case PeerMessage.Performed done -> onAnswer(done.id(), done.answer(), event);
       case PeerMessage.OfTopology other -> {
         // The shell passes it to the agreement on the topology.
@@ -311,18 +303,9 @@ public final class Coordinator {
       return;
     }
     switch (EpochStep.within(perform.step())) {
-      // The majorities of two rings need not share an acceptor.
-      case AcceptorStep step when step.epoch().ring() != ring.cluster() -> refuseOtherRing(origin, id, event);
       case TreeStep.Compare step when epoch > Topology.FIRST_EPOCH && step.isWithinSlots() -> event.effects.add(
           new Effect.Store(open.expectFor(origin, id), EpochStep.of(epoch, step.among(SlotSet.ALL))));
       case TreeStep step when step.scope().ring() != ring.digest() -> refuseOtherRing(origin, id, event);
-      case SlotStep.Raising step when step.ring() != ring.cluster() -> refuseOtherRing(origin, id, event);
-      case AcceptorStep step -> {
-        if (step instanceof AcceptorStep.Accept it) {
-          proposer.watch().onAccept(it.key(), it.epoch().replicas(), it.results().locks(), event);
-        }
-        event.effects.add(new Effect.Store(open.expectFor(origin, id, step), EpochStep.of(epoch, step)));
-      }
       // The slots follow from the ring, so the message does not contain them.
       case TreeStep.Compare step -> event.effects.add(new Effect.Store(open.expectFor(origin, id),
           step.among(shared.with(step.scope().asker(), step.scope().replicas()))));
@@ -387,15 +370,6 @@ public final class Coordinator {
       }
       case Call.OfPeer peer -> event.answer(peer.origin(), peer.id(), answer);
       case Call.OfWriter peer -> event.answer(peer.origin(), peer.id(), answer);
-      case Call.OfProposer peer -> {
-        event.answer(peer.origin(), peer.id(), answer);
-        if (answer instanceof AcceptorAnswer.Accepted && peer.step() instanceof AcceptorStep.Accept accept) {
-          proposer.watch().onAccepted(accept.key(), accept.results().locks());
-        }
-        if (answer instanceof AcceptorAnswer.Abstained) {
-          RejoinCoordination.open(peer.step().key(), peer.step().epoch(), proposer, event);
-        }
-      }
       case null -> {
       }
     }
@@ -434,30 +408,6 @@ public final class Coordinator {
     return event.bundled();
   }
 
-  /**
-   * Programs have ended.
-   *
-   * @param operation the number from {@link Effect.Run}, as is {@code attempt}
-   */
-  public List<Effect> onRun(long operation, int attempt, List<ChangeBatch.Applied> applied, Moment now) {
-    var event = event(now);
-    var waiting = open.find(operation);
-    if (waiting != null) {
-      waiting.onRun(attempt, applied, event);
-    }
-    return event.bundled();
-  }
-
-  /** The same for a program that ran on several keys: {@link Effect.RunOnKeys}. */
-  public List<Effect> onRunOnKeys(long operation, int attempt, ProgramResult result, Moment now) {
-    var event = event(now);
-    var waiting = open.find(operation);
-    if (waiting != null) {
-      waiting.onRunOnKeys(attempt, result, event);
-    }
-    return event.bundled();
-  }
-
   // Failures and deadlines.
 
   /** A message of this coordinator, or a part of one, was dropped before it left the node. */
@@ -480,18 +430,12 @@ public final class Coordinator {
   public List<Effect> onTick(Moment now) {
     var event = event(now);
     open.wake(event);
-    proposer.watch().wake(event);
     return event.bundled();
   }
 
   /** How many operations are open, and how many requests wait for an operation that they share. */
   public int open() {
     return open.size() + reads.waiting() + writes.waiting();
-  }
-
-  /** @param operation the number from {@link Effect.Run} or {@link Effect.RunOnKeys} */
-  public boolean isOpen(long operation) {
-    return open.find(operation) != null;
   }
 
   /** Whether an outcome that is still due may depend on the answer to the message with this id. */
@@ -697,17 +641,6 @@ public final class Coordinator {
     @Override
     public void lateAfter(Coordination operation, long millis) {
       open.lateAt(now.steadyMillis() + millis, operation);
-    }
-
-    @Override
-    public void run(Coordination operation, int attempt, ChangeBatch changes) {
-      effects.add(new Effect.Run(operation.id(), attempt, changes, operation.repeatedPrograms()));
-    }
-
-    @Override
-    public void runOnKeys(Coordination operation, int attempt, List<Bytes> programs, ProgramInput input) {
-      effects.add(new Effect.RunOnKeys(operation.id(), attempt, programs, input, now.wallMillis(),
-          operation.repeatedPrograms()));
     }
 
     @Override

@@ -3,7 +3,6 @@ package dev.torc.cluster.coordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.DeadlineQueue;
@@ -82,11 +81,6 @@ final class OpenOperations {
     dropCalls(operation, now);
   }
 
-  /** Null if the operation has ended. */
-  Coordination find(long id) {
-    return operations.find(id);
-  }
-
   boolean isOpen(Coordination operation) {
     return operations.find(operation.id()) == operation;
   }
@@ -129,12 +123,6 @@ final class OpenOperations {
     long id = nextId++;
     calls.put(id, new Call.OfWriter(origin, peersId, store, now.steadyMillis()));
     latencies.onAsked(store, false, now.steadyMillis());
-    return id;
-  }
-
-  long expectFor(long origin, long peersId, AcceptorStep step) {
-    long id = nextId++;
-    calls.put(id, new Call.OfProposer(origin, peersId, step));
     return id;
   }
 

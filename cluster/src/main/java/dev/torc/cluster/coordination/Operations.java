@@ -1,13 +1,6 @@
 package dev.torc.cluster.coordination;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.TransactionChange;
-import dev.torc.cluster.coordination.element.ElementChangeCoordination;
 import dev.torc.cluster.coordination.element.ElementsCoordination;
-import dev.torc.cluster.coordination.element.OfferCoordination;
-import dev.torc.cluster.coordination.element.Offers;
-import dev.torc.cluster.coordination.element.PopCoordination;
-import dev.torc.cluster.coordination.element.TransferCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
 import dev.torc.cluster.coordination.keyspace.LocalCoordination;
@@ -25,14 +18,6 @@ import dev.torc.cluster.coordination.read.BoundedReadCoordination;
 import dev.torc.cluster.coordination.read.ExplainCoordination;
 import dev.torc.cluster.coordination.read.RangeCoordination;
 import dev.torc.cluster.coordination.read.ReadCoordination;
-import dev.torc.cluster.coordination.strong.ChangeCoordination;
-import dev.torc.cluster.coordination.strong.ClientTransactionCoordination;
-import dev.torc.cluster.coordination.strong.LockCheckCoordination;
-import dev.torc.cluster.coordination.strong.Proposer;
-import dev.torc.cluster.coordination.strong.SettleCoordination;
-import dev.torc.cluster.coordination.strong.SnapshotCoordination;
-import dev.torc.cluster.coordination.strong.StrongCoordination;
-import dev.torc.cluster.coordination.strong.TransactionCoordination;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.ConfirmCoordination;
 import dev.torc.cluster.coordination.write.ForwardCoordination;
@@ -50,21 +35,15 @@ import dev.torc.protocol.command.Level;
 
 /** Chooses the {@link Coordination} for a request, and the node that coordinates a write. */
 final class Operations {
-  /** A transaction has more time if it has many keys. */
-  private static final long MILLIS_PER_100_KEYS = 500;
-
-  private final Proposer proposer;
-  private final Offers offers = new Offers();
   private final Publications publications = new Publications();
   private final CoalescedWrites writes;
 
   private final Executor executor;
   private final ContendedWrites contended;
 
-  Operations(Proposer proposer, Executor executor, CoalescedWrites writes, ContendedWrites contended) {
+  Operations( Executor executor, CoalescedWrites writes, ContendedWrites contended) {
     this.executor = executor;
     this.contended = contended;
-    this.proposer = proposer;
     this.writes = writes;
   }
 
@@ -77,8 +56,6 @@ final class Operations {
       case Request.Execute execute -> executor.of(execute, target);
       case Request.Write write when write.level() instanceof Level.Strong -> OrderedCoordination.of(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
-      case Request.ChangeElement change -> new ElementChangeCoordination(change, target);
-      case Request.Transfer transfer -> new TransferCoordination(transfer, publications, target);
       case Request.Read read when read.selected() instanceof Selected.Range range ->
         new RangeCoordination(read, range, target);
       case Request.Read read when read.selected() != Selected.NONE ->
@@ -89,13 +66,6 @@ final class Operations {
       case Request.Read read ->
         new ReadCoordination(read, replicas(read.key(), read.terms(), context), target, context);
       case Request.Write write -> writeOf(write, target, context);
-      case Request.Pop pop -> new PopCoordination(pop, target);
-      case Request.Offer offer -> offerOf(offer, target, context);
-      case Request.Strong strong -> new ChangeCoordination(strong, proposer, target);
-      case Request.Propose propose -> proposalOf(propose, target, context);
-      case Request.StrongAll all -> strongAllOf(all, target, context);
-      case Request.AskLock lock -> new LockCheckCoordination(lock, target);
-      case Request.Settle settle -> SettleCoordination.ofRead(settle, proposer, target);
       case Request.Scan scan -> new ScanCoordination(scan, target);
       case Request.Explain explain -> new ExplainCoordination(explain, target);
       case Request.Confirm confirm -> new ConfirmCoordination(confirm, target);
@@ -144,9 +114,6 @@ final class Operations {
     return switch (asked) {
       case Request.Write write -> coordinated(write, target, context);
       case Request.Execute execute -> executor.of(execute, target);
-      case Request.StrongAll all -> new TransactionCoordination(all, proposer, target);
-      case Request.Propose propose -> proposalOf(propose, target, context);
-      case Request.Offer offer -> new OfferCoordination(offer, offers, target);
     };
   }
 
@@ -170,44 +137,6 @@ final class Operations {
     return write.keepsExpiry()
         ? new KeepExpiryCoordination(write, target)
         : new WriteCoordination(write, replicas(write.key(), write.terms(), context), target, context);
-  }
-
-  private Coordination proposalOf(Request.Propose propose, ReplyTarget target, EventContext context) {
-    return new StrongCoordination(propose, replicas(propose.key(), propose.terms(), context), proposer, target);
-  }
-
-  /**
-   * The first live replica coordinates a transaction. All nodes choose the same one, so transactions seldom collide. A
-   * transaction that only reads needs no locks, so any node coordinates it. In format 1 no other replica can continue a
-   * transaction.
-   */
-  private Coordination strongAllOf(Request.StrongAll asked, ReplyTarget target, EventContext context) {
-    if (asked.transaction() instanceof TransactionChange.Run run && run.onlyReads()) {
-      return new SnapshotCoordination(asked, run, target);
-    }
-    long timeout = asked.terms().timeoutMillis() == 0
-        ? context.config().timeoutMillis() + MILLIS_PER_100_KEYS * (asked.registers().size() / 100)
-        : asked.terms().timeoutMillis();
-    if (context.format() >= Change.Run.FORMAT) {
-      return new ClientTransactionCoordination(within(timeout, asked), proposer, target);
-    }
-    var order = ReplicaOrder.byPreference(replicas(asked.key(), asked.terms(), context), context);
-    if (order.live() > 0 && order.at(0).equals(context.self())) {
-      return new TransactionCoordination(within(timeout, asked), proposer, target);
-    }
-    return new ForwardCoordination(within(timeout - timeout / 10, asked), order, target);
-  }
-
-  /** All nodes ask the first live replica, so that it offers each element to one client only. */
-  private Coordination offerOf(Request.Offer asked, ReplyTarget target, EventContext context) {
-    var order = ReplicaOrder.byPreference(replicas(asked.key(), asked.terms(), context), context);
-    return order.live() > 0 && order.at(0).equals(context.self())
-        ? new OfferCoordination(asked, offers, target)
-        : new ForwardCoordination(asked, order, target);
-  }
-
-  private static Request.StrongAll within(long millis, Request.StrongAll asked) {
-    return new Request.StrongAll(asked.registers(), asked.transaction(), asked.terms().within(millis));
   }
 
   private static PreferenceList replicas(Key key, Terms terms, EventContext context) {

@@ -4,12 +4,11 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Single;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotAnswer;
@@ -120,8 +119,6 @@ public final class Bundles {
       case Effect.Announce announce -> false;
       case Effect.Begin begin -> false;
       case Effect.Execute execute -> false;
-      case Effect.Run run -> false;
-      case Effect.RunOnKeys run -> false;
     };
   }
 
@@ -169,8 +166,6 @@ public final class Bundles {
       case Effect.Announce announce -> null;
       case Effect.Begin begin -> null;
       case Effect.Execute execute -> null;
-      case Effect.Run run -> null;
-      case Effect.RunOnKeys run -> null;
     };
   }
 
@@ -183,8 +178,6 @@ public final class Bundles {
       case Effect.Announce announce -> announce;
       case Effect.Begin begin -> begin;
       case Effect.Execute execute -> execute;
-      case Effect.Run run -> run;
-      case Effect.RunOnKeys run -> run;
     };
   }
 
@@ -196,17 +189,14 @@ public final class Bundles {
       case PeerMessage.Forward forward -> forward.request().key().bytes().size() + bytesOf(forward.request());
       case PeerMessage.Forwarded forwarded -> bytesOf(forwarded.outcome());
       case PeerMessage.OfTopology other -> 0;
+      case PeerMessage.Retired other -> 0;
     };
   }
 
   private static long bytesOf(Request.ToReplica request) {
     return switch (request) {
       case Request.Write write -> write.valueBytes();
-      case Request.Propose propose -> propose.change().valueBytes();
       case Request.Execute it -> it.work().bytes();
-      case Request.Offer offer -> 0;
-      case Request.StrongAll all ->
-        all.transaction().valueBytes() + all.registers().stream().mapToLong(it -> it.key().bytes().size()).sum();
     };
   }
 
@@ -214,14 +204,13 @@ public final class Bundles {
     return switch (outcome) {
       case Outcome.Found found ->
         found.record().valueBytes() + found.surveys().stream().mapToLong(Survey::valueBytes).sum();
-      case Outcome.Changed changed -> changed.result().valueBytes();
+      case Outcome.Incremented number -> 0;
+      case Outcome.NotIncremented error -> 0;
       case Outcome.Listed listed -> listed.keys().stream().mapToLong(key -> key.bytes().size()).sum();
       case Outcome.Executed executed -> executed.reply().size();
       case Outcome.Redirected redirected -> 0;
       case Outcome.Swapped swapped -> 0;
       case Outcome.Written written -> 0;
-      case Outcome.Offered offered -> offered.record().valueBytes();
-      case Outcome.Popped popped -> 0;
       case Outcome.Replaced replaced -> 0;
       case Outcome.Counted counted -> 0;
       case Outcome.Flushed flushed -> 0;
@@ -239,7 +228,6 @@ public final class Bundles {
   private static int keyBytes(StoreStep step) {
     return switch (EpochStep.within(step)) {
       case StoreStep.OnKey onKey -> onKey.key().bytes().size();
-      case AcceptorStep acceptor -> acceptor.key().bytes().size();
       case HintStep.Keep keep -> keep.key().bytes().size();
       case ReapStep reap -> reap.key().bytes().size();
       default -> 0;
@@ -265,21 +253,15 @@ public final class Bundles {
       case BatchAnswer other -> 0;
       case StoreAnswer.Moved moved -> 0;
       case StoreAnswer.Failed failed -> 0;
-      case AcceptorAnswer.Promised promised ->
-        promised.value().valueBytes() + promised.results().valueBytes() + promised.held().valueBytes();
-      case AcceptorAnswer.Queried queried -> queried.value().valueBytes() + queried.held().valueBytes();
-      case AcceptorAnswer other -> 0;
       case HintAnswer other -> 0;
+      case MigrationAnswer.Held held -> held.state().size() + held.record().valueBytes();
+      case MigrationAnswer.Open open -> open.keys().stream().mapToLong(key -> key.bytes().size()).sum();
       case ReapAnswer reap -> 0;
       case TreeAnswer.Digested digested ->
         digested.keys().stream().mapToLong(digest -> digest.key().bytes().size()).sum();
       case TreeAnswer.Compared other -> 0;
       case StoreAnswer.CatchingUp catchingUp -> bytesOf(catchingUp.content());
-      case StoreAnswer.HeldUnsettled held -> bytesOf(held.content());
       case SlotAnswer.Records page -> page.records().stream().mapToLong(kept -> kept.record().size()).sum();
-      case SlotAnswer.Acceptors page ->
-        page.states().stream().mapToLong(it -> it.state().value().valueBytes() + it.state().results().valueBytes())
-            .sum();
     };
   }
 }

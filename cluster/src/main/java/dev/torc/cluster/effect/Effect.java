@@ -1,19 +1,14 @@
 package dev.torc.cluster.effect;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ProgramInput;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.protocol.Bytes;
-import java.util.List;
 
 /** What the core asks the shell to do. The shell performs effects in order and makes no decisions. */
 public sealed interface Effect {
-
   /**
    * A message to a peer, on this coordinator's own connection. If the message cannot leave the node, the shell reports
    * it with {@code onUndelivered}.
@@ -39,33 +34,6 @@ public sealed interface Effect {
   record Begin(Request request, long ticket) implements Effect {
     public Begin(Request request) {
       this(request, Store.UNANSWERED);
-    }
-  }
-
-  /**
-   * Changes of a key that contain programs. What they have done comes back with the same two numbers.
-   *
-   * @param operation the strong operation that waits for it
-   * @param attempt the round of that operation
-   * @param repeated the programs that another replica has got before, and that may have ended it
-   */
-  record Run(long operation, int attempt, ChangeBatch changes, List<Bytes> repeated) implements Effect {
-    public Run(long operation, int attempt, ChangeBatch changes) {
-      this(operation, attempt, changes, List.of());
-    }
-  }
-
-  /**
-   * The program of a transaction, to run on what its keys hold. What it has done comes back with the same two numbers.
-   *
-   * @param operation the transaction that waits for it
-   * @param attempt of that transaction
-   * @param repeated the programs that another replica has got before, and that may have ended it
-   */
-  record RunOnKeys(long operation, int attempt, List<Bytes> programs, ProgramInput input, long wallMillis,
-      List<Bytes> repeated) implements Effect {
-    public RunOnKeys(long operation, int attempt, List<Bytes> programs, ProgramInput input, long wallMillis) {
-      this(operation, attempt, programs, input, wallMillis, List.of());
     }
   }
 

@@ -125,7 +125,7 @@ public sealed interface GossipMessage {
    * All that the sender knows. It is not a datagram: nodes request it over TCP after their start, and where datagrams
    * have not made two tables equal, or where another node follows a later topology.
    *
-   * @param topology empty while the cluster has format 1; from format 2 on
+   * @param topology empty until the first one is agreed on
    */
   record State(String cluster, List<Member> entries, List<Suspicion> suspicions,
       Optional<Topology> topology) implements GossipMessage {

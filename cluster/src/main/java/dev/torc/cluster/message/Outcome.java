@@ -1,13 +1,11 @@
 package dev.torc.cluster.message;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
@@ -16,7 +14,6 @@ import java.util.Optional;
 
 /** The result of a {@link Request}. */
 public sealed interface Outcome {
-
   /**
    * The merged record of the replicas that answered; empty if there is none.
    *
@@ -58,30 +55,15 @@ public sealed interface Outcome {
   record Replaced(StoredRecord before, Optional<Written> written) implements Outcome {}
 
   /**
-   * @param elements that were removed, in the order in which they were taken
-   * @param hasMore whether the collection has others that no client is removing
-   */
-  record Popped(List<ElementWrite> elements, boolean hasMore) implements Outcome {
-    public Popped {
-      elements = List.copyOf(elements);
-    }
-  }
-
-  /**
-   * Elements that a client may remove.
-   *
-   * @param record of the key, with these elements
-   * @param hasMore whether the collection has others that no client is removing
-   */
-  record Offered(StoredRecord record, boolean hasMore) implements Outcome {}
-
-  /**
-   * The result of a strong operation, which may have changed nothing.
+   * The result of an increment of a counter that merges.
    *
    * @param version the version of the key's record afterwards
-   * @param replicas the size of the majority that agreed
+   * @param replicas how many replicas have acknowledged the write
    */
-  record Changed(ChangeResult result, VersionVector version, int replicas) implements Outcome {}
+  record Incremented(long number, VersionVector version, int replicas) implements Outcome {}
+
+  /** @param error Redis's text with its code, for a value to which nothing can be added */
+  record NotIncremented(String error) implements Outcome {}
 
   /**
    * An ordered request is committed.

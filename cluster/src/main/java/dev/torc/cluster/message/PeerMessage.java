@@ -65,10 +65,17 @@ public sealed interface PeerMessage {
 
   record Performed(long id, long hlc, StoreAnswer answer) implements Single {}
 
-  /** A write or a strong operation for the receiver to coordinate as a replica. */
+  /** A request for the receiver to coordinate as a replica. */
   record Forward(long id, long deadlineMillis, long hlc, Request.ToReplica request) implements Ask {}
 
   record Forwarded(long id, long hlc, Outcome outcome) implements Single {}
+
+  /**
+   * A step or a request of format 2 that this release does not perform. It is only received, and is refused.
+   *
+   * @param isForward whether the sender waits for an outcome, and not for the answer of a store
+   */
+  record Retired(long id, long hlc, boolean isForward) implements Single {}
 
   /** How nodes agree on the topology. It is answered with messages of the same kind. */
   record OfTopology(long id, long hlc, NodeId from, TopologyMessage message) implements Single {}

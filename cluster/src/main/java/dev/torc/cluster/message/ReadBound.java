@@ -12,23 +12,16 @@ import java.util.Objects;
  * @param latestOnly whether only the latest of concurrent values is kept
  * @param provesReaped if this many replicas lack {@code after}, it was deleted and reaped, and the answer is valid
  *   without it; 0 if no number proves that
- * @param isUnderLock whether the reader is a transaction that has locked the key. So no other one is in progress there
  */
-public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped,
-    boolean isUnderLock) {
+public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped) {
   public static final long ANY_AGE = -1;
   public static final ReadBound NONE = new ReadBound(Context.NOTHING, ANY_AGE, false);
-  public static final ReadBound UNDER_LOCK = new ReadBound(Context.NOTHING, ANY_AGE, false, 0, true);
 
   public ReadBound {
     Objects.requireNonNull(after);
     if (maxStaleMillis < ANY_AGE || provesReaped < 0) {
       throw new IllegalArgumentException("a bound of " + maxStaleMillis + " ms, " + provesReaped + " replicas");
     }
-  }
-
-  public ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped) {
-    this(after, maxStaleMillis, latestOnly, provesReaped, false);
   }
 
   public ReadBound(Context after, long maxStaleMillis, boolean latestOnly) {

@@ -1,12 +1,6 @@
 package dev.torc.cluster.message;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.change.KeyLock;
-import dev.torc.cluster.change.LockResult;
-import dev.torc.cluster.change.OperationId;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionChange;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.ScanPoint;
@@ -28,11 +22,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /** The request of a client to its coordinator. */
 public sealed interface Request {
-
   /** @param selected the elements of the key's collection that the answer contains */
   record Read(Key key, Terms terms, ReadBound bound, Selected selected) implements Request {
     public Read(Key key, Terms terms, ReadBound bound) {
@@ -182,130 +174,6 @@ public sealed interface Request {
   record Push(Side side, long random) {}
 
   /**
-   * A strong operation on one element of a collection.
-   *
-   * @param id as in {@link dev.torc.cluster.version.Element}
-   */
-  record ChangeElement(Key key, ValueType type, Bytes id, Change change, Terms terms) implements Request {}
-
-  /**
-   * Gives the elements of a collection to another key, whose value they replace. The outcome is that of a strong
-   * operation.
-   *
-   * @param moves whether the source loses them
-   * @param onlyIfAbsent whether the destination must have no value
-   * @param random tells transfers apart
-   */
-  record Transfer(Register from, Register to, boolean moves, boolean onlyIfAbsent, long random) implements Request {
-    /** A larger collection is not copied. The time is below that after which hidden elements are removed. */
-    public static final long MOST_MILLIS = 10 * 60_000;
-  }
-
-  /**
-   * Removes elements from an end of a list or a sorted set. Each element is given to one client.
-   *
-   * @param isReversed whether the last elements are removed, and not the first ones
-   * @param count at least 1
-   * @param to gets the element of a list, before this list loses it. Then the count is 1
-   */
-  record Pop(Key key, ValueType type, boolean isReversed, int count, Optional<Destination> to, Terms terms)
-      implements
-        Request {
-    public Pop {
-      if (count < 1 || to.isPresent() && (count > 1 || type != ValueType.LIST)) {
-        throw new IllegalArgumentException("a pop of " + count + " elements of a " + type.word() + " to " + to);
-      }
-    }
-
-    public Pop(Key key, ValueType type, boolean isReversed, int count, Terms terms) {
-      this(key, type, isReversed, count, Optional.empty(), terms);
-    }
-  }
-
-  /** The end of a list. */
-  record Destination(Key key, Push push) {}
-
-  /**
-   * Asks for elements that no other client is removing. The first live replica answers. It changes nothing.
-   *
-   * @param count 1 … {@link #MOST}
-   */
-  record Offer(Key key, ValueType type, boolean isReversed, int count, Terms terms) implements ToReplica {
-    public static final int MOST = 100;
-
-    public Offer {
-      if (type != ValueType.LIST && type != ValueType.SORTED_SET || count < 1 || count > MOST) {
-        throw new IllegalArgumentException("an offer of " + count + " elements of a " + type.word());
-      }
-    }
-  }
-
-  /** A client's strong operation. */
-  record Strong(Key key, Change change, Terms terms) implements Request {}
-
-  /**
-   * A strong operation on its way to the replica that proposes it.
-   *
-   * @param lowestOpen the lowest number of that process's open operations
-   * @param isAgain whether another replica has got the operation and may still apply it. Then the result is stored even
-   *   if it changes nothing, so that the other replica finds it
-   */
-  record Propose(Key key, Change change, OperationId id, long lowestOpen, boolean isAgain, Terms terms)
-      implements
-        ToReplica {
-
-    /** The first attempt. */
-    public Propose(Key key, Change change, OperationId id, long lowestOpen, Terms terms) {
-      this(key, change, id, lowestOpen, false, terms);
-    }
-  }
-
-  /**
-   * An attempt of an operation on several keys. The parts have the same meaning as in {@link Propose}.
-   */
-  record Attempt(OperationId id, long lowestOpen, boolean isAgain) {}
-
-  /**
-   * A strong operation on several keys. A replica of the first one, the primary, coordinates it.
-   *
-   * @param registers all keys of the operation, without duplicates
-   * @param terms with the N of the primary
-   * @param attempt empty on the way from the client, and in format 1
-   */
-  record StrongAll(List<Register> registers, TransactionChange transaction, Terms terms, Optional<Attempt> attempt)
-      implements
-        ToReplica {
-    public StrongAll {
-      registers = List.copyOf(registers);
-      var keys = new TreeSet<Key>();
-      registers.forEach(register -> keys.add(register.key()));
-      if (keys.isEmpty() || keys.size() != registers.size() || keys.size() != transaction.keys()) {
-        throw new IllegalArgumentException(registers.size() + " keys for " + transaction.keys() + ", none twice");
-      }
-    }
-
-    public StrongAll(List<Register> registers, TransactionChange transaction, Terms terms) {
-      this(registers, transaction, terms, Optional.empty());
-    }
-
-    /** For keys that have the N of the terms. */
-    public static StrongAll of(List<Key> keys, TransactionChange transaction, Terms terms) {
-      return new StrongAll(keys.stream().map(key -> new Register(key, terms.replicas())).toList(), transaction, terms);
-    }
-
-    @Override
-    public Key key() {
-      return registers.getFirst().key();
-    }
-
-    /** Whether nodes of format 1 know such a request: all keys are in one slot and have one N. */
-    public boolean isOfFirstFormat() {
-      return attempt.isEmpty() && !(transaction instanceof TransactionChange.Run) && registers.stream()
-          .allMatch(it -> it.key().slot() == key().slot() && it.replicas() == terms.replicas());
-    }
-  }
-
-  /**
    * @param keepsExpiry whether the new value keeps the expiry of the old one
    * @param line the client's line. Writes of one key on one line are applied in their order. It is not sent to peers
    * @param elements writes to elements of the key's collection, sorted by id. The content is the collection then, and
@@ -372,18 +240,6 @@ public sealed interface Request {
 
   /** The keys of a database that this node holds in the ranges. */
   record ScanHere(int database, List<SlotRange> ranges, ScanPoint from, int limit) implements Request {}
-
-  /**
-   * Whether a transaction still holds its primary key. The outcome is {@link LockResult.Pending} if that is certain,
-   * and {@link Outcome.Uncertain} if the transaction may have ended.
-   */
-  record AskLock(KeyLock lock, long timeoutMillis) implements Request {}
-
-  /**
-   * Has a transaction finished that an ordinary read has found at the key. The outcome is {@link LockResult.Settled} if
-   * the key has its write, and {@link LockResult.Pending} if the transaction has not ended.
-   */
-  record Settle(Register register, KeyLock lock, long timeoutMillis) implements Request {}
 
   /** What each replica of the key holds. */
   record Explain(Key key, Terms terms) implements Request {}

@@ -1,6 +1,5 @@
 package dev.torc.cluster.notification;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
@@ -49,8 +48,7 @@ public record KeyEvent(Kind kind, Key key) {
         written.existed() ? List.of(new KeyEvent(Kind.DEL, write.key())) : List.of();
       case Request.Write write when outcome instanceof Outcome.Written ->
         set(write.key(), write.content(), write.keepsExpiry());
-      case Request.Write write when outcome instanceof Outcome.Changed changed
-          && changed.result() instanceof ChangeResult.Number ->
+      case Request.Write write when outcome instanceof Outcome.Incremented ->
         List.of(new KeyEvent(Kind.INCRBY, write.key()));
       case Request.Swap swap when outcome instanceof Outcome.Swapped swapped && swapped.isDone() ->
         set(swap.key(), swap.content(), swap.keepsExpiry());

@@ -1,7 +1,7 @@
 package dev.torc.cluster.paxos;
 
 /**
- * The number of a round of a strong operation. Each ballot belongs to one proposer, which uses it once.
+ * The number of a round of Paxos. Each ballot belongs to one proposer, which uses it once.
  *
  * @param counter an HLC reading
  * @param proposer 64 random bits, drawn when the proposing process starts

@@ -1,8 +1,7 @@
 /**
- * The values of CASPaxos (Rystsov, 2018), by which strong operations agree on one value of a key.
+ * The ballots and votes of the Paxos by which the council agrees on the topology.
  *
  * <p>
- * Start with {@link dev.torc.cluster.paxos.AcceptorState}, then read {@link dev.torc.cluster.paxos.Envelope}. Both are
- * stored on disk and sent between nodes.
+ * Start with {@link dev.torc.cluster.paxos.Votes}.
  */
 package dev.torc.cluster.paxos;

@@ -100,8 +100,6 @@ final class FirstLooks {
     long hash = RecordHash.of(key, found.record());
     hash = RecordHash.with(hash, (long) key.slot() << 48 | key.position());
     hash = RecordHash.with(hash, key.database());
-    hash = RecordHash.with(hash, found.accepted().counter());
-    hash = RecordHash.with(hash, found.accepted().proposer());
     return hash == NONE ? 1 : hash;
   }
 

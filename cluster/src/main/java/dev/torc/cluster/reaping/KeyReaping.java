@@ -1,20 +1,13 @@
 package dev.torc.cluster.reaping;
 
-import dev.torc.cluster.change.Change;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.TaskContext;
-import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -25,13 +18,6 @@ import java.util.function.ToIntFunction;
 /**
  * Removes what is left of one deleted key. All replicas are asked what they hold of it. If that is identical, and was
  * so long enough before, they drop exactly that.
- *
- * <p>
- * If strong operations used the key, the acceptors also hold an accepted value, which would come back with the next
- * strong operation. So all replicas must have accepted what is left in the same round, with no later promise. If they
- * did not, an ordinary strong operation makes them accept it again, and a later round of reaping looks at the key once
- * more. Then the floor of the slot is raised to that round on all replicas, so that no earlier round can continue. Only
- * then each replica drops the record and the acceptor state in one step.
  */
 final class KeyReaping {
   private final Key key;
@@ -88,31 +74,16 @@ final class KeyReaping {
 
   private void judge(TaskContext context) {
     var first = inspected.getFirst();
-    boolean sameRecord = inspected.stream().allMatch(it -> it.record().equals(first.record()));
-    boolean sameRound = inspected.stream().allMatch(it -> it.accepted().equals(first.accepted()) && it.isQuiet());
-    if (sameRecord && sameRound && isSecondLook.test(first)) {
-      if (first.accepted().isNone()) {
-        reap(context);
-      } else {
-        raise(first.accepted(), context);
-      }
-      return;
+    if (inspected.stream().allMatch(first::equals) && isSecondLook.test(first)) {
+      reap(context);
+    } else {
+      done.accept(context);
     }
-    if (!sameRound) {
-      context.begin(
-          new Request.Strong(key, new Change.AcceptAgain(), new Terms(Level.STRONG, replicasOf.applyAsInt(key), 0)));
-    }
-    done.accept(context);
-  }
-
-  private void raise(Ballot round, TaskContext context) {
-    askAll(new SlotStep.RaiseAtLeast(key.slot(), context.ring().cluster(), round), context,
-        answer -> answer instanceof AcceptorAnswer.Accepted, this::reap);
   }
 
   private void reap(TaskContext context) {
     var left = inspected.getFirst();
-    askAll(new ReapStep.Reap(key, left.record(), left.accepted()), context, answer -> true, later -> {
+    askAll(new ReapStep.Reap(key, left.record()), context, answer -> true, later -> {
       later.announce(Effect.Event.REAPED);
       done.accept(later);
     });

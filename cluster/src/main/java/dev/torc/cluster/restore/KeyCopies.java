@@ -1,38 +1,36 @@
 package dev.torc.cluster.restore;
 
-import dev.torc.cluster.change.Locks;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.version.StoredRecord;
 
 /**
- * All that the copies of several nodes hold of one key: records, hints and acceptors' states. Combining them is what a
- * strong operation does first: it takes the value of the latest round, and merges it with all records.
+ * All that the copies of several nodes hold of one key: records, hints, and the acceptors' states of format 1 or 2.
  *
  * <p>
- * The latest round need not have been chosen when the copies were taken. Its operation then had no answer yet, and
- * either outcome is correct.
+ * Of these states the one of the latest round counts. It need not have been chosen when the copies were taken. Its
+ * operation then had no answer yet, and either outcome is correct.
  */
 public final class KeyCopies {
   private StoredRecord record = StoredRecord.EMPTY;
-  private AcceptorState latest = AcceptorState.EMPTY;
+  private FormerState latest = FormerState.NONE;
 
   /** @param held by a replica, or kept for one as a hint */
   public void add(StoredRecord held) {
     record = record.merge(held);
   }
 
-  public void add(AcceptorState state) {
-    if (latest.accepted().isBelow(state.accepted())) {
+  public void add(FormerState state) {
+    if (FormerState.ORDER.compare(latest, state) < 0) {
       latest = state;
     }
   }
 
+  /** The merged records and hints. */
   public StoredRecord record() {
-    return record.merge(latest.value());
+    return record;
   }
 
-  /** What transactions have left at the key. */
-  public Locks locks() {
-    return latest.results().locks();
+  FormerState latest() {
+    return latest;
   }
 }

@@ -73,7 +73,7 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
       replaced.written().ifPresent(written -> session.onWritten(write.key(), written.context(),
           reached(write.terms().level(), written.replicas(), holders), holders));
-    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Write write) {
+    } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write write) {
       session.onWritten(write.key(), Context.of(changed.version()), reached(write.level(), changed.replicas(), holders),
           holders);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap) {

@@ -38,8 +38,6 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
     return switch (step) {
       case OnKey onKey when ring.epoch() >= epoch -> of(Math.min(epoch, ring.since(onKey.key().slot())), step);
       case Look look when ring.epoch() >= epoch -> of(Math.min(epoch, ring.since(look.key().slot())), step);
-      case AcceptorStep acceptor when ring.epoch() >= epoch ->
-        of(Math.min(epoch, ring.since(acceptor.key().slot())), step);
       default -> of(epoch, step);
     };
   }
@@ -76,10 +74,9 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
     return switch (within(step)) {
       case OnKey onKey -> ring.since(onKey.key().slot()) > epochOf(step);
       case Look look -> ring.since(look.key().slot()) > epochOf(step);
-      case AcceptorStep acceptor -> ring.since(acceptor.key().slot()) > epochOf(step);
       case ReapStep reap -> ring.since(reap.key().slot()) > epochOf(step);
       case SlotStep.OnSlot onSlot -> ring.since(onSlot.slot()) > epochOf(step);
-      case SlotStep.Listing listing -> IntStream.rangeClosed(listing.range().from(), listing.range().to())
+      case SlotStep.Records listing -> IntStream.rangeClosed(listing.range().from(), listing.range().to())
           .anyMatch(slot -> ring.since(slot) > epochOf(step));
       case TreeStep.Compare compare -> compare.isWithinSlots() && compare.nodes().stream()
           .anyMatch(shown -> ring.since(TreeNodes.firstSlot(shown.node())) > epochOf(step));

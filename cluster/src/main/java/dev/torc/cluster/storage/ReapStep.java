@@ -1,7 +1,5 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.CollectionState;
@@ -9,25 +7,16 @@ import dev.torc.cluster.version.Past;
 import dev.torc.cluster.version.StoredRecord;
 
 /**
- * A step that removes what is not needed any more: a deleted key, or entries of a version vector. The record of a
- * deleted key, whose siblings are all tombstones, and its acceptor state are dropped in one step. Otherwise the
- * accepted value would come back between the two.
+ * A step that removes what is not needed any more: a deleted key, or entries of a version vector.
  */
 public sealed interface ReapStep extends StoreStep {
-
   @Override
   default boolean isBackground() { return true; }
 
   Key key();
 
-  /** The record and the acceptor state after a step. They are the same objects if the step changed nothing. */
-  record Applied(StoredRecord record, AcceptorState state, ReapAnswer answer) {}
-
-  /**
-   * @param current the key's record
-   * @param state the acceptor state, or {@link AcceptorState#EMPTY}
-   */
-  Applied apply(StoredRecord current, AcceptorState state, StepContext context);
+  /** @param current the key's record */
+  Applied apply(StoredRecord current, StepContext context);
 
   /**
    * Reads what is left of a key, and answers when that is on disk. The replicas drop the tombstone when all have
@@ -39,13 +28,13 @@ public sealed interface ReapStep extends StoreStep {
    */
   record Inspect(Key key, long graceMillis) implements ReapStep {
     @Override
-    public Applied apply(StoredRecord current, AcceptorState state, StepContext context) {
-      boolean gone = isDeleted(current) && isDeleted(state.value())
-          && context.wholeness(key.slot()).isWhole() && !isNeeded(key, current, context)
-          && latestHlc(current, state) < Hlc.atMillis(context.now().wallMillis() - graceMillis);
+    public Applied apply(StoredRecord current, StepContext context) {
+      boolean gone = isDeleted(current) 
+          && isComplete(key, context) && !isNeeded(key, current, context)
+          && current.version().greatestHlc() < Hlc.atMillis(context.now().wallMillis() - graceMillis);
       var left = gone ? current : StoredRecord.EMPTY;
-      return new Applied(current, state,
-          new ReapAnswer.Inspected(gone, left, state.accepted(), isQuiet(current, state)));
+      return new Applied(current,
+          new ReapAnswer.Inspected(gone, left));
     }
 
     @Override
@@ -56,19 +45,17 @@ public sealed interface ReapStep extends StoreStep {
    * Drops the key if it is still exactly this.
    *
    * @param record as all replicas hold it
-   * @param accepted the round that all acceptors accepted; the floor of the slot is there already, so no round up to it
-   *   can start or continue
    */
-  record Reap(Key key, StoredRecord record, Ballot accepted) implements ReapStep {
+  record Reap(Key key, StoredRecord record) implements ReapStep {
     @Override
-    public Applied apply(StoredRecord current, AcceptorState state, StepContext context) {
-      boolean same = context.wholeness(key.slot()).isWhole() && isDeleted(current) && isDeleted(state.value())
+    public Applied apply(StoredRecord current, StepContext context) {
+      boolean same = isComplete(key, context) && isDeleted(current) 
           && !isNeeded(key, current, context)
           && current.equals(record)
-          && state.accepted().equals(accepted) && isQuiet(current, state) && !context.keepsAll();
+           && !context.keepsAll();
       return same
-          ? new Applied(StoredRecord.EMPTY, AcceptorState.EMPTY, new ReapAnswer.Reaped(true))
-          : new Applied(current, state, new ReapAnswer.Reaped(false));
+          ? new Applied(StoredRecord.EMPTY,  new ReapAnswer.Reaped(true))
+          : new Applied(current, new ReapAnswer.Reaped(false));
     }
   }
 
@@ -78,10 +65,10 @@ public sealed interface ReapStep extends StoreStep {
    */
   record Release(Key key, StoredRecord record) implements ReapStep {
     @Override
-    public Applied apply(StoredRecord current, AcceptorState state, StepContext context) {
+    public Applied apply(StoredRecord current, StepContext context) {
       return current.equals(record) && !context.keepsAll()
-          ? new Applied(StoredRecord.EMPTY, AcceptorState.EMPTY, new ReapAnswer.Reaped(true))
-          : new Applied(current, state, new ReapAnswer.Reaped(false));
+          ? new Applied(StoredRecord.EMPTY,  new ReapAnswer.Reaped(true))
+          : new Applied(current, new ReapAnswer.Reaped(false));
     }
   }
 
@@ -93,10 +80,10 @@ public sealed interface ReapStep extends StoreStep {
    */
   record Review(Key key, long hlc, long graceMillis) implements ReapStep {
     @Override
-    public Applied apply(StoredRecord current, AcceptorState state, StepContext context) {
+    public Applied apply(StoredRecord current, StepContext context) {
       boolean isSettled = hlc < Hlc.atMillis(context.now().wallMillis() - graceMillis)
-          && isSettled(key, current, state, context);
-      return new Applied(current, state,
+          && isComplete(key, context) && !current.isEmpty();
+      return new Applied(current,
           new ReapAnswer.Reviewed(isSettled, isSettled ? current.past(hlc) : Past.NOTHING));
     }
 
@@ -111,19 +98,15 @@ public sealed interface ReapStep extends StoreStep {
    */
   record Settle(Key key, long hlc, Past past) implements ReapStep {
     @Override
-    public Applied apply(StoredRecord current, AcceptorState state, StepContext context) {
-      boolean isSame = isSettled(key, current, state, context) && current.past(hlc).equals(past);
-      return new Applied(isSame ? current.withBaseline(hlc) : current, state, new ReapAnswer.Settled(isSame));
+    public Applied apply(StoredRecord current, StepContext context) {
+      boolean isSame = isComplete(key, context) && !current.isEmpty() && current.past(hlc).equals(past);
+      return new Applied(isSame ? current.withBaseline(hlc) : current, new ReapAnswer.Settled(isSame));
     }
   }
 
-  /**
-   * Whether the replica has all that it acknowledged, and no strong operation could still bring a write that the record
-   * does not cover.
-   */
-  private static boolean isSettled(Key key, StoredRecord current, AcceptorState state, StepContext context) {
-    return context.wholeness(key.slot()).isWhole() && !current.isEmpty()
-        && current.version().covers(state.value().version()) && state.results().locks().isNone();
+  /** Whether the replica has all that it acknowledged, and no migration could still bring a write. */
+  private static boolean isComplete(Key key, StepContext context) {
+    return context.wholeness(key.slot()).isWhole() && !context.hasFormerStates();
   }
 
   /**
@@ -149,20 +132,8 @@ public sealed interface ReapStep extends StoreStep {
     return true;
   }
 
-  private static boolean isQuiet(StoredRecord current, AcceptorState state) {
-    return !state.accepted().isBelow(state.promised()) && current.version().covers(state.value().version())
-        && state.results().locks().isNone();
-  }
-
   /** Whether the replica holds only what can be removed one day. */
-  static boolean isLeftover(StoredRecord record, AcceptorState state) {
-    return isDeleted(record) && isDeleted(state.value())
-        && !(record.isEmpty() && state.equals(AcceptorState.EMPTY));
-  }
-
-  /** The HLC of the latest part. */
-  static long latestHlc(StoredRecord record, AcceptorState state) {
-    return Math.max(Math.max(record.version().greatestHlc(), state.value().version().greatestHlc()),
-        Ballot.max(state.promised(), state.accepted()).counter());
+  static boolean isLeftover(StoredRecord record) {
+    return !record.isEmpty() && isDeleted(record);
   }
 }

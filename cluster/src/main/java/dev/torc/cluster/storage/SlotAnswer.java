@@ -1,22 +1,16 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 
-/** The answers to a {@link SlotStep.Listing}. */
+/** The answers to a {@link SlotStep.Records}. */
 public sealed interface SlotAnswer extends StoreAnswer {
-
   /** Where the next page starts; {@link ScanPoint#END} if nothing is left in the range. */
   ScanPoint next();
 
   record Records(List<Kept> records, ScanPoint next) implements SlotAnswer {}
 
-  record Acceptors(List<Acceptor> states, ScanPoint next) implements SlotAnswer {}
-
   /** @param record in its binary form, as on disk; the store does not need to decode it */
   record Kept(Key key, Bytes record) {}
-
-  record Acceptor(Key key, AcceptorState state) {}
 }

@@ -1,9 +1,9 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.SlotRange;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** A step on one or several slots. By these steps a replica that may have lost data gets it back from the others. */
 public sealed interface SlotStep extends StoreStep {
@@ -18,96 +18,29 @@ public sealed interface SlotStep extends StoreStep {
   @Override
   default boolean isBackground() { return true; }
 
-  /** Lists what a store holds, page by page, in the order of the keys. */
-  sealed interface Listing extends SlotStep {
-    SlotRange range();
-
-    /** Keys before this place are left out. */
-    ScanPoint from();
-
+  /**
+   * Lists keys with their records, with tombstones, in the order of the keys. Answered with {@link SlotAnswer.Records},
+   * as {@link StoreAnswer.CatchingUp} if records may be missing.
+   *
+   * @param from keys before this place are left out
+   * @param maxBytes the approximate size of a page. A page has at least one key if there is any. Keys with the same
+   *   position are always on one page
+   */
+  record Records(SlotRange range, ScanPoint from, int maxBytes) implements SlotStep {
     /**
-     * The approximate size of a page. A page has at least one key if there is any. Keys with the same position are
-     * always on one page.
-     */
-    int maxBytes();
-
-    /** Whether a slot in this state may lack some of what is listed. */
-    boolean mayLack(Wholeness wholeness);
-
-    /**
-     * Whether the page is from a slot that may lack some of it.
+     * Whether the page is from a slot that may lack records.
      *
      * @param next where the page ended
      */
-    default boolean isIncomplete(IntFunction<Wholeness> wholeness, ScanPoint next) {
-      for (int slot = Math.max(range().from(), from().slot()); slot <= Math.min(range().to(), next.slot()); slot++) {
-        if (mayLack(wholeness.apply(slot))) {
-          return true;
-        }
-      }
-      return false;
-    }
-  }
-
-  /**
-   * Lists keys with their records, with tombstones. Answered with {@link SlotAnswer.Records}, as
-   * {@link StoreAnswer.CatchingUp} if records may be missing.
-   */
-  record Records(SlotRange range, ScanPoint from, int maxBytes) implements Listing {
-    @Override
-    public boolean mayLack(Wholeness wholeness) {
-      return wholeness.hasForgotten();
-    }
-  }
-
-  /**
-   * Lists keys with their acceptor state. Answered with {@link SlotAnswer.Acceptors}, as {@link StoreAnswer.CatchingUp}
-   * if promises may be missing.
-   */
-  record Acceptors(SlotRange range, ScanPoint from, int maxBytes) implements Listing {
-    @Override
-    public boolean mayLack(Wholeness wholeness) {
-      return wholeness.lacksPromises();
+    public boolean isIncomplete(IntFunction<Wholeness> wholeness, ScanPoint next) {
+      return IntStream.rangeClosed(Math.max(range.from(), from.slot()), Math.min(range.to(), next.slot()))
+          .anyMatch(slot -> wholeness.apply(slot).hasForgotten());
     }
   }
 
   /** A step that changes the state of a slot. The thread that owns the slot performs it. */
   sealed interface OnSlot extends SlotStep {
     int slot();
-  }
-
-  /** A step after which the slot takes part in no round up to a ballot. */
-  sealed interface Raising extends OnSlot {
-
-    /** The digest of the ring. The coordinator compares it before the step gets to a store. */
-    long ring();
-
-    Ballot ballot();
-
-    @Override
-    default boolean isSynced() { return true; }
-  }
-
-  /**
-   * Raises the floor of the slot even if a later ballot was promised or accepted for a key; that one stays valid.
-   * Answered with {@link AcceptorAnswer.Accepted}. Used before the removal of a value that was accepted in that very
-   * round.
-   */
-  record RaiseAtLeast(int slot, long ring, Ballot ballot) implements Raising {}
-
-  /**
-   * Asks to take part in no round up to the ballot, for any key of the slot. Then promises that another replica gave
-   * and lost have no effect any more.
-   *
-   * @param ring the digest of the ring; the coordinator compares it before the step gets to a store
-   */
-  record Raise(int slot, long ring, Ballot ballot) implements Raising {
-
-    /** @param greatest the greatest ballot that was promised or accepted for a key of the slot, or its floor */
-    public StoreAnswer judge(Ballot greatest, Wholeness wholeness) {
-      var answer = greatest.isBelow(ballot) ? new AcceptorAnswer.Accepted() : new AcceptorAnswer.Nacked(greatest);
-      return wholeness.lacksPromises() ? new StoreAnswer.CatchingUp(answer) : answer;
-    }
   }
 
   /**
@@ -122,7 +55,6 @@ public sealed interface SlotStep extends StoreStep {
    * @param promises whether the ledger has the outcomes of the sources as well
    */
   record Complete(int slot, long since, boolean promises) implements OnSlot {
-
     /** The new state of the slot; empty if it has lost something since. */
     public Optional<Wholeness> apply(Wholeness wholeness) {
       if (wholeness.since() != since) {
@@ -170,7 +102,7 @@ public sealed interface SlotStep extends StoreStep {
    * before, because it still has all that it acknowledged. So this is not written to disk: a store that is opened again
    * has no {@link SlotStates#gainedIn}, and begins again.
    *
-   * @param isNew whether the node is no owner yet, so that nothing that it holds as an acceptor counts
+   * @param isNew whether the node is no owner yet
    * @param since the epoch in which the next owners were named
    */
   record Gain(int slot, boolean isNew, long since) implements OnSlot {

@@ -1,6 +1,5 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -28,16 +27,13 @@ public interface StepContext {
     return false;
   }
 
-  /** The slot takes part in no round up to this ballot. {@link Ballot#NONE} if there is no such limit. */
-  Ballot floor(int slot);
-
   /**
    * Whether the databases of all nodes are being copied. They are not copied at the same moment, so meanwhile nothing
    * may disappear from one node that another node has:
    * <ul>
    * <li>The store removes no record and no hint. Otherwise a record could move from a node that is copied late to one
    * that was copied early, and would be in no copy.
-   * <li>No step of a transaction is accepted. Otherwise one copy could show that it has happened, and another that it
+   * <li>No batch gets a vote. Otherwise one copy could show that it has happened, and another that it
    * has not.
    * </ul>
    */
@@ -48,9 +44,14 @@ public interface StepContext {
   /** Whether the store has a record of any element of this key's collection, also of a deleted one. */
   boolean hasElements(Key key);
 
-  /** The transactions whose writes to the key may not be in its record yet. */
-  default Unsettled unsettled(Key key) {
-    return Unsettled.NONE;
+  /** Whether the key may have a write from format 1 or 2 that is not in its record yet. */
+  default boolean awaitsMigration(Key key) {
+    return false;
+  }
+
+  /** Whether the store still has acceptors' states of format 1 or 2. They could bring a reaped key back. */
+  default boolean hasFormerStates() {
+    return false;
   }
 
   HybridClock clock();

@@ -8,11 +8,10 @@ import java.util.List;
 
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
-    StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, StoreAnswer.HeldUnsettled,
+    StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, 
     StoreAnswer.Seen, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
-    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, AcceptorAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
-
+    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
   /** Answers a fetch with the record; empty if there is none. */
   record Held(StoredRecord record) implements StoreAnswer {}
 
@@ -55,29 +54,6 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   record Seen(StoredRecord record, Summary summary, int lastPlace, Survey survey) implements StoreAnswer {
     public Seen(StoredRecord record, Summary summary) {
       this(record, summary, Key.LAST_PLACE, Survey.NONE);
-    }
-  }
-
-  /**
-   * Answers a fetch if the record may lack the write of a transaction that has happened.
-   *
-   * @param content the answer without this mark
-   */
-  record HeldUnsettled(StoreAnswer content, Unsettled unsettled) implements StoreAnswer {
-    public HeldUnsettled {
-      if (!fits(content)) {
-        throw new IllegalArgumentException("locks beside " + content);
-      }
-    }
-
-    private static boolean fits(StoreAnswer content) {
-      return content instanceof Held || content instanceof HeldVersion || content instanceof HeldPage
-          || content instanceof HeldPageSum || content instanceof HeldRange;
-    }
-
-    /** The answer to a read, with the locks of its key if there are any. */
-    public static StoreAnswer of(StoreAnswer content, Unsettled unsettled) {
-      return unsettled.isNone() || !fits(content) ? content : new HeldUnsettled(content, unsettled);
     }
   }
 
@@ -152,7 +128,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     }
   }
 
-  /** The answer itself, without a mark that the replica is catching up or that the key is locked. */
+  /** The answer itself, without a mark that the replica is catching up. */
   default StoreAnswer content() {
     return this;
   }
@@ -182,7 +158,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     /** The key has as many concurrent values as allowed. */
     SIBLINGS,
     BUSY,
-    /** The figures are still being counted after an unclean stop. */
+    /** The answer needs background work that has begun, such as a count. A later step will have it. */
     COUNTING,
     /** No answer came, so the step may have been performed. The node that asked creates this answer itself. */
     LOST,

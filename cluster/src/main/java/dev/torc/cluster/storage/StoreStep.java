@@ -1,6 +1,5 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.change.Numbers;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer.Before;
@@ -29,8 +28,7 @@ import java.util.function.Function;
  */
 public sealed interface StoreStep
     permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.Scan,
-    StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, AcceptorStep, HintStep, SlotStep, ReapStep, TreeStep {
-
+    StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, MigrationStep, HintStep, SlotStep, ReapStep, TreeStep {
   /** Whether the answer waits until everything so far is on disk, whatever the store's setting for syncs. */
   default boolean isSynced() {
     return false;
@@ -95,7 +93,8 @@ public sealed interface StoreStep
    * Reads a record.
    *
    * @param valueLimitBytes if the record has more bytes of values, the answer contains only its version
-   * @param withLocks whether the answer reports transactions whose writes the record may lack; from format 2 on
+   * @param withLocks whether the read needs each write that was committed. Then a replica that may have lost a lock does
+   *   not count, and one whose migration of the key is open gives no record
    * @param elements the ids of the elements that the answer contains
    */
   record Fetch(Key key, int valueLimitBytes, boolean withLocks, List<Bytes> elements) implements OnKey {
@@ -119,13 +118,15 @@ public sealed interface StoreStep
       var told = small
           ? new StoreAnswer.Held(current)
           : new StoreAnswer.HeldVersion(current.version(), current.siblings().size());
-      // Locks are lost with the promises. Without them, the read could miss a transaction that has happened.
+      if (withLocks && context.awaitsMigration(key)) {
+        return new Applied(current, MigrationStep.UNFINISHED);
+      }
+      // Locks are lost with the promises. Without them, the read could miss a batch that was committed.
       if (withLocks && context.wholeness(key.slot()).lacksPromises()) {
         return new Applied(current, new StoreAnswer.CatchingUp(told, context.awaitsSalvage(key.slot())));
       }
-      var unsettled = withLocks ? context.unsettled(key) : Unsettled.NONE;
       return new Applied(current, StoreAnswer.CatchingUp.unless(key.slot(), context,
-          StoreAnswer.HeldUnsettled.of(told, unsettled)));
+          told));
     }
 
     @Override
@@ -262,7 +263,7 @@ public sealed interface StoreStep
         return refused(current, StoreAnswer.Cause.WRONG_TYPE, Errors.WRONG_TYPE);
       }
       long by = content.counter().number();
-      var refusal = Numbers.refusal(held, by);
+      var refusal = Increments.refusal(held, by);
       if (refusal.isPresent()) {
         return refused(current, StoreAnswer.Cause.WRONG_TYPE, refusal.get());
       }
@@ -524,7 +525,7 @@ public sealed interface StoreStep
   record Count(int database, List<SlotRange> ranges) implements StoreStep {}
 
   /**
-   * Lists keys in {@code ranges} that have only tombstones or acceptor state left, none of it later than {@code
+   * Lists keys in {@code ranges} that have only tombstones left, none of it later than {@code
    * beforeHlc}. It reads committed data, and a page may be short, as in a scan. Slots are in order; the order of keys
    * within a slot is up to the store. So only the same store can interpret {@code from}.
    */

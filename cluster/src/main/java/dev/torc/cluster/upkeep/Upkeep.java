@@ -124,6 +124,8 @@ public final class Upkeep {
       }
       case PeerMessage.Forwarded other -> {
       }
+      case PeerMessage.Retired other -> {
+      }
       case PeerMessage.OfTopology other -> {
       }
     }

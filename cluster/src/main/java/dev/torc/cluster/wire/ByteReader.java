@@ -61,6 +61,10 @@ public final class ByteReader {
     return position;
   }
 
+  void returnTo(int earlier) {
+    position = earlier;
+  }
+
   /** The next byte, without moving on. */
   public int peek() {
     int next = u8();

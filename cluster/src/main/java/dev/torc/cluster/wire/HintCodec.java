@@ -18,7 +18,6 @@ public final class HintCodec {
   private static final int FETCH = 2;
   private static final int COUNT = 3;
   private static final int REPORT_MISSED = 4;
-  /** From format 2 on. */
   private static final int FETCH_ELEMENTS = 5;
 
   private static final int OWNER_BYTES = 8;

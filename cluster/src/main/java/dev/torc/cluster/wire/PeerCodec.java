@@ -1,21 +1,16 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.change.OperationId;
-import dev.torc.cluster.change.Register;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.ElementWrite;
-import dev.torc.protocol.collection.ValueType;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.IntStream;
 
 /**
  * The binary form of the messages between nodes over TCP. Both nodes agree on a format when the connection begins
@@ -44,15 +39,13 @@ public final class PeerCodec {
   private static final int REFUSED = 2;
   private static final int UNCERTAIN = 3;
   private static final int FOUND = 4;
-  private static final int CHANGED = 5;
-  private static final int OFFERED = 6;
+  private static final int INCREMENT = 5;
+  /** The two results of an increment. */
+  private static final int NUMBER = 2;
+  private static final int NO_NUMBER = 4;
 
   private static final int WRITE = 1;
-  private static final int PROPOSE = 2;
-  private static final int STRONG_ALL = 3;
-  private static final int TRANSACTION = 4;
   private static final int WRITE_ELEMENTS = 5;
-  private static final int OFFER = 6;
   private static final int PLAIN_WRITE = 7;
 
   /** From format 3 on: a request, and two outcomes. */
@@ -128,6 +121,7 @@ public final class PeerCodec {
       case PeerMessage.Forwarded forwarded -> write(forwarded.outcome(), head(FORWARDED, message, out));
       case PeerMessage.OfTopology it ->
         TopologyCodec.write(it.message(), head(OF_TOPOLOGY, message, out).i64(it.from().value()));
+      case PeerMessage.Retired it -> throw new IllegalArgumentException("only a node of format 2 sends " + it);
     }
   }
 
@@ -147,10 +141,20 @@ public final class PeerCodec {
     long id = in.i64();
     long hlc = in.i64();
     return switch (kind) {
-      case PERFORM -> new PeerMessage.Perform(id, in.i64(), hlc, StepCodec.readStep(in));
+      case PERFORM -> {
+        long deadlineMillis = in.i64();
+        yield in.format() == Format.SECOND && RetiredForms.skipsStep(in)
+            ? new PeerMessage.Retired(id, hlc, false)
+            : new PeerMessage.Perform(id, deadlineMillis, hlc, StepCodec.readStep(in));
+      }
       case SPREAD -> readSpread(id, hlc, in);
       case PERFORMED -> new PeerMessage.Performed(id, hlc, StepCodec.readAnswer(in));
-      case FORWARD -> new PeerMessage.Forward(id, in.i64(), hlc, readRequest(in));
+      case FORWARD -> {
+        long deadlineMillis = in.i64();
+        yield in.format() == Format.SECOND && RetiredForms.skipsRequest(in)
+            ? new PeerMessage.Retired(id, hlc, true)
+            : new PeerMessage.Forward(id, deadlineMillis, hlc, readRequest(in));
+      }
       case FORWARDED -> new PeerMessage.Forwarded(id, hlc, readOutcome(in));
       case OF_TOPOLOGY -> new PeerMessage.OfTopology(id, hlc, new NodeId(in.i64()), TopologyCodec.readMessage(in));
       default -> throw new MalformedException("a message of kind " + kind);
@@ -183,35 +187,7 @@ public final class PeerCodec {
         out.varint(write.elements().size());
         write.elements().forEach(it -> RecordCodec.writeContent(it.content(), out.bytes(it.id())));
       }
-      case Request.Propose propose -> {
-        out.u8(PROPOSE).key(propose.key());
-        ChangeCodec.write(propose.change(), out);
-        out.i64(propose.id().process()).i64(propose.id().number()).i64(propose.lowestOpen())
-            .bool(propose.isAgain());
-        writeTerms(propose.terms(), out);
-      }
-      case Request.StrongAll all -> {
-        boolean isOld = all.isOfFirstFormat();
-        out.u8(isOld ? STRONG_ALL : TRANSACTION).varint(all.registers().size());
-        for (var register : all.registers()) {
-          out.key(register.key());
-          if (!isOld) {
-            out.u8(register.replicas());
-          }
-        }
-        ChangeCodec.write(all.transaction(), out);
-        writeTerms(all.terms(), out);
-        if (!isOld) {
-          out.bool(all.attempt().isPresent());
-          all.attempt().ifPresent(attempt -> {
-            LockCodec.write(attempt.id(), out);
-            out.i64(attempt.lowestOpen()).bool(attempt.isAgain());
-          });
-        }
-      }
       case Request.Execute it -> OrderedCodec.write(it, out.u8(EXECUTE));
-      case Request.Offer offer -> writeTerms(offer.terms(), out.u8(OFFER).key(offer.key()).u8(offer.type().ordinal())
-          .bool(offer.isReversed()).u8(offer.count()));
     }
   }
 
@@ -220,52 +196,9 @@ public final class PeerCodec {
     return switch (kind) {
       case WRITE, PLAIN_WRITE -> readWrite(kind == PLAIN_WRITE, in);
       case WRITE_ELEMENTS -> readWriteOfElements(in);
-      case PROPOSE -> new Request.Propose(in.key(), ChangeCodec.read(in),
-          new OperationId(in.i64(), in.i64()), in.i64(), in.bool(), readTerms(in));
-      case STRONG_ALL, TRANSACTION -> readStrongAll(kind == STRONG_ALL, in);
       case EXECUTE -> OrderedCodec.readRequest(in);
-      case OFFER -> readOffer(in);
       default -> throw new MalformedException("a request of kind " + kind);
     };
-  }
-
-  private static Request.Offer readOffer(ByteReader in) {
-    var key = in.key();
-    var type = in.oneOf(ValueType.values());
-    boolean isReversed = in.bool();
-    int count = in.u8();
-    var terms = readTerms(in);
-    try {
-      return new Request.Offer(key, type, isReversed, count, terms);
-    } catch (IllegalArgumentException unfit) {
-      throw new MalformedException(unfit.getMessage());
-    }
-  }
-
-  /** @param isOld whether the request has the form of format 1 */
-  private static Request.StrongAll readStrongAll(boolean isOld, ByteReader in) {
-    int count = in.count(1);
-    if (count == 0) {
-      throw new MalformedException("no keys");
-    }
-    var keys = new ArrayList<Key>(count);
-    var replicas = new int[count];
-    for (int i = 0; i < count; i++) {
-      keys.add(in.key());
-      replicas[i] = isOld ? 0 : LockCodec.readReplicas(in);
-    }
-    var transaction = ChangeCodec.readTransactionChange(in);
-    var terms = readTerms(in);
-    var attempt = !isOld && in.bool()
-        ? Optional.of(new Request.Attempt(LockCodec.readOperation(in), in.i64(), in.bool()))
-        : Optional.<Request.Attempt>empty();
-    try {
-      return new Request.StrongAll(IntStream.range(0, count)
-          .mapToObj(i -> new Register(keys.get(i), isOld ? terms.replicas() : replicas[i])).toList(),
-          transaction, terms, attempt);
-    } catch (IllegalArgumentException unfit) {
-      throw new MalformedException(unfit.getMessage());
-    }
   }
 
   private static void write(Request.Write write, ByteWriter out) {
@@ -331,19 +264,17 @@ public final class PeerCodec {
         RecordCodec.write(found.record(), out.u8(FOUND));
         out.u8(found.replicas()).i64(found.staleMillis());
       }
-      case Outcome.Changed changed -> {
-        ChangeCodec.write(changed.result(), out.u8(CHANGED));
-        RecordCodec.writeVersion(changed.version(), out);
-        out.u8(changed.replicas());
+      case Outcome.Incremented it -> {
+        RecordCodec.writeVersion(it.version(), out.u8(INCREMENT).u8(NUMBER).i64(it.number()));
+        out.u8(it.replicas());
       }
-      case Outcome.Offered offered -> {
-        RecordCodec.write(offered.record(), out.u8(OFFERED));
-        out.bool(offered.hasMore());
+      case Outcome.NotIncremented it -> {
+        RecordCodec.writeVersion(VersionVector.EMPTY, out.u8(INCREMENT).u8(NO_NUMBER).text(it.error()));
+        out.u8(0);
       }
       case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
       case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));
       case Outcome.Swapped other -> throw notForwarded(other);
-      case Outcome.Popped other -> throw notForwarded(other);
       case Outcome.Replaced other -> throw notForwarded(other);
       case Outcome.Listed other -> throw notForwarded(other);
       case Outcome.Counted other -> throw notForwarded(other);
@@ -369,11 +300,24 @@ public final class PeerCodec {
       case REFUSED -> new Outcome.Refused(in.oneOf(Outcome.Reason.values()), in.text());
       case UNCERTAIN -> new Outcome.Uncertain(in.text());
       case FOUND -> new Outcome.Found(RecordCodec.read(in), in.u8(), in.i64());
-      case CHANGED -> new Outcome.Changed(ChangeCodec.readResult(in), RecordCodec.readVersion(in), in.u8());
+      case INCREMENT -> readIncrement(in);
       case EXECUTED -> OrderedCodec.readExecuted(in);
       case REDIRECTED -> OrderedCodec.readRedirected(in);
-      case OFFERED -> new Outcome.Offered(RecordCodec.read(in), in.bool());
       default -> throw new MalformedException("an outcome of kind " + kind);
     };
+  }
+
+  private static Outcome readIncrement(ByteReader in) {
+    int kind = in.u8();
+    if (kind == NUMBER) {
+      return new Outcome.Incremented(in.i64(), RecordCodec.readVersion(in), in.u8());
+    }
+    if (kind != NO_NUMBER) {
+      throw new MalformedException("the result of an increment of kind " + kind);
+    }
+    var error = in.text();
+    RecordCodec.readVersion(in);
+    in.u8();
+    return new Outcome.NotIncremented(error);
   }
 }

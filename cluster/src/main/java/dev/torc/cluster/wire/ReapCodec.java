@@ -1,6 +1,5 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 
@@ -21,10 +20,7 @@ final class ReapCodec {
   static void write(ReapStep step, ByteWriter out) {
     switch (step) {
       case ReapStep.Inspect inspect -> out.u8(INSPECT).key(inspect.key()).i64(inspect.graceMillis());
-      case ReapStep.Reap reap -> {
-        RecordCodec.write(reap.record(), out.u8(REAP).key(reap.key()));
-        write(reap.accepted(), out);
-      }
+      case ReapStep.Reap reap -> RecordCodec.write(reap.record(), out.u8(REAP).key(reap.key()));
       case ReapStep.Review it -> out.u8(REVIEW).key(it.key()).i64(it.hlc()).i64(it.graceMillis());
       case ReapStep.Settle it -> RecordCodec.write(it.past(), out.u8(SETTLE).key(it.key()).i64(it.hlc()));
       case ReapStep.Release own -> throw new IllegalArgumentException("a release is for a node's own store");
@@ -36,7 +32,7 @@ final class ReapCodec {
     var key = in.key();
     return switch (kind) {
       case INSPECT -> new ReapStep.Inspect(key, in.i64());
-      case REAP -> new ReapStep.Reap(key, RecordCodec.read(in), readBallot(in));
+      case REAP -> new ReapStep.Reap(key, RecordCodec.read(in));
       case REVIEW -> new ReapStep.Review(key, in.i64(), in.i64());
       case SETTLE -> new ReapStep.Settle(key, in.i64(), RecordCodec.readPast(in));
       default -> throw new MalformedException("a reaping step of kind " + kind);
@@ -45,11 +41,7 @@ final class ReapCodec {
 
   static void write(ReapAnswer answer, ByteWriter out) {
     switch (answer) {
-      case ReapAnswer.Inspected inspected -> {
-        RecordCodec.write(inspected.record(), out.u8(INSPECTED).bool(inspected.isGone()));
-        write(inspected.accepted(), out);
-        out.bool(inspected.isQuiet());
-      }
+      case ReapAnswer.Inspected it -> RecordCodec.write(it.record(), out.u8(INSPECTED).bool(it.isGone()));
       case ReapAnswer.Reaped reaped -> out.u8(REAPED).bool(reaped.isReaped());
       case ReapAnswer.Reviewed it -> RecordCodec.write(it.past(), out.u8(REVIEWED).bool(it.isSettled()));
       case ReapAnswer.Settled it -> out.u8(SETTLED).bool(it.isDone());
@@ -59,19 +51,11 @@ final class ReapCodec {
   static ReapAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case INSPECTED -> new ReapAnswer.Inspected(in.bool(), RecordCodec.read(in), readBallot(in), in.bool());
+      case INSPECTED -> new ReapAnswer.Inspected(in.bool(), RecordCodec.read(in));
       case REAPED -> new ReapAnswer.Reaped(in.bool());
       case REVIEWED -> new ReapAnswer.Reviewed(in.bool(), RecordCodec.readPast(in));
       case SETTLED -> new ReapAnswer.Settled(in.bool());
       default -> throw new MalformedException("an answer to a reaping step of kind " + kind);
     };
-  }
-
-  private static void write(Ballot ballot, ByteWriter out) {
-    out.i64(ballot.counter()).i64(ballot.proposer());
-  }
-
-  private static Ballot readBallot(ByteReader in) {
-    return new Ballot(in.i64(), in.i64());
   }
 }

@@ -4,15 +4,11 @@ import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
-import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 
 /** The binary form of steps on whole slots and their answers. */
 final class SlotCodec {
   private static final int RECORDS = 1;
-  private static final int ACCEPTORS = 2;
-  private static final int RAISE = 3;
-  private static final int RAISE_AT_LEAST = 13;
   private static final int IS_READY = 14;
 
   private SlotCodec() {}
@@ -20,11 +16,6 @@ final class SlotCodec {
   static void write(SlotStep step, ByteWriter out) {
     switch (step) {
       case SlotStep.Records records -> writeListing(records, out.u8(RECORDS));
-      case SlotStep.Acceptors acceptors -> writeListing(acceptors, out.u8(ACCEPTORS));
-      case SlotStep.Raise raise ->
-        AcceptorCodec.write(raise.ballot(), out.u8(RAISE).u16(raise.slot()).i64(raise.ring()));
-      case SlotStep.RaiseAtLeast raise ->
-        AcceptorCodec.write(raise.ballot(), out.u8(RAISE_AT_LEAST).u16(raise.slot()).i64(raise.ring()));
       case SlotStep.IsReady ready -> out.u8(IS_READY).u16(ready.slot()).varint(ready.since());
       case SlotStep.Complete complete ->
         throw new IllegalArgumentException("a complete step is for a node's own store");
@@ -36,9 +27,6 @@ final class SlotCodec {
     int kind = in.u8();
     return switch (kind) {
       case RECORDS -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint());
-      case ACCEPTORS -> new SlotStep.Acceptors(readRange(in), StepCodec.readPoint(in), in.intVarint());
-      case RAISE -> new SlotStep.Raise(slot(in.u16()), in.i64(), AcceptorCodec.readBallot(in));
-      case RAISE_AT_LEAST -> new SlotStep.RaiseAtLeast(slot(in.u16()), in.i64(), AcceptorCodec.readBallot(in));
       case IS_READY -> new SlotStep.IsReady(slot(in.u16()), in.varint());
       default -> throw new MalformedException("a step on slots of kind " + kind);
     };
@@ -50,12 +38,6 @@ final class SlotCodec {
         StepCodec.writePoint(records.next(), out.u8(RECORDS)).varint(records.records().size());
         for (var kept : records.records()) {
           out.key(kept.key()).bytes(kept.record());
-        }
-      }
-      case SlotAnswer.Acceptors acceptors -> {
-        StepCodec.writePoint(acceptors.next(), out.u8(ACCEPTORS)).varint(acceptors.states().size());
-        for (var remembered : acceptors.states()) {
-          out.key(remembered.key()).bytes(Bytes.of(AcceptorCodec.encode(remembered.state())));
         }
       }
     }
@@ -73,18 +55,11 @@ final class SlotCodec {
         }
         return new SlotAnswer.Records(records, next);
       }
-      case ACCEPTORS -> {
-        var states = new ArrayList<SlotAnswer.Acceptor>(count);
-        for (int i = 0; i < count; i++) {
-          states.add(new SlotAnswer.Acceptor(in.key(), AcceptorCodec.decode(in.bytes().array())));
-        }
-        return new SlotAnswer.Acceptors(states, next);
-      }
       default -> throw new MalformedException("an answer about slots of kind " + kind);
     }
   }
 
-  private static void writeListing(SlotStep.Listing listing, ByteWriter out) {
+  private static void writeListing(SlotStep.Records listing, ByteWriter out) {
     out.u16(listing.range().from()).u16(listing.range().to());
     StepCodec.writePoint(listing.from(), out).varint(listing.maxBytes());
   }

@@ -1,16 +1,17 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationAnswer;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ScanPoint;
@@ -37,7 +38,6 @@ final class StepCodec {
   private static final int MERGE = 2;
   private static final int SCAN = 3;
   private static final int COUNT = 4;
-  private static final int ACCEPTOR = 5;
   private static final int CONFIRM = 6;
   private static final int HINT = 7;
   private static final int REAP = 8;
@@ -53,6 +53,8 @@ final class StepCodec {
   private static final int FETCH_PAGE = 27;
   private static final int FETCH_RANGE = 28;
   /** From format 3 on. */
+  private static final int MIGRATION = 50;
+  /** From format 3 on. */
   private static final int LOOK = 29;
 
   /** From format 3 on, as a step and as an answer. */
@@ -65,7 +67,6 @@ final class StepCodec {
   private static final int PAGE = 4;
   private static final int COUNTED = 5;
   private static final int FAILED = 6;
-  private static final int FROM_ACCEPTOR = 7;
   private static final int CONFIRMED = 8;
   private static final int OF_HINTS = 9;
   private static final int FROM_REAPING = 10;
@@ -73,10 +74,13 @@ final class StepCodec {
   private static final int CATCHING_UP = 21;
   private static final int OF_SLOT = 22;
   private static final int MOVED = 23;
+  /** Only a node of format 2 sends it. */
   private static final int HELD_UNSETTLED = 24;
   private static final int HELD_PAGE = 25;
   private static final int HELD_RANGE = 26;
   private static final int HELD_PAGE_SUM = 27;
+  /** From format 3 on. */
+  private static final int OF_MIGRATION = 50;
   /** From format 3 on. */
   private static final int SEEN = 28;
 
@@ -106,8 +110,8 @@ final class StepCodec {
         writePoint(scan.from(), out).varint(scan.limit());
       }
       case StoreStep.Count count -> writeRanges(count.ranges(), writeKind(COUNT, COUNT_IN, count.database(), out));
-      case AcceptorStep acceptor -> AcceptorCodec.write(acceptor, out.u8(ACCEPTOR));
       case ReapStep reap -> ReapCodec.write(reap, out.u8(REAP));
+      case MigrationStep migration -> MigrationCodec.write(migration, out.u8(MIGRATION));
       case StoreStep.Leftovers left -> {
         writeRanges(left.ranges(), out.u8(LEFTOVERS));
         writePoint(left.from(), out).i64(left.beforeHlc()).varint(left.limit());
@@ -129,8 +133,8 @@ final class StepCodec {
     int kind = in.u8();
     return switch (kind) {
       case FETCH -> new StoreStep.Fetch(in.key(), in.intVarint());
-      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(in.key(), in.intVarint(), true);
-      case FETCH_ELEMENTS -> new StoreStep.Fetch(in.key(), in.intVarint(), in.bool(), readIds(in));
+      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(in.key(), in.intVarint(), hasBatches(in));
+      case FETCH_ELEMENTS -> new StoreStep.Fetch(in.key(), in.intVarint(), in.bool() && hasBatches(in), readIds(in));
       case FETCH_PAGE -> new StoreStep.FetchPage(in.key(), readPage(in), in.intVarint());
       case FETCH_RANGE -> new StoreStep.FetchRange(in.key(), SurveyCodec.readRange(in));
       case LOOK -> new StoreStep.Look(in.key(), SurveyCodec.readSelected(in));
@@ -139,8 +143,8 @@ final class StepCodec {
       case SCAN_IN -> readScan(readDatabase(in), in);
       case COUNT -> new StoreStep.Count(0, readRanges(in));
       case COUNT_IN -> new StoreStep.Count(readDatabase(in), readRanges(in));
-      case ACCEPTOR -> AcceptorCodec.readStep(in);
       case REAP -> ReapCodec.readStep(in);
+      case MIGRATION -> MigrationCodec.readStep(in);
       case LEFTOVERS -> new StoreStep.Leftovers(readRanges(in), readPoint(in), in.i64(), in.intVarint());
       case TREE -> TreeCodec.readStep(in);
       case CONFIRM -> {
@@ -154,6 +158,11 @@ final class StepCodec {
       case AT_EPOCH -> readAtEpoch(in);
       default -> throw new MalformedException("a step of kind " + kind);
     };
+  }
+
+  /** The migration begins with format 3. So a read of an earlier format must not wait for it. */
+  private static boolean hasBatches(ByteReader in) {
+    return in.format() > Format.SECOND;
   }
 
   private static ByteWriter writeKind(int inFirst, int inOthers, int database, ByteWriter out) {
@@ -216,10 +225,6 @@ final class StepCodec {
         RecordCodec.write(held.record(), out.u8(HELD_RANGE));
         SurveyCodec.write(held.others(), out);
       }
-      case StoreAnswer.HeldUnsettled held -> {
-        LockCodec.write(held.unsettled(), out.u8(HELD_UNSETTLED));
-        write(held.content(), out);
-      }
       case StoreAnswer.Seen seen -> SurveyCodec.write(seen, out.u8(SEEN));
       case StoreAnswer.Merged merged -> {
         var before = merged.before();
@@ -237,8 +242,8 @@ final class StepCodec {
       }
       case StoreAnswer.Counted counted -> out.u8(COUNTED).i64(counted.keys());
       case StoreAnswer.Failed failed -> out.u8(FAILED).u8(failed.cause().ordinal()).text(failed.reason());
-      case AcceptorAnswer answered -> AcceptorCodec.write(answered, out.u8(FROM_ACCEPTOR));
       case ReapAnswer answered -> ReapCodec.write(answered, out.u8(FROM_REAPING));
+      case MigrationAnswer answered -> MigrationCodec.write(answered, out.u8(OF_MIGRATION));
       case TreeAnswer answered -> TreeCodec.write(answered, out.u8(FROM_TREE));
       case StoreAnswer.Confirmed confirmed -> out.u8(CONFIRMED).bool(confirmed.holds());
       case HintAnswer answered -> HintCodec.write(answered, out.u8(OF_HINTS));
@@ -274,9 +279,9 @@ final class StepCodec {
       case COUNTED -> new StoreAnswer.Counted(in.i64());
       case CONFIRMED -> new StoreAnswer.Confirmed(in.bool());
       case FAILED -> new StoreAnswer.Failed(in.oneOf(StoreAnswer.Cause.values()), in.text());
-      case FROM_ACCEPTOR -> AcceptorCodec.readAnswer(in);
       case OF_HINTS -> HintCodec.readAnswer(in);
       case FROM_REAPING -> ReapCodec.readAnswer(in);
+      case OF_MIGRATION -> MigrationCodec.readAnswer(in);
       case FROM_TREE -> TreeCodec.readAnswer(in);
       case CATCHING_UP -> catchingUp(in);
       case OF_SLOT -> SlotCodec.readAnswer(in);
@@ -299,12 +304,12 @@ final class StepCodec {
   }
 
   private static StoreAnswer unsettled(ByteReader in) {
-    var unsettled = LockCodec.readUnsettled(in);
+    RetiredForms.skipLocks(in);
     int kind = in.peek();
     if (kind != HELD && kind != HELD_VERSION && kind != HELD_PAGE && kind != HELD_PAGE_SUM && kind != HELD_RANGE) {
       throw new MalformedException("locks beside an answer of kind " + kind);
     }
-    return new StoreAnswer.HeldUnsettled(readAnswer(in), unsettled);
+    return readAnswer(in);
   }
 
   private static StoreAnswer readLocked(ByteReader in) {
@@ -357,7 +362,7 @@ final class StepCodec {
     }
   }
 
-  private static List<Key> readKeys(ByteReader in) {
+  static List<Key> readKeys(ByteReader in) {
     int count = in.count(1);
     var keys = new ArrayList<Key>(count);
     for (int i = 0; i < count; i++) {

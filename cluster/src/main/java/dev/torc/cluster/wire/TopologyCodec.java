@@ -78,7 +78,7 @@ public final class TopologyCodec {
   /** For the disk. The bytes begin with their {@link Format}. */
   public static byte[] encode(Votes votes) {
     var out = new ByteWriter(64).inFormat(STORED_FORMAT).u8(STORED_FORMAT).i64(votes.seat()).i64(votes.epoch());
-    AcceptorCodec.write(votes.promised(), out);
+    write(votes.promised(), out);
     return write(votes.accepted(), votes.value(), out).toArray();
   }
 
@@ -87,8 +87,8 @@ public final class TopologyCodec {
     return decoded(bytes, in -> {
       long seat = in.i64();
       long epoch = in.i64();
-      var promised = AcceptorCodec.readBallot(in);
-      return new Votes(seat, epoch, promised, AcceptorCodec.readBallot(in), readValue(in));
+      var promised = readBallot(in);
+      return new Votes(seat, epoch, promised, readBallot(in), readValue(in));
     });
   }
 
@@ -124,13 +124,13 @@ public final class TopologyCodec {
     return switch (message) {
       case TopologyMessage.Invite it -> out.u8(INVITE).i64(it.id());
       case TopologyMessage.Prepare it ->
-        AcceptorCodec.write(it.ballot(), out.u8(PREPARE).i64(it.id()).i64(it.epoch()));
+        write(it.ballot(), out.u8(PREPARE).i64(it.id()).i64(it.epoch()));
       case TopologyMessage.Propose it ->
-        write(it.value(), AcceptorCodec.write(it.ballot(), out.u8(PROPOSE).i64(it.id())));
+        write(it.value(), write(it.ballot(), out.u8(PROPOSE).i64(it.id())));
       case TopologyMessage.Seated it -> out.u8(SEATED).i64(it.id()).i64(it.seat());
       case TopologyMessage.Promised it -> write(it.accepted(), it.value(), out.u8(PROMISED).i64(it.id()));
       case TopologyMessage.Accepted it -> out.u8(ACCEPTED).i64(it.id());
-      case TopologyMessage.Refused it -> AcceptorCodec.write(it.floor(), out.u8(REFUSED).i64(it.id()));
+      case TopologyMessage.Refused it -> write(it.floor(), out.u8(REFUSED).i64(it.id()));
       case TopologyMessage.Behind it -> out.u8(BEHIND).i64(it.id());
       case TopologyMessage.Wanted it -> out.u8(WANTED).i64(it.epoch());
       case TopologyMessage.Chosen it -> write(it.topology(), out.u8(CHOSEN));
@@ -141,12 +141,12 @@ public final class TopologyCodec {
     int kind = in.u8();
     return checked(() -> switch (kind) {
       case INVITE -> new TopologyMessage.Invite(in.i64());
-      case PREPARE -> new TopologyMessage.Prepare(in.i64(), in.i64(), AcceptorCodec.readBallot(in));
-      case PROPOSE -> new TopologyMessage.Propose(in.i64(), AcceptorCodec.readBallot(in), read(in));
+      case PREPARE -> new TopologyMessage.Prepare(in.i64(), in.i64(), readBallot(in));
+      case PROPOSE -> new TopologyMessage.Propose(in.i64(), readBallot(in), read(in));
       case SEATED -> new TopologyMessage.Seated(in.i64(), in.i64());
-      case PROMISED -> new TopologyMessage.Promised(in.i64(), AcceptorCodec.readBallot(in), readValue(in));
+      case PROMISED -> new TopologyMessage.Promised(in.i64(), readBallot(in), readValue(in));
       case ACCEPTED -> new TopologyMessage.Accepted(in.i64());
-      case REFUSED -> new TopologyMessage.Refused(in.i64(), AcceptorCodec.readBallot(in));
+      case REFUSED -> new TopologyMessage.Refused(in.i64(), readBallot(in));
       case BEHIND -> new TopologyMessage.Behind(in.i64());
       case WANTED -> new TopologyMessage.Wanted(in.i64());
       case CHOSEN -> new TopologyMessage.Chosen(read(in));
@@ -155,7 +155,7 @@ public final class TopologyCodec {
   }
 
   private static ByteWriter write(Ballot accepted, Optional<Topology> value, ByteWriter out) {
-    AcceptorCodec.write(accepted, out).bool(value.isPresent());
+    write(accepted, out).bool(value.isPresent());
     value.ifPresent(topology -> write(topology, out));
     return out;
   }
@@ -333,5 +333,13 @@ public final class TopologyCodec {
       nodes.add(ids.get(place));
     }
     return new Holders(nodes, replicas);
+  }
+
+  private static ByteWriter write(Ballot ballot, ByteWriter out) {
+    return out.i64(ballot.counter()).i64(ballot.proposer());
+  }
+
+  private static Ballot readBallot(ByteReader in) {
+    return new Ballot(in.i64(), in.i64());
   }
 }

@@ -105,6 +105,7 @@ final class TwoReplicas {
         case Effect.Store store ->
           perform(upkeep.onStored(new long[] {store.ticket()}, List.of(here.apply(store.step())), now()));
         case Effect.Send send -> arrive(send.message());
+        case Effect.Execute round -> throw new AssertionError(round);
         case Effect.Announce announce -> announced++;
         default -> throw new AssertionError(effect);
       }

@@ -83,11 +83,11 @@ class BatchTranscriptTest extends Transcript {
   @Test
   void aPeerAnswersOneMessageWithOne() {
     var asked = new Together(IntStream.range(0, KEYS).<PeerMessage.Single>mapToObj(
-        i -> new PeerMessage.Perform(i, now.wallMillis(), 0, new StoreStep.Fetch(ALL.get(i), 16))).toList());
+        i -> new PeerMessage.Perform(i + 1, now.wallMillis(), 0, new StoreStep.Fetch(ALL.get(i), 16))).toList());
     var effects = coordinator.onPeerMessage(ORIGIN, asked, now);
     assertThat(effects).hasSize(KEYS);
     says(storeAnswers(effects, HELD), new Effect.Answer(ORIGIN, new Together(LongStream
-        .range(0, KEYS).<PeerMessage.Single>mapToObj(id -> new PeerMessage.Performed(id, 0, held(HELD))).toList())));
+        .rangeClosed(1, KEYS).<PeerMessage.Single>mapToObj(id -> new PeerMessage.Performed(id, 0, held(HELD))).toList())));
     nothingIsOpen();
   }
 

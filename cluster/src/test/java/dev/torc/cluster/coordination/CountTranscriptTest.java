@@ -1,6 +1,5 @@
 package dev.torc.cluster.coordination;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -51,7 +50,7 @@ class CountTranscriptTest extends Transcript {
     answers(4, held(text));
     says(stores(5, merged()), store(6, putAdd()));
     says(stores(6, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)),
-        reply(new Outcome.Changed(new ChangeResult.Refused(Errors.NOT_AN_INTEGER), VersionVector.EMPTY, 0)));
+        reply(new Outcome.NotIncremented(Errors.NOT_AN_INTEGER)));
     nothingIsOpen();
   }
 
@@ -69,6 +68,6 @@ class CountTranscriptTest extends Transcript {
   }
 
   private static Outcome number(long number) {
-    return new Outcome.Changed(new ChangeResult.Number(number), MINE.version(), 2);
+    return new Outcome.Incremented(number, MINE.version(), 2);
   }
 }

@@ -1,18 +1,15 @@
 package dev.torc.cluster.coordination;
 
-import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
-import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
-import dev.torc.protocol.command.Condition;
 import dev.torc.protocol.command.Level;
 import org.junit.jupiter.api.Test;
 
 /** If a replica's disk takes no writes, the client gets that as the reason. */
-class FullDiskTranscriptTest extends StrongTranscript {
+class FullDiskTranscriptTest extends Transcript {
   private static final StoreAnswer FULL = failed(Cause.DISK, "full");
   private static final NodeId LAST = THREE.preferenceList(KEY.slot()).nodes().stream()
       .filter(node -> !node.equals(SELF)).reduce((first, second) -> second).orElseThrow();
@@ -27,25 +24,6 @@ class FullDiskTranscriptTest extends StrongTranscript {
   }
 
   @Test
-  void aStrongOperationGoesToTheNextReplicaIfThisNodesDiskTakesNoPromise() {
-    ask(set("v"));
-    stores(2, held(NOTHING));
-    says(stores(3, FULL), handedOn(B, 6));
-    says(forwarded(6, REFUSED), handedOn(C, 7));
-    says(forwarded(7, REFUSED), reply(REFUSED));
-    nothingIsOpen();
-  }
-
-  @Test
-  void aStrongOperationIsRefusedForTheDisksOfTheOtherReplicas() {
-    ask(set("v"));
-    stores(2, held(NOTHING));
-    stores(3, promised());
-    says(answers(4, FULL));
-    says(answers(5, FULL), handedOn(B, 6));
-  }
-
-  @Test
   void aWriteThatOneDiskTookNamesTheDisksThatDidNot() {
     ask(write("v", Level.QUORUM));
     var mine = record("v", 9, 1);
@@ -54,10 +32,5 @@ class FullDiskTranscriptTest extends StrongTranscript {
     says(answers(3, FULL), store(5, keep(LAST, mine)),
         reply(new Outcome.Uncertain(
             "1 of 2 acknowledged, the write may be applied; the disk of a replica takes no writes: full")));
-  }
-
-  private Effect handedOn(NodeId to, long id) {
-    var proposal = propose(put("v", Condition.ALWAYS), id(0), 0);
-    return new Effect.Send(to, new PeerMessage.Forward(FIRST + id, now.wallMillis() + TIMEOUT, hlc(0), proposal));
   }
 }

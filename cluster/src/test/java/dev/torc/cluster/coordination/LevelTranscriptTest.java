@@ -87,12 +87,12 @@ class LevelTranscriptTest extends Transcript {
     var ring = split(5, SELF, B, C);
     coordinator = coordinator(ring, 100, B, C, D, E);
     ask(write("v", Level.LOCAL_QUORUM));
-    var others = ring.preferenceList(KEY.slot()).nodes().stream().filter(node -> !node.equals(SELF)).toList();
-    says(stores(1, stored(MINE)), send(others.get(0), 2, HLC, merge(MINE)), send(others.get(1), 3, HLC, merge(MINE)),
-        send(others.get(2), 4, HLC, merge(MINE)), send(others.get(3), 5, HLC, merge(MINE)));
-    says(answers(2 + others.indexOf(D), merged()));
-    says(answers(2 + others.indexOf(E), merged()));
-    says(answers(2 + others.indexOf(C), merged()), reply(written(MINE, 2)));
+    var far = new PeerMessage.Spread(new PeerMessage.Perform(FIRST + 4, now.wallMillis() + TIMEOUT, HLC, merge(MINE)),
+        List.of(new PeerMessage.Spread.Further(E, FIRST + 5)));
+    says(stores(1, stored(MINE)), send(B, 2, HLC, merge(MINE)), send(C, 3, HLC, merge(MINE)), new Effect.Send(D, far));
+    says(answers(4, merged()));
+    says(answers(5, merged()));
+    says(answers(3, merged()), reply(written(MINE, 2)));
   }
 
   @Test

@@ -151,9 +151,7 @@ final class ThreeNodes {
         case Effect.Store store -> events.add(() -> store(node, store));
         case Effect.Reply reply -> outcomes.put(reply.request(), reply.outcome());
         case Effect.Begin begin -> throw new IllegalStateException("no coordinator begins " + begin);
-        case Effect.Run run -> throw new IllegalStateException("no program: " + run);
-        case Effect.RunOnKeys run -> throw new IllegalStateException("no program: " + run);
-        case Effect.Execute run -> throw new IllegalStateException("no program: " + run);
+        case Effect.Execute round -> throw new IllegalStateException("no ordered request: " + round);
         case Effect.Announce announce -> {
         }
       }

@@ -104,9 +104,7 @@ class BundlesTest {
       case Effect.Reply reply -> false;
       case Effect.Announce announce -> false;
       case Effect.Begin begin -> false;
-      case Effect.Run run -> false;
-      case Effect.RunOnKeys run -> false;
-      case Effect.Execute run -> false;
+      case Effect.Execute round -> false;
     }).toList();
   }
 

@@ -167,13 +167,11 @@ final class HandoffNode {
         case Effect.Store store ->
           perform(upkeep.onStored(new long[] {store.ticket()}, List.of(at(store.step())), now()));
         case Effect.Send send -> note(send.to(), send.message());
+        case Effect.Execute round -> throw new AssertionError(round);
         case Effect.Announce announce -> announced.add(announce.event());
         case Effect.Answer answer -> throw new AssertionError(answer);
         case Effect.Reply reply -> throw new AssertionError(reply);
         case Effect.Begin begin -> throw new AssertionError(begin);
-        case Effect.Run run -> throw new AssertionError(run);
-        case Effect.RunOnKeys run -> throw new AssertionError(run);
-        case Effect.Execute run -> throw new AssertionError(run);
       }
     }
   }
@@ -187,6 +185,7 @@ final class HandoffNode {
       case PeerMessage.Forward other -> throw new AssertionError(other);
       case PeerMessage.Forwarded other -> throw new AssertionError(other);
       case PeerMessage.OfTopology other -> throw new AssertionError(other);
+      case PeerMessage.Retired other -> throw new AssertionError(other);
       case PeerMessage.Notice other -> throw new AssertionError(other);
     }
   }

@@ -2,7 +2,6 @@ package dev.torc.cluster.reaping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.ScanPoint;
@@ -21,35 +20,27 @@ class FirstLooksTest {
   @Test
   void whatWasNotedIsKnownAndNothingElse() {
     for (int i = 0; i < MANY; i++) {
-      looks.note(key(i), found(i, Ballot.NONE));
+      looks.note(key(i), found(i));
     }
     assertThat(looks.size()).isEqualTo(MANY);
     for (int i = 0; i < MANY; i++) {
-      assertThat(looks.contains(key(i), found(i, Ballot.NONE))).isTrue();
-      assertThat(looks.contains(key(i), found(MANY + i, Ballot.NONE))).isFalse();
-      assertThat(looks.contains(key(MANY + i), found(i, Ballot.NONE))).isFalse();
+      assertThat(looks.contains(key(i), found(i))).isTrue();
+      assertThat(looks.contains(key(i), found(MANY + i))).isFalse();
+      assertThat(looks.contains(key(MANY + i), found(i))).isFalse();
     }
-  }
-
-  @Test
-  void whatWasAcceptedSinceIsSomethingElse() {
-    looks.note(key(1), found(1, new Ballot(7, 7)));
-    assertThat(looks.contains(key(1), found(1, new Ballot(7, 7)))).isTrue();
-    assertThat(looks.contains(key(1), found(1, new Ballot(8, 7)))).isFalse();
-    assertThat(looks.contains(key(1), found(1, new Ballot(7, 8)))).isFalse();
   }
 
   @Test
   void keysWithoutARecordAreDistinguished() {
-    looks.note(key(1), new Inspected(true, StoredRecord.EMPTY, new Ballot(7, 7), true));
-    assertThat(looks.contains(key(1), new Inspected(true, StoredRecord.EMPTY, new Ballot(7, 7), true))).isTrue();
-    assertThat(looks.contains(key(2), new Inspected(true, StoredRecord.EMPTY, new Ballot(7, 7), true))).isFalse();
+    looks.note(key(1), new Inspected(true, StoredRecord.EMPTY));
+    assertThat(looks.contains(key(1), new Inspected(true, StoredRecord.EMPTY))).isTrue();
+    assertThat(looks.contains(key(2), new Inspected(true, StoredRecord.EMPTY))).isFalse();
   }
 
   @Test
   void whatIsNotedTwiceTakesNoMoreRoom() {
-    looks.note(key(1), found(1, Ballot.NONE));
-    looks.note(key(1), found(1, Ballot.NONE));
+    looks.note(key(1), found(1));
+    looks.note(key(1), found(1));
     assertThat(looks.size()).isOne();
   }
 
@@ -57,8 +48,8 @@ class FirstLooksTest {
     return Key.of(Bytes.of("k" + i));
   }
 
-  private static Inspected found(int write, Ballot accepted) {
+  private static Inspected found(int write) {
     var tombstone = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(7, 1 + write), Content.TOMBSTONE);
-    return new Inspected(true, tombstone, accepted, true);
+    return new Inspected(true, tombstone);
   }
 }

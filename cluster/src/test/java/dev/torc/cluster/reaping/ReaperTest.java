@@ -2,25 +2,16 @@ package dev.torc.cluster.reaping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.Change;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
-import dev.torc.cluster.paxos.Epoch;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
 import org.junit.jupiter.api.Test;
 
 class ReaperTest {
@@ -127,59 +118,11 @@ class ReaperTest {
   }
 
   @Test
-  void whatStrongOperationsLeftIsAcceptedOnceMoreFirst() {
+  void nothingIsReapedWhileAMemberHasTheFormerFormat() {
     onAll(delete(0, KEY));
-    accept(0, new Ballot(7, 7), new Ballot(8, 7));
+    net.upkeeps.forEach(upkeep -> upkeep.onFormat(Format.SECOND));
     net.pass(HOUR + ROUND);
-    assertThat(leftAt()).isEqualTo(3);
-    assertThat(net.acceptedAgain)
-        .containsExactly(new Request.Strong(KEY, new Change.AcceptAgain(), new Terms(Level.STRONG, 0, 0)));
-  }
-
-  @Test
-  void aValueAcceptedInOneRoundIsRemovedAfterTheFloorIsRaised() {
-    onAll(delete(0, KEY));
-    for (int node = 0; node < 3; node++) {
-      accept(node, new Ballot(7, 7), Ballot.NONE);
-    }
-    net.pass(HOUR + ROUND);
-    assertThat(leftAt()).isZero();
-    assertThat(net.performed.stream().map(Object::getClass).map(Class::getSimpleName).filter(
-        name -> name.equals("RaiseAtLeast") || name.equals("Reap"))).containsExactly("RaiseAtLeast", "RaiseAtLeast",
-            "RaiseAtLeast", "Reap", "Reap", "Reap");
-    for (int node = 0; node < 3; node++) {
-      assertThat(net.at(node, new AcceptorStep.Prepare(KEY, new Epoch(0, 0), new Ballot(7, 7))))
-          .isEqualTo(new AcceptorAnswer.Nacked(new Ballot(7, 7)));
-    }
-  }
-
-  @Test
-  void whatOnlyTwoAcceptedIsAcceptedOnceMoreFirst() {
-    onAll(delete(0, KEY));
-    accept(0, new Ballot(7, 7), Ballot.NONE);
-    accept(1, new Ballot(7, 7), Ballot.NONE);
-    net.pass(HOUR + ROUND);
-    assertThat(leftAt()).isEqualTo(3);
-    assertThat(net.acceptedAgain).hasSize(1);
-  }
-
-  @Test
-  void anAcceptedValueThatTheRecordDoesNotCoverStays() {
-    var tombstone = delete(0, KEY);
-    onAll(tombstone);
-    var later = tombstone.merge(new StoredRecord(tombstone.version().with(new Dot(99, 99)),
-        tombstone.siblings()));
-    for (int node = 0; node < 3; node++) {
-      net.at(node, new AcceptorStep.Accept(KEY, new Epoch(0, 0), new Ballot(7, 7), later, Envelope.EMPTY, Ballot.NONE,
-          false));
-    }
-    net.pass(HOUR + ROUND);
-    assertThat(leftAt()).isEqualTo(3);
-  }
-
-  private void accept(int node, Ballot ballot, Ballot next) {
-    var held = net.stores.get(node).records().get(KEY);
-    net.at(node, new AcceptorStep.Accept(KEY, new Epoch(0, 0), ballot, held, Envelope.EMPTY, next, false));
+    assertThat(net.performed).isEmpty();
   }
 
   private StoredRecord delete(int node, Key key) {

@@ -2,7 +2,6 @@ package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -34,8 +33,6 @@ final class ReapingNet {
   final List<Upkeep> upkeeps = new ArrayList<>();
   /** When each node's oldest hint began; {@code MAX_VALUE} without hints. */
   final long[] oldestHint = {Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE};
-  final List<Request.Strong> acceptedAgain = new ArrayList<>();
-  final List<String> raised = new ArrayList<>();
   final TreeSet<Integer> silent = new TreeSet<>();
   final List<StoreStep> performed = new ArrayList<>();
   /** Called with each step before it is performed. */
@@ -98,10 +95,8 @@ final class ReapingNet {
         case Effect.Send send -> send(node, send.to(), send.message());
         case Effect.Answer answer -> throw new AssertionError(answer);
         case Effect.Reply reply -> throw new AssertionError(reply);
-        case Effect.Begin begin -> acceptedAgain.add((Request.Strong) begin.request());
-        case Effect.Run run -> throw new AssertionError(run);
-        case Effect.RunOnKeys run -> throw new AssertionError(run);
-        case Effect.Execute run -> throw new AssertionError(run);
+        case Effect.Begin begin -> throw new AssertionError(begin);
+        case Effect.Execute round -> throw new AssertionError(round);
         case Effect.Announce announce -> {
         }
       }

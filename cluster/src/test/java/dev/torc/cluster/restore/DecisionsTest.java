@@ -2,106 +2,94 @@ package dev.torc.cluster.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.Age;
-import dev.torc.cluster.change.Commit;
-import dev.torc.cluster.change.KeyLock;
-import dev.torc.cluster.change.Locks;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionId;
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.migration.FormerState;
+import dev.torc.cluster.migration.FormerStateBytes;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class DecisionsTest {
-  private static final Register PRIMARY = new Register(Key.of(Bytes.of("a")), 3);
+  private static final Key PRIMARY = Key.of(Bytes.of("a"));
   private static final Key OTHER = Key.of(Bytes.of("b"));
-  private static final TransactionId TRANSACTION = new TransactionId(7, 1);
-  private static final Dot LOCK = new Dot(7, 100);
-  private static final StoredRecord OLD = write(StoredRecord.EMPTY, "old", new Dot(1, 10));
+  private static final Dot LOCK = FormerStateBytes.LOCK;
+  private static final StoredRecord OLD = write(StoredRecord.EMPTY, "old", new Dot(2, 10));
 
-  private final Decisions decisions = new Decisions(99);
+  private final Decisions decisions = new Decisions();
 
   @Test
   void theLatestRoundIsMergedWithAllRecords() {
     var copies = new KeyCopies();
     copies.add(OLD);
-    copies.add(accepted(2, write(OLD, "second", new Dot(5, 20)), Locks.NONE));
-    copies.add(accepted(1, write(OLD, "first", new Dot(5, 15)), Locks.NONE));
+    copies.add(FormerStateBytes.accepted(2, write(OLD, "second", new Dot(5, 20))));
+    copies.add(FormerStateBytes.accepted(1, write(OLD, "first", new Dot(5, 15))));
     copies.add(write(StoredRecord.EMPTY, "beside", new Dot(3, 12)));
-    assertThat(values(copies.record())).containsExactlyInAnyOrder("second", "beside");
+    assertThat(values(decisions.settle(OTHER, copies))).containsExactlyInAnyOrder("second", "beside");
   }
 
   @Test
   void aDecidedTransactionIsCompletedAtAllOfItsKeys() {
-    decisions.learn(committed());
-    assertThat(values(decisions.settle(OTHER, locked(OLD)))).containsExactly("new");
+    decisions.learn(committed(Format.SECOND));
+    assertThat(values(decisions.settle(OTHER, locked(OLD, Format.SECOND)))).containsExactly("new");
   }
 
   @Test
   void anUndecidedTransactionChangesNothing() {
-    decisions.learn(Locks.NONE);
-    assertThat(decisions.settle(OTHER, locked(OLD))).isEqualTo(OLD);
+    decisions.learn(locked(OLD, Format.SECOND));
+    assertThat(decisions.settle(OTHER, locked(OLD, Format.SECOND))).isEqualTo(OLD);
   }
 
   @Test
   void aKeyThatIsUnlockedAlreadyKeepsWhatWasWrittenSince() {
-    decisions.learn(committed());
+    decisions.learn(committed(Format.SECOND));
     var copies = new KeyCopies();
-    var later = write(write(OLD, "new", LOCK), "later", new Dot(1, 200));
+    var later = write(write(OLD, "new", LOCK), "later", new Dot(2, 200));
     copies.add(later);
-    copies.add(accepted(3, later, Locks.NONE));
+    copies.add(FormerStateBytes.accepted(3, later));
     assertThat(decisions.settle(OTHER, copies)).isEqualTo(later);
   }
 
   @Test
   void anOrdinaryWriteThatTheTransactionHasNotSeenStaysBesideItsWrite() {
-    decisions.learn(committed());
-    var since = write(OLD, "since", new Dot(1, 150));
-    assertThat(values(decisions.settle(OTHER, locked(since)))).containsExactlyInAnyOrder("new", "since");
+    decisions.learn(committed(Format.SECOND));
+    var since = write(OLD, "since", new Dot(2, 150));
+    assertThat(values(decisions.settle(OTHER, locked(since, Format.SECOND)))).containsExactlyInAnyOrder("new", "since");
   }
 
   @Test
   void aWriteOfTheFirstFormatSupersedesWhatItFinds() {
-    decisions.learn(new Locks(Optional.empty(), List.of(new Commit(TRANSACTION,
-        List.of(
-            new Commit.Write(new Register(OTHER, 3), Optional.of(Content.of(Bytes.of("new"))), Optional.empty(),
-                List.of()))))));
-    var copies = new KeyCopies();
-    copies.add(OLD);
-    copies.add(accepted(1, OLD, Locks.NONE.with(new KeyLock(TRANSACTION, PRIMARY, 1))));
-    var settled = decisions.settle(OTHER, copies);
+    decisions.learn(committed(Format.FIRST));
+    var settled = decisions.settle(OTHER, locked(OLD, Format.FIRST));
     assertThat(values(settled)).containsExactly("new");
     assertThat(settled.version().covers(OLD.version())).isTrue();
   }
 
-  /** What the transaction has left at its primary key. */
-  private static Locks committed() {
-    return new Locks(Optional.empty(), List.of(new Commit(TRANSACTION,
-        List.of(
-            new Commit.Write(new Register(OTHER, 3), Optional.of(Content.of(Bytes.of("new"))), Optional.of(LOCK),
-                List.of())))));
+  @Test
+  void aStateThatTheMigrationHasFinishedCountsBeforeALaterRound() {
+    var copies = new KeyCopies();
+    copies.add(OLD);
+    copies.add(FormerStateBytes.accepted(1, OLD).in(FormerState.Stage.FINISHED));
+    copies.add(FormerStateBytes.accepted(2, write(OLD, "never chosen", new Dot(5, 20))));
+    assertThat(decisions.settle(OTHER, copies)).isEqualTo(OLD);
   }
 
-  /** The other key, which the transaction locked when it held the old value. */
-  private static KeyCopies locked(StoredRecord record) {
+  /** What the transaction has left at its primary key. */
+  private static KeyCopies committed(int format) {
     var copies = new KeyCopies();
-    copies.add(record);
-    var lock = new KeyLock(TRANSACTION, PRIMARY, 1, Optional.of(new KeyLock.Stamp(LOCK, OLD.version(), Age.OLDEST)));
-    copies.add(accepted(1, OLD, Locks.NONE.with(lock)));
+    copies.add(FormerStateBytes.committed(2, OLD, OTHER, "new", format));
     return copies;
   }
 
-  private static AcceptorState accepted(long counter, StoredRecord value, Locks locks) {
-    var ballot = new Ballot(counter, 1);
-    return new AcceptorState(ballot, ballot, value, Envelope.EMPTY.with(locks), 1);
+  /** The other key, which the transaction locked when it held the old value. */
+  private static KeyCopies locked(StoredRecord record, int format) {
+    var copies = new KeyCopies();
+    copies.add(record);
+    copies.add(FormerStateBytes.locked(1, OLD, PRIMARY, format));
+    return copies;
   }
 
   private static StoredRecord write(StoredRecord over, String value, Dot dot) {

@@ -2,11 +2,9 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.AcceptorAnswer.Queried;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Page;
@@ -85,7 +83,7 @@ public abstract class DatabaseContract extends ReapContract {
     }
     assertThat(leftovers(store)).containsExactlyInAnyOrder(key(0, "a"), key(1, "a"), key(15, "a"));
     var gone = ((Held) one(store, fetch(key(1, "a")))).record();
-    assertThat(one(store, new ReapStep.Reap(key(1, "a"), gone, Ballot.NONE))).isEqualTo(new ReapAnswer.Reaped(true));
+    assertThat(one(store, new ReapStep.Reap(key(1, "a"), gone))).isEqualTo(new ReapAnswer.Reaped(true));
     assertThat(((Held) one(store, fetch(key(0, "a")))).record().isEmpty()).isFalse();
     assertThat(leftovers(store)).containsExactlyInAnyOrder(key(0, "a"), key(15, "a"));
   }
@@ -95,31 +93,14 @@ public abstract class DatabaseContract extends ReapContract {
   }
 
   @Test
-  void anAcceptorAndAHintBelongToOneDatabase() {
+  void aHintBelongsToOneDatabase() {
     var store = store();
-    one(store, new AcceptorStep.Accept(key(1, "a"), EPOCH, B1, chosen("1", B1), results(B1), B1, false));
-    assertThat(one(store, new AcceptorStep.Query(key(1, "a"), EPOCH)))
-        .isEqualTo(new Queried(B1, chosen("1", B1), StoredRecord.EMPTY));
-    assertThat(one(store, query("a"))).isEqualTo(new Queried(Ballot.NONE, StoredRecord.EMPTY, StoredRecord.EMPTY));
     var owner = new NodeId(9);
-    one(store, new HintStep.Keep(owner, key(1, "a"), chosen("1", B1)));
+    one(store, new HintStep.Keep(owner, key(1, "a"), foreign("1", 1)));
     assertThat(one(store, new HintStep.FetchKept(key("a"), List.of(owner), 100)))
         .isEqualTo(new Held(StoredRecord.EMPTY));
     assertThat(one(store, new HintStep.FetchKept(key(1, "a"), List.of(owner), 100)))
-        .isEqualTo(new Held(chosen("1", B1)));
-  }
-
-  @Test
-  void aNewOwnerForgetsWhatItPromisedInAnyDatabase() {
-    var store = store();
-    for (int database : DATABASES) {
-      one(store, new AcceptorStep.Prepare(key(database, "a"), EPOCH, B2));
-    }
-    int slot = key("a").slot();
-    one(store, new SlotStep.Gain(slot, true, 2));
-    var listed = (SlotAnswer.Acceptors) one(store,
-        new SlotStep.Acceptors(new SlotRange(slot, slot), ScanPoint.START, 1 << 20)).content();
-    assertThat(listed.states()).isEmpty();
+        .isEqualTo(new Held(foreign("1", 1)));
   }
 
   private ReplicaStore filled() {

@@ -2,7 +2,6 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
@@ -226,13 +225,13 @@ public abstract class ElementContract extends DatabaseContract {
     one(store, wipe("h"));
     one(store, new StoreStep.Merge(key("h"), written));
     var gone = held(store, "h");
-    assertThat(one(store, new ReapStep.Reap(key("h"), gone, Ballot.NONE))).isEqualTo(new ReapAnswer.Reaped(false));
+    assertThat(one(store, new ReapStep.Reap(key("h"), gone))).isEqualTo(new ReapAnswer.Reaped(false));
     var element = key("h").element(id("a"));
     var record = ((Held) one(store, new StoreStep.Fetch(element, StoreStep.Fetch.NO_LIMIT))).record();
     one(store, new StoreStep.Merge(element, record.collapse(gone.deleted(0))));
     var collapsed = ((Held) one(store, new StoreStep.Fetch(element, StoreStep.Fetch.NO_LIMIT))).record();
-    assertThat(one(store, new ReapStep.Reap(element, collapsed, Ballot.NONE))).isEqualTo(new ReapAnswer.Reaped(true));
-    assertThat(one(store, new ReapStep.Reap(key("h"), gone, Ballot.NONE))).isEqualTo(new ReapAnswer.Reaped(true));
+    assertThat(one(store, new ReapStep.Reap(element, collapsed))).isEqualTo(new ReapAnswer.Reaped(true));
+    assertThat(one(store, new ReapStep.Reap(key("h"), gone))).isEqualTo(new ReapAnswer.Reaped(true));
   }
 
   /** Another replica, which has other actors. */

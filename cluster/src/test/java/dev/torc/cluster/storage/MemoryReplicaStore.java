@@ -1,8 +1,6 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -34,8 +32,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   private final TreeMap<Key, StoredRecord> records = new TreeMap<>();
   private final TreeMap<Integer, Long> actors = new TreeMap<>();
-  private final TreeMap<Key, AcceptorState> acceptors = new TreeMap<>();
-  private final TreeMap<Key, Unsettled> unsettled = new TreeMap<>();
   private final MemoryHints hints = new MemoryHints();
   private final MemoryTrees trees = new MemoryTrees();
   private final MemorySlots slots = new MemorySlots();
@@ -83,22 +79,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     return actors;
   }
 
-  /** The acceptor states, for the same purpose. */
-  public TreeMap<Key, AcceptorState> acceptors() {
-    return acceptors;
-  }
-
-  /** The keys that transactions have locked, for the same purpose. */
-  public TreeMap<Key, Unsettled> unsettled() {
-    return unsettled;
-  }
-
-  /** The key's record or acceptor state went back to an earlier state, and its locks do, too. */
-  public void onBroughtBack(Key key, Unsettled earlier) {
-    settle(key, earlier.after(acceptors.getOrDefault(key, AcceptorState.EMPTY),
-        records.getOrDefault(key, StoredRecord.EMPTY)));
-  }
-
   /** The hints, for the same purpose. */
   public MemoryHints hints() {
     return hints;
@@ -138,8 +118,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     long before = era;
     records.clear();
     actors.clear();
-    acceptors.clear();
-    unsettled.clear();
     slots.clear();
     continueFrom(disk);
     era = Math.max(before, era);
@@ -150,8 +128,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     records.putAll(former.records);
     trees.rebuild(records);
     actors.putAll(former.actors);
-    acceptors.putAll(former.acceptors);
-    unsettled.putAll(former.unsettled);
     hints.continueFrom(former.hints);
     slots.continueFrom(former.slots);
     era = former.era;
@@ -186,11 +162,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   public boolean isCatchingUp() { return slots.isCatchingUp(); }
 
   @Override
-  public Ballot floor(int slot) {
-    return slots.floor(slot);
-  }
-
-  @Override
   public List<StoreAnswer> perform(List<StoreStep> steps, Moment at) {
     now = at;
     var answers = new ArrayList<StoreAnswer>(steps.size());
@@ -199,14 +170,14 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
           ? new StoreAnswer.Moved(ring.epoch())
           : switch (EpochStep.within(asked)) {
             case StoreStep.OnKey onKey -> apply(onKey);
-            case StoreStep.FetchPage page -> StoreAnswer.HeldUnsettled.of(fetched(page), unsettled(page.key()));
-            case StoreStep.FetchRange range -> StoreAnswer.HeldUnsettled.of(fetched(range), unsettled(range.key()));
+            case StoreStep.FetchPage page -> fetched(page);
+            case StoreStep.FetchRange range -> fetched(range);
             case StoreStep.Look look -> StoreAnswer.CatchingUp.unless(look.key().slot(), this, seen(look));
-            case AcceptorStep acceptor -> judge(acceptor);
             case HintStep.ReportMissed report -> trees.onMissed();
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
             case HintStep hint -> hints.perform(hint, this);
             case ReapStep reap -> reap(reap);
+            case MigrationStep step -> throw new IllegalArgumentException("no former release wrote here: " + step);
             case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
             case StoreStep.Leftovers left -> leftovers(left);
             case TreeStep.Compare compare -> slots.isCatchingUp()
@@ -219,9 +190,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             }
             case StoreStep.Count count ->
               slots.marked(new StoreAnswer.Counted(count(count)), count.ranges(), 0, Slot.COUNT);
-            case SlotStep.Listing listing -> slots.list(listing, records, acceptors);
-            case SlotStep.Raise raise -> slots.raise(raise, acceptors);
-            case SlotStep.RaiseAtLeast raise -> slots.raise(raise);
+            case SlotStep.Records listing -> slots.list(listing, records);
             case SlotStep.Complete complete -> slots.complete(complete);
             case SlotStep.Gain gain -> gain(gain);
             case SlotStep.IsReady ready -> ready.apply(slots.gainedIn(ready.slot()), slots.lacking(ready.slot()),
@@ -274,19 +243,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   @Override
-  public Unsettled unsettled(Key key) {
-    return unsettled.getOrDefault(key, Unsettled.NONE);
-  }
-
-  private void settle(Key key, Unsettled now) {
-    if (now.isNone()) {
-      unsettled.remove(key);
-    } else {
-      unsettled.put(key, now);
-    }
-  }
-
-  @Override
   public HybridClock clock() {
     return clock;
   }
@@ -298,8 +254,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   private StoreAnswer gain(SlotStep.Gain gain) {
     if (gain.isNew()) {
-      acceptors.keySet().removeIf(key -> key.slot() == gain.slot());
-      unsettled.keySet().removeIf(key -> key.slot() == gain.slot());
       actors.remove(gain.slot());
     }
     return slots.gain(gain, era);
@@ -310,7 +264,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     var held = Parts.together(own, step.elements(), id -> held(step.key().element(id)));
     var current = held.isPlain() && step.isEnough(held.outline()) ? held.outline() : held;
     var applied = step.apply(current, this);
-    settle(step.key(), unsettled(step.key()).after(Parts.own(applied.record(), own)));
     if (applied.record() != current) {
       replace(step.key(), step, own, Parts.own(applied.record(), own));
       for (var id : step.elements()) {
@@ -424,42 +377,18 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             .survey(recent.of(fetch.key(), fetch.range().type(), fetch.range().apart(), now.steadyMillis()))));
   }
 
-  private StoreAnswer judge(AcceptorStep step) {
-    var record = records.getOrDefault(step.key(), StoredRecord.EMPTY);
-    var judged = step.apply(record, acceptors.getOrDefault(step.key(), AcceptorState.EMPTY), this);
-    settle(step.key(), unsettled(step.key()).after(judged.state(), record));
-    if (!judged.state().equals(AcceptorState.EMPTY)) {
-      acceptors.put(step.key(), judged.state());
-    }
-    return judged.answer();
-  }
-
   private StoreAnswer reap(ReapStep step) {
-    var record = records.getOrDefault(step.key(), StoredRecord.EMPTY);
-    var state = acceptors.getOrDefault(step.key(), AcceptorState.EMPTY);
-    var judged = step.apply(record, state, this);
-    settle(step.key(), unsettled(step.key()).after(judged.state(), judged.record()));
-    if (judged.record() != record && !judged.record().isEmpty()) {
-      trees.onChanged(step.key(), step, record, judged.record());
-      noteChange(step.key(), record, judged.record());
-      records.put(step.key(), judged.record());
-    } else if (judged.record().isEmpty() && judged.state().equals(AcceptorState.EMPTY)) {
-      trees.onChanged(step.key(), step, record, StoredRecord.EMPTY);
-      noteChange(step.key(), record, StoredRecord.EMPTY);
-      records.remove(step.key());
-      acceptors.remove(step.key());
-    }
-    return judged.answer();
+    var applied = step.apply(held(step.key()), this);
+    replace(step.key(), step, held(step.key()), applied.record());
+    return applied.answer();
   }
 
   private StoreAnswer leftovers(StoreStep.Leftovers asked) {
     var found = new ArrayList<Key>();
     var start = new Key(Bytes.EMPTY, asked.from().slot(), asked.from().position(), 0);
-    for (var key = first(records.ceilingKey(start), acceptors.ceilingKey(start)); key != null; key = first(
-        records.higherKey(key), acceptors.higherKey(key))) {
-      var record = records.getOrDefault(key, StoredRecord.EMPTY);
-      var state = acceptors.getOrDefault(key, AcceptorState.EMPTY);
-      if (ReapStep.isLeftover(record, state) && ReapStep.latestHlc(record, state) < asked.beforeHlc()
+    for (var key : records.tailMap(start, true).keySet()) {
+      var record = held(key);
+      if (ReapStep.isLeftover(record) && record.version().greatestHlc() < asked.beforeHlc()
           && covers(asked.ranges(), key.slot())) {
         if (found.size() == asked.limit()) {
           return new StoreAnswer.Page(found, new ScanPoint(key.slot(), key.position()));
@@ -468,10 +397,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
       }
     }
     return new StoreAnswer.Page(found, ScanPoint.END);
-  }
-
-  private static Key first(Key one, Key other) {
-    return one == null || other != null && other.compareTo(one) < 0 ? other : one;
   }
 
   private StoreAnswer.Page page(StoreStep.Scan scan) {

@@ -1,7 +1,5 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Slot;
@@ -22,7 +20,6 @@ import java.util.stream.Stream;
 final class MemorySlots implements SlotStates {
   /** The state of each slot; null for those that have the state {@link #others}. */
   private final Wholeness[] slots = new Wholeness[Slot.COUNT];
-  private final TreeMap<Integer, Ballot> floors = new TreeMap<>();
   private final TreeMap<Integer, Long> gained = new TreeMap<>();
   /** What an owner that stays still has to take from the others; null for a slot with nothing to take. */
   private final Wholeness[] wanted = new Wholeness[Slot.COUNT];
@@ -62,13 +59,11 @@ final class MemorySlots implements SlotStates {
 
   void clear() {
     Arrays.fill(slots, null);
-    floors.clear();
     count();
   }
 
   void continueFrom(MemorySlots former) {
     System.arraycopy(former.slots, 0, slots, 0, Slot.COUNT);
-    floors.putAll(former.floors);
     others = former.others;
     concerned = former.concerned;
     count();
@@ -97,10 +92,6 @@ final class MemorySlots implements SlotStates {
     }
   }
 
-  Ballot floor(int slot) {
-    return floors.getOrDefault(slot, Ballot.NONE);
-  }
-
   StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, int first, int last) {
     for (int slot = first; slot <= Math.min(last, Slot.COUNT - 1) && isCatchingUp(); slot++) {
       if (wholeness(slot).isCatchingUp() && MemoryReplicaStore.covers(ranges, slot)) {
@@ -110,30 +101,17 @@ final class MemorySlots implements SlotStates {
     return answer;
   }
 
-  StoreAnswer list(SlotStep.Listing listing, TreeMap<Key, StoredRecord> records,
-      TreeMap<Key, AcceptorState> acceptors) {
-    var page = switch (listing) {
-      case SlotStep.Records it -> {
-        var kept = new ArrayList<SlotAnswer.Kept>();
-        var next = list(it, records, (key, record) -> {
-          kept.add(new SlotAnswer.Kept(key, Bytes.of(RecordCodec.encode(record))));
-          return record.valueBytes();
-        });
-        yield new SlotAnswer.Records(kept, next);
-      }
-      case SlotStep.Acceptors it -> {
-        var kept = new ArrayList<SlotAnswer.Acceptor>();
-        var next = list(it, acceptors, (key, state) -> {
-          kept.add(new SlotAnswer.Acceptor(key, state));
-          return state.value().valueBytes();
-        });
-        yield new SlotAnswer.Acceptors(kept, next);
-      }
-    };
-    return listing.isIncomplete(this::wholeness, page.next()) ? new StoreAnswer.CatchingUp(page) : page;
+  StoreAnswer list(SlotStep.Records listing, TreeMap<Key, StoredRecord> records) {
+    var kept = new ArrayList<SlotAnswer.Kept>();
+    var next = list(listing, records, (key, record) -> {
+      kept.add(new SlotAnswer.Kept(key, Bytes.of(RecordCodec.encode(record))));
+      return record.valueBytes();
+    });
+    var page = new SlotAnswer.Records(kept, next);
+    return listing.isIncomplete(this::wholeness, next) ? new StoreAnswer.CatchingUp(page) : page;
   }
 
-  private static <V> ScanPoint list(SlotStep.Listing listing, TreeMap<Key, V> all, ToLongBiFunction<Key, V> taker) {
+  private static <V> ScanPoint list(SlotStep.Records listing, TreeMap<Key, V> all, ToLongBiFunction<Key, V> taker) {
     long bytes = 0;
     Key last = null;
     var listed = all.entrySet().stream()
@@ -150,23 +128,6 @@ final class MemorySlots implements SlotStates {
     return ScanPoint.END;
   }
 
-  StoreAnswer raise(SlotStep.Raise raise, TreeMap<Key, AcceptorState> acceptors) {
-    var greatest = floor(raise.slot());
-    for (var entry : acceptors.entrySet()) {
-      greatest = entry.getKey().slot() == raise.slot() ? Ballot.max(greatest, entry.getValue().floor()) : greatest;
-    }
-    var answer = raise.judge(greatest, wholeness(raise.slot()));
-    if (answer.content() instanceof AcceptorAnswer.Accepted) {
-      floors.put(raise.slot(), raise.ballot());
-    }
-    return answer;
-  }
-
-  StoreAnswer raise(SlotStep.RaiseAtLeast raise) {
-    floors.put(raise.slot(), Ballot.max(floor(raise.slot()), raise.ballot()));
-    return new AcceptorAnswer.Accepted();
-  }
-
   @Override
   public long gainedIn(int slot) {
     return gained.getOrDefault(slot, 0L);
@@ -174,9 +135,6 @@ final class MemorySlots implements SlotStates {
 
   StoreAnswer gain(SlotStep.Gain gain, long era) {
     gained.put(gain.slot(), gain.since());
-    if (gain.isNew()) {
-      floors.remove(gain.slot());
-    }
     become(gain.slot(), gain.apply(wholeness(gain.slot()), era));
     want(gain.slot(), gain.wanted(era));
     return new StoreAnswer.Confirmed(true);

@@ -2,19 +2,13 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.AcceptorAnswer.Abstained;
-import dev.torc.cluster.storage.AcceptorAnswer.Nacked;
-import dev.torc.cluster.storage.AcceptorAnswer.Promised;
 import dev.torc.cluster.storage.StoreAnswer.CatchingUp;
 import dev.torc.cluster.storage.StoreAnswer.Confirmed;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
@@ -71,9 +65,9 @@ public abstract class MoveContract extends SlotContract {
     follow(store, given("a"), SELF);
     var from = new ScanPoint(SLOT, 0);
     var range = new SlotRange(SLOT - 1, SLOT);
-    for (var step : List.of(prepare("a", B1), accept("a", B1, "1"), query("a"),
-        new StoreStep.Merge(key("a"), StoredRecord.EMPTY), new SlotStep.Raise(SLOT, 0, B1),
-        new SlotStep.Records(range, from, 100), new SlotStep.Acceptors(range, from, 100),
+    for (var step : List.of(fetch("a"),
+        new StoreStep.Merge(key("a"), StoredRecord.EMPTY), 
+        new SlotStep.Records(range, from, 100), 
         new ReapStep.Inspect(key("a"), 0), new SlotStep.IsReady(SLOT, 1))) {
       assertThat(one(store, step)).as("%s", step).isEqualTo(new Moved(2));
       assertThat(one(store, new EpochStep(2, step))).as("%s", step).isNotInstanceOf(Moved.class);
@@ -86,7 +80,6 @@ public abstract class MoveContract extends SlotContract {
     var record = ((Stored) one(store, put("a", "1"))).record();
     assertThat(one(store, new SlotStep.Gain(SLOT, true, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new CatchingUp(new Held(record)));
-    assertThat(one(store, prepare("a", B1))).isEqualTo(new Abstained());
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     complete(store, SLOT);
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));
@@ -117,17 +110,6 @@ public abstract class MoveContract extends SlotContract {
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isInstanceOf(Counted.class);
   }
 
-  @Test
-  void whatANewOwnerPromisedEarlierDoesNotCount() {
-    var store = store();
-    one(store, prepare("a", B2));
-    one(store, accept("a", B2, "2"));
-    one(store, new SlotStep.RaiseAtLeast(SLOT, 0, B3));
-    one(store, new SlotStep.Gain(SLOT, true, 5));
-    complete(store, SLOT);
-    assertThat(one(store, prepare("a", B1))).isEqualTo(NOTHING_ACCEPTED);
-  }
-
   /** If keys get fewer replicas, requests of clients need the owners that stay. */
   @Test
   void anOwnerThatStaysAnswersWhileItTakesWhatTheOthersHold() {
@@ -135,21 +117,11 @@ public abstract class MoveContract extends SlotContract {
     var record = ((Stored) one(store, put("a", "1"))).record();
     one(store, new SlotStep.Gain(SLOT, false, 5));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));
-    assertThat(one(store, prepare("a", B1))).isInstanceOf(Promised.class);
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     assertThat(one(store, new SlotStep.Complete(SLOT, ERA, false))).as("without a fence").isEqualTo(new StoreAnswer.Confirmed(false));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     one(store, new SlotStep.Complete(SLOT, ERA, true));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Confirmed(true));
-  }
-
-  @Test
-  void anOwnerThatStaysKeepsItsPromises() {
-    var store = store();
-    one(store, prepare("a", B2));
-    one(store, new SlotStep.Gain(SLOT, false, 5));
-    complete(store, SLOT);
-    assertThat(one(store, prepare("a", B1))).isEqualTo(new Nacked(B2));
   }
 
   @Test
@@ -161,46 +133,14 @@ public abstract class MoveContract extends SlotContract {
   }
 
   @Test
-  void whatFollowsAGainInOneBatchHolds() {
-    var store = store();
-    one(store, new SlotStep.RaiseAtLeast(SLOT, 0, B3));
-    store.perform(List.of(new SlotStep.Gain(SLOT, true, 5), new SlotStep.RaiseAtLeast(SLOT, 0, B2)), NOW);
-    complete(store, SLOT);
-    assertThat(one(store, prepare("a", B1))).isEqualTo(new Nacked(B2));
-    assertThat(one(store, prepare("a", B3))).isInstanceOf(Promised.class);
-  }
-
-  @Test
-  void theFirstAndTheLastSlotAreGainedLikeOthersAndTheirNeighboursStay() {
-    var store = store();
-    for (int slot : new int[] {0, Slot.COUNT - 1}) {
-      int neighbour = Math.abs(slot - 1);
-      one(store, prepare(keyOf(neighbour), B2));
-      one(store, prepare(keyOf(slot), B2));
-      assertThat(one(store, new SlotStep.Gain(slot, true, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
-      complete(store, slot);
-      assertThat(one(store, prepare(keyOf(slot), B1))).isEqualTo(NOTHING_ACCEPTED);
-      assertThat(one(store, prepare(keyOf(neighbour), B1))).isEqualTo(new Nacked(B2));
-    }
-  }
-
-  private static String keyOf(int slot) {
-    return Stream.iterate(0, i -> i + 1).map(i -> "k" + i).filter(key -> key(key).slot() == slot).findFirst()
-        .orElseThrow();
-  }
-
-  @Test
   void aRecordIsReleasedOnlyIfItIsStillTheOneThatAllOwnersHave() {
     var store = store();
     var old = ((Stored) one(store, put("a", "1"))).record();
     var latest = ((Stored) one(store, put("a", "2"))).record();
-    one(store, accept("a", B1, "3"));
     assertThat(one(store, new ReapStep.Release(key("a"), old))).isEqualTo(new ReapAnswer.Reaped(false));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(latest));
     assertThat(one(store, new ReapStep.Release(key("a"), latest))).isEqualTo(new ReapAnswer.Reaped(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(StoredRecord.EMPTY));
-    assertThat(one(store, prepare("a", B1)))
-        .isEqualTo(new Promised(Ballot.NONE, StoredRecord.EMPTY, Envelope.EMPTY, StoredRecord.EMPTY));
     assertThat(one(store, count())).isEqualTo(new Counted(0));
   }
 

@@ -2,8 +2,6 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.ReapAnswer.Reaped;
@@ -34,10 +32,8 @@ public abstract class ReapContract extends HintContract {
     one(store, put("deleted", "v"));
     one(store, delete("deleted"));
     one(store, delete("never-there"));
-    one(store, prepare("promised", B1));
-    assertThat(left(store, LATER)).containsExactlyInAnyOrder("deleted", "never-there", "promised");
+    assertThat(left(store, LATER)).containsExactlyInAnyOrder("deleted", "never-there");
     assertThat(left(store, Hlc.atMillis(NOW.wallMillis()))).doesNotContain("deleted", "never-there");
-    assertThat(left(store, B1.counter())).isEmpty();
   }
 
   @Test
@@ -71,7 +67,6 @@ public abstract class ReapContract extends HintContract {
     var store = store();
     one(store, delete("a"));
     one(store, put("a", "v"));
-    one(store, prepare("b", B1));
     one(store, put("b", "v"));
     assertThat(left(store, LATER)).isEmpty();
     one(store, delete("a"));
@@ -113,7 +108,7 @@ public abstract class ReapContract extends HintContract {
     var store = store();
     var expected = new ArrayList<Key>();
     for (int i = 0; i < 1_500; i++) {
-      store.perform(List.of(i % 10 == 0 ? prepare("{slot}" + i, B1) : delete("{slot}" + i)), NOW.plus(i));
+      store.perform(List.of( delete("{slot}" + i)), NOW.plus(i));
       expected.add(key("{slot}" + i));
     }
     var seen = new ArrayList<Key>();
@@ -131,10 +126,10 @@ public abstract class ReapContract extends HintContract {
   void aDeletionIsInspectedAndRemovedWithoutATrace() {
     var store = store();
     var record = ((Stored) one(store, delete("a"))).record();
-    assertThat(inspect(store, "a")).isEqualTo(new Inspected(true, record, Ballot.NONE, true));
-    assertThat(reap(store, "a", record, Ballot.NONE)).isTrue();
+    assertThat(inspect(store, "a")).isEqualTo(new Inspected(true, record));
+    assertThat(reap(store, "a", record)).isTrue();
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(NOTHING));
-    assertThat(inspect(store, "a")).isEqualTo(new Inspected(true, NOTHING, Ballot.NONE, true));
+    assertThat(inspect(store, "a")).isEqualTo(new Inspected(true, NOTHING));
     assertThat(left(store, LATER)).isEmpty();
   }
 
@@ -152,7 +147,7 @@ public abstract class ReapContract extends HintContract {
     var record = ((Stored) one(store, put("a", "v"))).record();
     assertThat(inspect(store, "a").isGone()).isFalse();
     assertThat(inspect(store, "a").record()).isEqualTo(NOTHING);
-    assertThat(reap(store, "a", record, Ballot.NONE)).isFalse();
+    assertThat(reap(store, "a", record)).isFalse();
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));
   }
 
@@ -161,58 +156,18 @@ public abstract class ReapContract extends HintContract {
     var store = store();
     var before = ((Stored) one(store, delete("a"))).record();
     var after = ((Stored) one(store, delete("a"))).record();
-    assertThat(reap(store, "a", before, Ballot.NONE)).isFalse();
+    assertThat(reap(store, "a", before)).isFalse();
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(after));
-  }
-
-  @Test
-  void anAcceptedTombstoneGoesWithTheRecordOrNotAtAll() {
-    var store = store();
-    var record = ((Stored) one(store, delete("a"))).record();
-    one(store, accepted("a", B1, record, Ballot.NONE));
-    assertThat(inspect(store, "a")).isEqualTo(new Inspected(true, record, B1, true));
-    assertThat(reap(store, "a", record, Ballot.NONE)).isFalse();
-    assertThat(reap(store, "a", record, B2)).isFalse();
-    assertThat(reap(store, "a", record, B1)).isTrue();
-    assertThat(one(store, query("a"))).isEqualTo(new AcceptorAnswer.Queried(Ballot.NONE, NOTHING, NOTHING));
-    assertThat(left(store, LATER)).isEmpty();
-  }
-
-  @Test
-  void whatIsPromisedBeyondTheRoundKeepsIt() {
-    var store = store();
-    var record = ((Stored) one(store, delete("a"))).record();
-    one(store, accepted("a", B1, record, B2));
-    assertThat(inspect(store, "a").isQuiet()).isFalse();
-    assertThat(reap(store, "a", record, B1)).isFalse();
-    one(store, accepted("a", B3, record, Ballot.NONE));
-    assertThat(reap(store, "a", record, B3)).isTrue();
-  }
-
-  @Test
-  void anAcceptedValueThatTheRecordHasNotSeenKeepsIt() {
-    var store = store();
-    var record = ((Stored) one(store, delete("a"))).record();
-    one(store, accept("a", B1, "1"));
-    assertThat(inspect(store, "a").isGone()).isFalse();
-    one(store, accepted("a", B2, chosen("1", B1).merge(record).latestOnly(), Ballot.NONE));
-    assertThat(reap(store, "a", record, B2)).isFalse();
   }
 
   @Test
   void aRemovedKeyCanBeWrittenAgain() {
     var store = store();
     var record = ((Stored) one(store, delete("a"))).record();
-    one(store, accepted("a", B1, record, Ballot.NONE));
-    reap(store, "a", record, B1);
-    var answers = store.perform(List.of(accept("a", B2, "2"), put("a", "v"), fetch("a"), query("a")), NOW);
-    assertThat(value(answers.get(2))).isEqualTo("v");
-    assertThat(((AcceptorAnswer.Queried) answers.get(3)).accepted()).isEqualTo(B2);
+    reap(store, "a", record);
+    var answers = store.perform(List.of(put("a", "v"), fetch("a")), NOW);
+    assertThat(value(answers.get(1))).isEqualTo("v");
     assertThat(left(store, LATER)).isEmpty();
-  }
-
-  private static AcceptorStep accepted(String key, Ballot ballot, StoredRecord value, Ballot next) {
-    return new AcceptorStep.Accept(key(key), EPOCH, ballot, value, Envelope.EMPTY, next, false);
   }
 
   private static Inspected inspect(ReplicaStore store, String key) {
@@ -224,8 +179,8 @@ public abstract class ReapContract extends HintContract {
     return (Inspected) store.perform(List.of(new ReapStep.Inspect(key(key), graceMillis)), later).getFirst();
   }
 
-  private static boolean reap(ReplicaStore store, String key, StoredRecord record, Ballot accepted) {
-    return ((Reaped) one(store, new ReapStep.Reap(key(key), record, accepted))).isReaped();
+  private static boolean reap(ReplicaStore store, String key, StoredRecord record) {
+    return ((Reaped) one(store, new ReapStep.Reap(key(key), record))).isReaped();
   }
 
   private static List<String> left(ReplicaStore store, long beforeHlc) {

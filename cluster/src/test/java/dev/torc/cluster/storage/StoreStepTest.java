@@ -2,14 +2,6 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.change.KeyLock;
-import dev.torc.cluster.change.Locks;
-import dev.torc.cluster.change.Register;
-import dev.torc.cluster.change.TransactionId;
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Envelope;
-import dev.torc.cluster.paxos.Epoch;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
@@ -63,11 +55,6 @@ class StoreStepTest {
     @Override
     public Wholeness wholeness(int slot) {
       return Wholeness.WHOLE;
-    }
-
-    @Override
-    public Ballot floor(int slot) {
-      return Ballot.NONE;
     }
   }
 
@@ -214,30 +201,10 @@ class StoreStepTest {
     var drop = new HintStep.Drop(new NodeId(1), KEY, gone, HintStep.Why.DELIVERED);
     assertThat(drop.apply(List.of(hint), at).hints()).containsExactly(Hint.NONE);
     assertThat(drop.apply(List.of(hint), held).hints()).containsExactly(hint);
-    for (var step : List.of(new ReapStep.Release(KEY, gone), new ReapStep.Reap(KEY, gone, Ballot.NONE))) {
-      assertThat(step.apply(gone, AcceptorState.EMPTY, at).record()).isEqualTo(StoredRecord.EMPTY);
-      assertThat(step.apply(gone, AcceptorState.EMPTY, held).record()).isEqualTo(gone);
+    for (var step : List.of(new ReapStep.Release(KEY, gone), new ReapStep.Reap(KEY, gone))) {
+      assertThat(step.apply(gone,  at).record()).isEqualTo(StoredRecord.EMPTY);
+      assertThat(step.apply(gone,  held).record()).isEqualTo(gone);
     }
-  }
-
-  @Test
-  void whileTheNodesAreCopiedOnlyTransactionsWait() {
-    var held = new At(at.clock, at.now, true);
-    var locks = Locks.NONE.with(new KeyLock(new TransactionId(1, 1), new Register(KEY, 3), 1));
-    var first = accept(1, Locks.NONE);
-    var locking = accept(2, locks);
-    assertThat(first.apply(StoredRecord.EMPTY, AcceptorState.EMPTY, held).answer())
-        .isEqualTo(new AcceptorAnswer.Accepted());
-    assertThat(locking.apply(StoredRecord.EMPTY, AcceptorState.EMPTY, held).answer())
-        .isEqualTo(new AcceptorAnswer.Nacked(Ballot.NONE));
-    var locked = locking.apply(StoredRecord.EMPTY, AcceptorState.EMPTY, at).state();
-    assertThat(locked.results().locks()).isEqualTo(locks);
-    assertThat(accept(3, Locks.NONE).apply(StoredRecord.EMPTY, locked, held).state()).isSameAs(locked);
-  }
-
-  private static AcceptorStep accept(int round, Locks locks) {
-    return new AcceptorStep.Accept(KEY, new Epoch(1, 3), new Ballot(round, 1), StoredRecord.EMPTY,
-        Envelope.EMPTY.with(locks), Ballot.NONE, false);
   }
 
   private Before before(StoredRecord record) {

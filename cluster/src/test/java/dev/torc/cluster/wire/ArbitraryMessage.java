@@ -1,11 +1,9 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.change.OperationId;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Slot;
@@ -13,6 +11,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationAnswer;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ScanPoint;
@@ -118,7 +118,7 @@ final class ArbitraryMessage {
   private ReapStep reaping() {
     return switch (random.nextInt(4)) {
       case 0 -> new ReapStep.Inspect(key(), number());
-      case 1 -> new ReapStep.Reap(key(), storedRecord(), new Ballot(number(), number()));
+      case 1 -> new ReapStep.Reap(key(), storedRecord());
       case 2 -> new ReapStep.Review(key(), number(), number());
       default -> new ReapStep.Settle(key(), number(), storedRecord().past(1 + (number() >>> 1)));
     };
@@ -129,8 +129,7 @@ final class ArbitraryMessage {
       case 0 -> new ReapAnswer.Reaped(random.nextBoolean());
       case 1 -> new ReapAnswer.Reviewed(random.nextBoolean(), storedRecord().past(1 + (number() >>> 1)));
       case 2 -> new ReapAnswer.Settled(random.nextBoolean());
-      default -> new ReapAnswer.Inspected(random.nextBoolean(), storedRecord(), new Ballot(number(), number()),
-          random.nextBoolean());
+      default -> new ReapAnswer.Inspected(random.nextBoolean(), storedRecord());
     };
   }
 
@@ -140,14 +139,9 @@ final class ArbitraryMessage {
 
   private SlotStep slotStep() {
     int slot = random.nextInt(Slot.COUNT);
-    var ballot = new Ballot(number(), number());
-    return switch (random.nextInt(5)) {
-      case 0 -> new SlotStep.Records(new SlotRange(slot, slot), point(), random.nextInt(1 << 20));
-      case 1 -> new SlotStep.Acceptors(new SlotRange(slot, Slot.COUNT - 1), point(), random.nextInt(1 << 20));
-      case 2 -> new SlotStep.Raise(slot, number(), ballot);
-      case 3 -> new SlotStep.RaiseAtLeast(slot, number(), ballot);
-      default -> new SlotStep.IsReady(slot, number());
-    };
+    return random.nextBoolean()
+        ? new SlotStep.Records(new SlotRange(slot, slot), point(), random.nextInt(1 << 20))
+        : new SlotStep.IsReady(slot, number());
   }
 
   private StoredRecord counter() {
@@ -172,7 +166,8 @@ final class ArbitraryMessage {
       case 1 -> new StoreStep.Merge(key(), withElements());
       case 2 -> new StoreStep.Scan(database(), ranges(), point(), random.nextInt(10_000));
       case 3 -> new StoreStep.Confirm(key(), storedRecord().version(), random.nextBoolean());
-      case 4, 5 -> new ArbitraryStrong(random).step();
+      case 4 -> new MigrationStep.ListOpen();
+      case 5 -> new MigrationStep.Advance(key(), bytes());
       default -> new StoreStep.Count(random.nextInt(Key.DATABASES), ranges());
     };
   }
@@ -210,8 +205,6 @@ final class ArbitraryMessage {
       case 10 -> reaped();
       case 11 -> new ArbitraryTrees(random).answer();
       case 0 -> new StoreAnswer.Held(withElements());
-      case 14 ->
-        new StoreAnswer.HeldUnsettled(new StoreAnswer.Held(storedRecord()), new ArbitraryStrong(random).unsettled());
       case 15 -> random.nextBoolean()
           ? new StoreStep.FetchPage(key(), new Selected.Page(ValueType.SET, 0, 1), random.nextInt(3))
               .answer(storedRecord(), withElements().elements(), random.nextInt(Key.LAST_PLACE + 1))
@@ -223,17 +216,18 @@ final class ArbitraryMessage {
       case 3 -> new StoreAnswer.Page(list(this::key), point());
       case 4 -> new StoreAnswer.Counted(number());
       case 5 -> new StoreAnswer.Confirmed(random.nextBoolean());
-      case 6, 7 -> new ArbitraryStrong(random).answer();
+      case 6 -> new MigrationAnswer.Open(list(this::key), random.nextBoolean());
+      case 7 -> new MigrationAnswer.Held(bytes(), storedRecord());
       default -> new StoreAnswer.Failed(oneOf(StoreAnswer.Cause.values()), text());
     };
   }
 
   private Outcome outcome() {
     return switch (random.nextInt(6)) {
-      case 4 -> new Outcome.Offered(withElements(), random.nextBoolean());
+      case 4 -> new Outcome.NotIncremented(text());
       case 0 -> new Outcome.Written(new Dot(number(), number()), random.nextBoolean(), context(), random.nextInt(17));
       case 1 -> new Outcome.Found(storedRecord(), random.nextInt(17), number());
-      case 2 -> new Outcome.Changed(new ArbitraryStrong(random).result(), storedRecord().version(), random.nextInt(17));
+      case 2 -> new Outcome.Incremented(number(), storedRecord().version(), random.nextInt(17));
       case 3 -> new Outcome.Refused(oneOf(Outcome.Reason.values()), text());
       default -> new Outcome.Uncertain(text());
     };
@@ -246,18 +240,6 @@ final class ArbitraryMessage {
   }
 
   private Request.ToReplica request() {
-    if (random.nextInt(3) == 0) {
-      var id = new OperationId(number(), number());
-      return new Request.Propose(key(), new ArbitraryStrong(random).change(), id, number(), random.nextBoolean(),
-          terms());
-    }
-    if (random.nextInt(3) == 0) {
-      return new ArbitraryStrong(random).strongAll(terms());
-    }
-    if (random.nextInt(4) == 0) {
-      return new Request.Offer(key(), random.nextBoolean() ? ValueType.LIST : ValueType.SORTED_SET,
-          random.nextBoolean(), 1 + random.nextInt(Request.Offer.MOST), terms());
-    }
     if (random.nextInt(4) == 0) {
       return new Request.Write(key(), content(), false, Causality.BLIND, terms(), Request.Write.NO_LINE, List.of(),
           true);

@@ -7,11 +7,11 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.GossipMessage.Ack2;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.ring.NodeId;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,8 +43,9 @@ class FormatOneTest {
   }
 
   @Test
-  void whatAnAcceptorStoredIsReadAndWrittenTheSame() throws IOException {
-    assertSame("acceptor", 60, bytes -> AcceptorCodec.encode(AcceptorCodec.decode(bytes)));
+  void whatAnAcceptorStoredIsReadToItsEnd() throws IOException {
+    assertThat(samples("acceptor")).hasSize(60)
+        .allSatisfy(bytes -> assertThat(FormerState.decode(bytes).encode().array()).isEqualTo(bytes));
   }
 
   @Test
@@ -82,16 +83,12 @@ class FormatOneTest {
     return ((Ack2) message).entries().getFirst();
   }
 
-  private static void assertSame(String kind, int count, UnaryOperator<byte[]> readAndWritten) throws IOException {
-    var samples = samples(kind);
-    assertThat(samples).hasSize(count);
-    for (byte[] bytes : samples) {
-      assertThat(readAndWritten.apply(bytes)).isEqualTo(bytes);
-    }
+  private static List<byte[]> samples(String kind) throws IOException {
+    return samples(Format.FIRST, kind);
   }
 
-  private static List<byte[]> samples(String kind) throws IOException {
-    try (var lines = FormatOneTest.class.getResourceAsStream("/format-1.txt")) {
+  static List<byte[]> samples(int format, String kind) throws IOException {
+    try (var lines = FormatOneTest.class.getResourceAsStream("/format-" + format + ".txt")) {
       return new String(lines.readAllBytes()).lines().filter(line -> line.startsWith(kind + " "))
           .map(line -> HexFormat.of().parseHex(line.substring(kind.length() + 1))).toList();
     }

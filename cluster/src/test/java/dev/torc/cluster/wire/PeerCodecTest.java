@@ -40,30 +40,19 @@ class PeerCodecTest {
       assertThat(PeerCodec.decode(PeerCodec.encode(message))).isEqualTo(message);
       kinds.add(kind(message));
     }
-    assertThat(kinds).containsExactly("Forward Offer", "Forward Propose", "Forward StrongAll", "Forward Write",
-        "Forwarded Changed",
-        "Forwarded Found", "Forwarded Offered", "Forwarded Refused", "Forwarded Uncertain", "Forwarded Written",
-        "Notice",
-        "OfTopology Accepted",
-        "OfTopology Behind", "OfTopology Invite", "OfTopology Prepare", "OfTopology Promised", "OfTopology Refused",
-        "OfTopology Seated", "OfTopology Wanted", "Perform Accept", "Perform Acceptors", "Perform Compare",
+    assertThat(kinds).containsExactly("Forward Write", "Forwarded Found", "Forwarded Incremented",
+        "Forwarded NotIncremented", "Forwarded Refused", "Forwarded Uncertain", "Forwarded Written", "Notice",
+        "OfTopology Accepted", "OfTopology Behind", "OfTopology Invite", "OfTopology Prepare", "OfTopology Promised",
+        "OfTopology Refused", "OfTopology Seated", "OfTopology Wanted", "Perform Advance", "Perform Compare",
         "Perform Confirm", "Perform Count", "Perform CountKept", "Perform Digests", "Perform Fetch",
         "Perform FetchKept", "Perform FetchPage", "Perform FetchRange", "Perform Inspect", "Perform IsReady",
-        "Perform Keep",
-        "Perform Leftovers",
-        "Perform Merge", "Perform Prepare", "Perform Query", "Perform QueryLock", "Perform Raise",
-        "Perform RaiseAtLeast", "Perform Reap",
-        "Perform Records", "Perform ReportMissed", "Perform Review", "Perform Scan", "Perform Settle",
-        "Perform of an epoch", "Performed Abstained",
-        "Performed Accepted", "Performed CatchingUp", "Performed Compared", "Performed Confirmed",
-        "Performed Counted", "Performed Digested", "Performed Failed", "Performed Held", "Performed HeldPage",
-        "Performed HeldPageSum", "Performed HeldRange",
-        "Performed HeldUnsettled",
-        "Performed HeldVersion",
-        "Performed Inspected", "Performed Merged", "Performed Moved", "Performed Nacked", "Performed Page",
-        "Performed Promised", "Performed Queried", "Performed Reaped", "Performed Records", "Performed Reviewed",
-        "Performed Settled", "Performed Stale",
-        "Performed Tally", "Spread", "Together");
+        "Perform Keep", "Perform Leftovers", "Perform ListOpen", "Perform Merge", "Perform Reap", "Perform Records",
+        "Perform ReportMissed", "Perform Review", "Perform Scan", "Perform Settle", "Perform of an epoch",
+        "Performed CatchingUp", "Performed Compared", "Performed Confirmed", "Performed Counted",
+        "Performed Digested", "Performed Failed", "Performed Held", "Performed HeldPage", "Performed HeldPageSum",
+        "Performed HeldRange", "Performed HeldVersion", "Performed Inspected", "Performed Merged", "Performed Moved",
+        "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reviewed",
+        "Performed Settled", "Performed Tally", "Spread", "Together");
   }
 
   @Test
@@ -234,6 +223,7 @@ class PeerCodecTest {
       case PeerMessage.Forwarded forwarded -> "Forwarded " + forwarded.outcome().getClass().getSimpleName();
       case PeerMessage.OfTopology it -> "OfTopology " + it.message().getClass().getSimpleName();
       case PeerMessage.Together together -> "Together";
+      case PeerMessage.Retired it -> "Retired";
       case PeerMessage.Notice it -> "Notice";
     };
   }

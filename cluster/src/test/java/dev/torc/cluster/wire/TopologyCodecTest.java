@@ -3,6 +3,7 @@ package dev.torc.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.paxos.Votes;
@@ -56,11 +57,10 @@ class TopologyCodecTest {
   }
 
   @Test
-  void gossipCarriesTheTopologyOnlyToNodesThatKnowIt() {
+  void gossipCarriesTheTopologyInBothFormats() {
     var state = new GossipMessage.State("c", List.of(), List.of(), Optional.of(topology(1)));
     assertThat(GossipCodec.decode(GossipCodec.encode(state))).isEqualTo(state);
-    assertThat(GossipCodec.decode(GossipCodec.encode(state, 1)))
-        .isEqualTo(new GossipMessage.State("c", List.of(), List.of()));
+    assertThat(GossipCodec.decode(GossipCodec.encode(state, Format.SECOND))).isEqualTo(state);
   }
 
   @Test

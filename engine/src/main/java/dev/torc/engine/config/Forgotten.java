@@ -6,7 +6,7 @@ public enum Forgotten {
   /** Records of the last moments, but nothing that was synced. */
   WRITES,
   /**
-   * Anything, including promises to proposers. The directory is empty or an older copy, or its database was set aside.
+   * Anything, including votes on batches. The directory is empty or an older copy, or its database was set aside.
    */
   EVERYTHING
 }

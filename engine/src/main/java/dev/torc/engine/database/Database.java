@@ -55,6 +55,7 @@ public final class Database implements AutoCloseable {
   private final Healing healing;
   private final Gate gate = new Gate();
   private final Reclaiming reclaiming = new Reclaiming(this);
+  private final FormerStates formerStates = new FormerStates(this);
   private boolean isFailedByReading;
   private volatile int opening;
   private volatile int format;
@@ -126,6 +127,10 @@ public final class Database implements AutoCloseable {
 
   public SlotBook book() {
     return directory.book();
+  }
+
+  public FormerStates formerStates() {
+    return formerStates;
   }
 
   /**

@@ -59,7 +59,7 @@ public final class Salvage implements AutoCloseable {
     return owners;
   }
 
-  /** Whether it holds all data that this replica ever acknowledged. */
+  /** Whether its records and hints are all that this replica ever acknowledged. */
   public boolean isTrusted() { return isTrusted; }
 
   /** The earliest possible begin of a hint that is not copied yet; {@link HintAnswer.Tally#NONE} if there is none. */
@@ -135,7 +135,8 @@ public final class Salvage implements AutoCloseable {
       return false;
     }
     boolean isKnown = isKnown(opened);
-    isTrusted = hasJournal(opened) && isKnown && isCertain && opened.sequence() >= aside.sequence();
+    isTrusted = hasJournal(opened) && isKnown && isCertain && opened.sequence() >= aside.sequence()
+        && !hasLedger(opened);
     owners = isKnown ? opened.hints().owners().stream().map(Owed::owner).toList() : List.copyOf(HintOwners.in(opened));
     oldestHintMillis = oldest(opened);
     tables = opened;
@@ -150,6 +151,20 @@ public final class Salvage implements AutoCloseable {
       return true;
     } catch (RocksDBException unreadable) {
       return false;
+    }
+  }
+
+  /** The ledger is not copied. Its locks may hold acknowledged writes, and batches may count on its votes. */
+  private static boolean hasLedger(Tables opened) {
+    if (!opened.has(Table.LEDGER)) {
+      return false;
+    }
+    try (var rows = opened.iterate(Table.LEDGER)) {
+      rows.seekToFirst();
+      rows.status();
+      return rows.isValid();
+    } catch (RocksDBException unreadable) {
+      return true;
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ScanPoint;
@@ -8,7 +7,6 @@ import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
@@ -97,12 +95,7 @@ final class LeftoverScan {
     byte[] diskKey = DiskKey.of(key);
     var found = tables.record(diskKey);
     var record = found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);
-    if (!record.isEmpty() && !Leftovers.isDeleted(record)) {
-      return;
-    }
-    var remembered = tables.acceptor(diskKey);
-    var state = remembered == null ? AcceptorState.EMPTY : AcceptorCodec.decode(remembered);
-    if (ReapStep.isLeftover(record, state) && ReapStep.latestHlc(record, state) < asked.beforeHlc()) {
+    if (ReapStep.isLeftover(record) && record.version().greatestHlc() < asked.beforeHlc()) {
       keys.add(key);
     }
   }

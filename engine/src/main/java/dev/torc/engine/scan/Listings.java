@@ -2,6 +2,7 @@ package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StepContext;
@@ -69,7 +70,9 @@ public final class Listings {
 
   /** @param context knows whether the answer may lack writes */
   public StoreAnswer look(StoreStep.Look look, Tables tables, StepContext context) {
-    return answer("a key", () -> marked(look, reads(tables).look(look), context));
+    return context.awaitsMigration(look.key())
+        ? MigrationStep.UNFINISHED
+        : answer("a key", () -> marked(look, reads(tables).look(look), context));
   }
 
   /** As {@link #look}; null if the answer needs the disk. */
@@ -93,7 +96,7 @@ public final class Listings {
     return answer("a page of leftovers", () -> new LeftoverScan(left, tables).page());
   }
 
-  public StoreAnswer slots(SlotStep.Listing listing, Tables tables) {
+  public StoreAnswer slots(SlotStep.Records listing, Tables tables) {
     if (database.book().awaitsSalvage(listing.range().from(), listing.range().to())) {
       return SlotStep.UNREAD;
     }

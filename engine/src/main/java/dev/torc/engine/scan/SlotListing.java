@@ -1,11 +1,9 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -23,44 +21,24 @@ final class SlotListing {
   private static final int MAX_KEYS = 4_096;
   private static final int HEAD = 8;
 
-  private interface Taker<V> {
-    V take(Key key, byte[] value);
-  }
-
   private SlotListing() {}
 
-  static StoreAnswer answer(SlotStep.Listing listing, Tables tables, SlotBook book) throws RocksDBException {
-    var page = page(listing, tables);
+  static StoreAnswer answer(SlotStep.Records listing, Tables tables, SlotBook book) throws RocksDBException {
+    var records = new ArrayList<SlotAnswer.Kept>();
+    var page = new SlotAnswer.Records(records, read(listing, tables, records));
     return book.isCatchingUp() && listing.isIncomplete(book::wholeness, page.next())
         ? new StoreAnswer.CatchingUp(page)
         : page;
   }
 
-  private static SlotAnswer page(SlotStep.Listing listing, Tables tables) throws RocksDBException {
-    return switch (listing) {
-      case SlotStep.Records it -> {
-        var records = new ArrayList<SlotAnswer.Kept>();
-        var next = read(it, Table.RECORDS, tables, records,
-            (key, value) -> new SlotAnswer.Kept(key, Bytes.of(value)));
-        yield new SlotAnswer.Records(records, next);
-      }
-      case SlotStep.Acceptors it -> {
-        var states = new ArrayList<SlotAnswer.Acceptor>();
-        var next = read(it, Table.ACCEPTORS, tables, states,
-            (key, value) -> new SlotAnswer.Acceptor(key, AcceptorCodec.decode(value)));
-        yield new SlotAnswer.Acceptors(states, next);
-      }
-    };
-  }
-
-  private static <V> ScanPoint read(SlotStep.Listing listing, Table table, Tables tables, List<V> into, Taker<V> taker)
+  private static ScanPoint read(SlotStep.Records listing, Tables tables, List<SlotAnswer.Kept> into)
       throws RocksDBException {
     var range = listing.range();
     var first = new ScanPoint(range.from(), 0);
     int maxBytes = Math.clamp(listing.maxBytes(), 1, MAX_BYTES);
     long bytes = 0;
     ScanPoint last = null;
-    try (var all = tables.keys(table, new ScanPoint(range.to() + 1, 0))) {
+    try (var all = tables.keys(Table.RECORDS, new ScanPoint(range.to() + 1, 0))) {
       all.seek(first.compareTo(listing.from()) > 0 ? first : listing.from());
       for (; all.isValid(); all.next()) {
         var here = all.point();
@@ -69,7 +47,7 @@ final class SlotListing {
         }
         var key = all.key();
         var value = all.value();
-        into.add(taker.take(key, value));
+        into.add(new SlotAnswer.Kept(key, Bytes.of(value)));
         bytes += HEAD + key.bytes().size() + value.length;
         last = here;
       }

@@ -1,6 +1,5 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
@@ -13,7 +12,6 @@ import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -21,8 +19,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * The state of each slot beside its records, as in {@link Table#META}: the era since which the slot is catching up, and
- * the ballot below which the replica joins no round. The slot's shard changes the state here after it is on disk. Any
+ * The state of each slot beside its records, as in {@link Table#META}: the era since which the slot is catching up. The slot's shard changes the state here after it is on disk. Any
  * thread may read whether a slot is whole.
  */
 public final class SlotBook implements SlotStates {
@@ -51,8 +48,6 @@ public final class SlotBook implements SlotStates {
   /** For each slot, the mark of what an owner that stays still has to take from the others. It is not on disk. */
   private final AtomicLongArray wanted = new AtomicLongArray(Slot.COUNT);
   private final AtomicInteger wanting = new AtomicInteger();
-  /** Used only by the slot's shard once the database is open. */
-  private final Ballot[] floors = new Ballot[Slot.COUNT];
 
   /**
    * Reads the state from the tables. No other thread may use this object meanwhile.
@@ -65,11 +60,9 @@ public final class SlotBook implements SlotStates {
       gainedIn.set(slot, 0);
       setWanted(slot, Wholeness.WHOLE);
     }
-    Arrays.fill(floors, Ballot.NONE);
     awayEra = tables.metaNumber(MetaKey.AWAY.bytes(), 0);
     long kept = hasSalvage ? -1 : ~SALVAGE;
     each(tables, MetaKey.CATCHING_UP.bytes(), (slot, value) -> setMark(slot, value.getLong() & kept));
-    each(tables, MetaKey.FLOOR.bytes(), (slot, value) -> floors[slot] = new Ballot(value.getLong(), value.getLong()));
   }
 
   /**
@@ -253,19 +246,6 @@ public final class SlotBook implements SlotStates {
   /** The answer, marked as partial if one of these slots lacks records. */
   public StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, ScanPoint from, ScanPoint to) {
     return haveRecords(ranges, from.slot(), to.slot()) ? answer : new StoreAnswer.CatchingUp(answer);
-  }
-
-  public Ballot floor(int slot) {
-    return floors[slot];
-  }
-
-  public static void writeFloor(Tables tables, WriteBatch batch, int slot, Ballot floor) throws RocksDBException {
-    var value = ByteBuffer.allocate(2 * Long.BYTES).putLong(floor.counter()).putLong(floor.proposer()).array();
-    tables.put(batch, Table.META, MetaKey.numbered(MetaKey.FLOOR.bytes(), slot), value);
-  }
-
-  public void onFloor(int slot, Ballot floor) {
-    floors[slot] = floor;
   }
 
   /** Writes the state of a slot that does not wait for salvage, or no longer does. */

@@ -1,5 +1,5 @@
 /**
- * The state of each slot beside its records: the number of keys, the hash trees, the floor of ballots, and whether the
+ * The state of each slot beside its records: the number of keys, the hash trees,  and whether the
  * slot is catching up. The package also decides which of this state is valid after a restart.
  *
  * <p>

@@ -1,6 +1,5 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.storage.AcceptorAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Element;
 import java.util.List;
@@ -58,8 +57,6 @@ final class AnswerBytes {
       return held.record().elements().isEmpty() ? held.record().valueBytes() : sizeOf(held.record().elements());
     }
     return switch (answer) {
-      case StoreAnswer.HeldUnsettled held -> sizeOf(held.content());
-      case AcceptorAnswer.Promised promised -> promised.value().valueBytes() + promised.held().valueBytes();
       case StoreAnswer.HeldPage page -> sizeOf(page.record().elements());
       case StoreAnswer.Seen seen -> sizeOf(seen.record().elements()) + sizeOf(seen.survey().listed());
       case StoreAnswer.HeldRange range -> sizeOf(range.record().elements()) + sizeOf(range.others().listed());

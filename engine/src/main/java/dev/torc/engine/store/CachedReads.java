@@ -75,7 +75,6 @@ final class CachedReads {
     var page = own == null ? null : hot.page(fetch, own);
     return page == null
         ? null
-        : StoreAnswer.HeldUnsettled.of(StoreAnswer.CatchingUp.unless(fetch.key().slot(), context, page),
-            context.unsettled(fetch.key()));
+        : StoreAnswer.CatchingUp.unless(fetch.key().slot(), context, page);
   }
 }

@@ -1,28 +1,25 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.collection.ValueType;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.ByteWriter;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.store.WorkingSet.Outline;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 
 /**
- * A cache of the records and acceptors' states that were used last, in their form on disk. Repeated operations on one
- * key, such as a counter, find them here. Both kinds share one limit, so without strong operations records can use all
- * of it.
+ * A cache of the records that were used last, in their form on disk. Repeated operations on one
+ * key, such as a counter, find them here.
  *
  * <p>
  * A quarter of the memory holds outlines of records with larger values: all that a write needs which replaces the
@@ -34,7 +31,6 @@ import java.util.List;
  */
 public final class HotRecords implements RecordCache {
   private static final int RECORD = 0;
-  private static final int ACCEPTOR = 1;
 
   /** An outline takes about 50 bytes. Beside a smaller value it would save too little. */
   static final int LEAST_OUTLINED_BYTES = 256;
@@ -71,16 +67,6 @@ public final class HotRecords implements RecordCache {
     }
     log.load(RECORD, next, count);
     return end;
-  }
-
-  /** Null if the state is not cached. */
-  AcceptorState acceptor(Key key) {
-    var found = log.find(ACCEPTOR, key);
-    return found == null ? null : AcceptorCodec.read(found);
-  }
-
-  boolean hasAcceptor(Key key) {
-    return log.find(ACCEPTOR, key) != null;
   }
 
   @Override
@@ -125,11 +111,6 @@ public final class HotRecords implements RecordCache {
     if (hasCollections) {
       log.remove(RECORD, changed.collection().element(ALL));
     }
-  }
-
-  /** @param onDisk the state's bytes; null removes it from the cache */
-  void putAcceptor(Key key, byte[] onDisk) {
-    put(ACCEPTOR, key, onDisk);
   }
 
   /** Null if there is none. */

@@ -1,12 +1,11 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.SlotStep;
@@ -20,7 +19,6 @@ import dev.torc.cluster.storage.StoreStep.OnKey;
 import dev.torc.cluster.storage.StoreStep.Scan;
 import dev.torc.cluster.storage.TreeStep.Compare;
 import dev.torc.cluster.storage.TreeStep.Digests;
-import dev.torc.cluster.storage.Unsettled;
 import dev.torc.cluster.storage.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -58,7 +56,6 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final HybridClock clock;
   private final Actors actors;
   private final HotRecords hot;
-  private final UnsettledKeys unsettled;
   private final OwedSync sync = new OwedSync();
   private final StepRun run;
   private final AnswerBytes answered;
@@ -84,17 +81,16 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.clock = new HybridClock(database.incarnation().clockFloor(), config.maxClockSkewMillis());
     this.actors = new Actors(actorIds, () -> database.book().isInDoubt());
     this.hot = new HotRecords(config.hotRecordsBytes() / config.shards());
-    this.unsettled = new UnsettledKeys(shard, config.shards());
     this.expiry = new ExpiryIndex(shard, config.shards());
     this.collections = new CollectionCounts(database, hot, expiry, shard);
     this.summarizing = new Summarizing(database, collections, hot, shard);
     this.commit = new ShardCommit(database, actors, new ClockLease(shard, clock), expiry,
-        new HintCommit(shard), hot, unsettled, collections, this, meters);
+        new HintCommit(shard), hot, collections, this, meters);
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
         shard, config.shards());
-    this.run = new StepRun(database, this, hot, slots, commit, meters, sync, unsettled, collections);
+    this.run = new StepRun(database, this, hot, slots, commit, meters, sync,  collections);
     this.answered = run.answered();
-    this.slotRun = new SlotRun(database, sync, actors, hot, unsettled);
+    this.slotRun = new SlotRun(database, actors);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());
     this.listings = new Listings(database, hot, collections, meters, answered.limitBytes());
     this.cached = new CachedReads(hot, this, listings, meters);
@@ -140,7 +136,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
    * call it.
    */
   public List<StoreAnswer> performCached(List<StoreStep> steps, Moment at) {
-    if (database.tryEnter() == null) {
+    // An open migration may have to read the disk to answer.
+    if (!database.formerStates().isFinished() || database.tryEnter() == null) {
       return List.of();
     }
     try {
@@ -252,11 +249,6 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   @Override
-  public Ballot floor(int slot) {
-    return database.book().floor(slot);
-  }
-
-  @Override
   public boolean hasElements(Key key) {
     try {
       return run.changesElementsOf(key) || ElementScan.any(key, current);
@@ -272,8 +264,13 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   @Override
-  public Unsettled unsettled(Key key) {
-    return unsettled.find(key);
+  public boolean awaitsMigration(Key key) {
+    return database.formerStates().isOpen(key, current);
+  }
+
+  @Override
+  public boolean hasFormerStates() {
+    return !database.formerStates().isEmpty();
   }
 
   @Override
@@ -304,7 +301,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       slots.begin();
       commit.begin(tables);
       actors.load(tables, database.incarnation().era());
-      unsettled.load(tables);
+      database.formerStates().load(tables);
       collections.load(tables);
       summarizing.begin();
       opening = database.opening();
@@ -340,22 +337,20 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       int from = answers.size();
       switch (steps.get(from)) {
         case OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
-        case AcceptorStep first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case ReapStep first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case HintStep.OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case StoreStep.FetchPage page -> answers.add(
-            StoreAnswer.HeldUnsettled.of(answered.admit(listings.elements(page, tables, this)),
-                unsettled.find(page.key())));
-        case StoreStep.FetchRange range -> answers.add(StoreAnswer.HeldUnsettled
-            .of(answered.admit(listings.range(range, tables, this)), unsettled.find(range.key())));
+            answered.admit(listings.elements(page, tables, this)));
+        case StoreStep.FetchRange range -> answers.add(answered.admit(listings.range(range, tables, this)));
         case StoreStep.Look look -> answers.add(answered.admit(listings.look(look, tables, this)));
         case HintStep list -> answers.add(listings.hints(list, tables));
         case Scan scan -> answers.add(listings.keys(scan, now, tables));
         case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));
+        case MigrationStep step -> answers.add(database.formerStates().perform(step, tables));
         case Count count -> answers.add(listings.counted(count));
         case Compare compare -> answers.add(listings.compared(compare));
         case Digests digests -> answers.add(listings.digests(digests, tables));
-        case SlotStep.Listing listing -> answers.add(listings.slots(listing, tables));
+        case SlotStep.Records listing -> answers.add(listings.slots(listing, tables));
         case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
         case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);

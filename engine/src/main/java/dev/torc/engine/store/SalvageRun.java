@@ -1,11 +1,10 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.Ballot;
+import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.HintCodec;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.cluster.wire.RecordCodec;
@@ -130,7 +129,7 @@ final class SalvageRun {
       case RECORDS -> takeRecords(range, entries, salvage);
       case ACCEPTORS -> takeAcceptors(range, entries, tables);
       case HINTS -> takeHints(range, entries, tables);
-      case EXPIRY, META, HINT_AGES, LEFTOVERS, ORDER, SUMMARIES, OTHER_KEYS, JOURNAL ->
+      case EXPIRY, META, HINT_AGES, LEFTOVERS, ORDER, SUMMARIES, OTHER_KEYS, JOURNAL, LEDGER ->
         throw new IllegalStateException("this table is not salvaged: " + range.table());
     }
     if (range.isDone()) {
@@ -165,7 +164,7 @@ final class SalvageRun {
   private void takeAcceptors(TornRange range, List<TornRange.Entry> entries, Tables tables) throws RocksDBException {
     for (var entry : entries) {
       try {
-        run.add(DiskKey.parse(entry.key(), 0), AcceptorCodec.decode(entry.value()), tables);
+        database.formerStates().add(DiskKey.parse(entry.key(), 0), FormerState.decode(entry.value()), tables);
       } catch (MalformedException damaged) {
         range.onTorn();
       }
@@ -188,12 +187,8 @@ final class SalvageRun {
    */
   private void end(Tables tables, Salvage salvage) throws RocksDBException {
     var book = database.book();
-    var floor = Ballot.max(book.floor(slot), salvage.book().floor(slot));
     var wholeness = book.salvaged(slot, isCatchingUp, lacksPromises);
     try (var batch = new WriteBatch()) {
-      if (!floor.isNone()) {
-        SlotBook.writeFloor(tables, batch, slot, floor);
-      }
       SlotBook.write(tables, batch, slot, wholeness);
       for (var owner : missed) {
         tables.put(batch, Table.META, HintTally.key(shard, owner), tally(tables, owner).toBytes());
@@ -201,7 +196,6 @@ final class SalvageRun {
       database.write(tables, batch, false);
     }
     missed.forEach(owner -> tables.hints().put(shard, owner, tally(tables, owner)));
-    book.onFloor(slot, floor);
     book.onWholeness(slot, wholeness);
     if (isTorn) {
       salvage.onTorn(!missed.isEmpty());

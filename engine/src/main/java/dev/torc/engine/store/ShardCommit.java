@@ -1,10 +1,8 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
@@ -23,7 +21,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Writes the changes of a run as one atomic batch: records, acceptors' states, locks and hints, with their indexes, the
+ * Writes the changes of a run as one atomic batch: records and hints, with their indexes, the
  * counts of collections, the new actors and the clock's lease.
  */
 final class ShardCommit {
@@ -38,20 +36,17 @@ final class ShardCommit {
   private final ExpiryIndex expiry;
   private final HintCommit hints;
   private final HotRecords hot;
-  private final UnsettledKeys unsettled;
   private final CollectionCounts collections;
   private final CollectionCommit elements;
   private final StepContext context;
   private WriteBatch batch;
   private JournalWriter records;
 
-  /** @param hot contains the acceptor's state of each key that had one a moment ago */
   ShardCommit(Database database, Actors actors, ClockLease lease, ExpiryIndex expiry, HintCommit hints,
-      HotRecords hot, UnsettledKeys unsettled, CollectionCounts collections, StepContext context, StoreMeters meters) {
+      HotRecords hot, CollectionCounts collections, StepContext context, StoreMeters meters) {
     this.context = context;
     this.elements = new CollectionCommit(collections, expiry, context, meters);
     this.collections = collections;
-    this.unsettled = unsettled;
     this.database = database;
     this.hot = hot;
     this.actors = actors;
@@ -74,12 +69,6 @@ final class ShardCommit {
       }
       elements.write(tables, batch, values.records);
       putRecords(tables, values.records.all());
-      for (var acceptor : values.acceptors.all()) {
-        if (acceptor.isChanged()) {
-          putAcceptor(tables, acceptor, values.records.gather(acceptor.id).now);
-        }
-      }
-      unsettled.write(tables, batch);
       hints.write(tables, batch, values);
       expiry.writePlanned(tables, batch);
       actors.write(tables, batch, database.incarnation().era());
@@ -96,7 +85,6 @@ final class ShardCommit {
       records.end();
       recycle();
     }
-    unsettled.onWritten();
     collections.onWritten();
     actors.onWritten();
     lease.onWritten();
@@ -117,7 +105,7 @@ final class ShardCommit {
   }
 
   /**
-   * A cluster has a topology from format 2 on, and format 1 has no journal. On a full disk a write must free the space
+   *  On a full disk a write must free the space
    * of the record before it.
    */
   private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all) throws RocksDBException {
@@ -134,8 +122,7 @@ final class ShardCommit {
 
   private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {
     var key = DiskKey.of(record.id);
-    Leftovers.write(tables, batch, record.id, record.before, record.now,
-        record.before.isEmpty() && hot.hasAcceptor(record.id));
+    Leftovers.write(tables, batch, record.id, record.before, record.now);
     if (record.id.isElement()) {
       hot.removeElements(record.id);
     } else if (collections.isStored() && record.before.isEmpty() != record.now.isEmpty()) {
@@ -146,19 +133,6 @@ final class ShardCommit {
     records.add(batch, key, bytes, mayWait);
     if (bytes != null && !(collections.isStored() && ExpiryIndex.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.now);
-    }
-  }
-
-  private void putAcceptor(Tables tables, Entry<Key, AcceptorState> acceptor, StoredRecord record)
-      throws RocksDBException {
-    var key = DiskKey.of(acceptor.id);
-    Leftovers.write(tables, batch, acceptor.id, record, acceptor.now);
-    var bytes = acceptor.now == AcceptorState.EMPTY ? null : AcceptorCodec.encode(acceptor.now);
-    acceptor.onEncoded(bytes);
-    if (bytes == null) {
-      tables.delete(batch, Table.ACCEPTORS, key);
-    } else {
-      tables.put(batch, Table.ACCEPTORS, key, bytes);
     }
   }
 

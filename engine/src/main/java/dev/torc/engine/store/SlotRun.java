@@ -1,9 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.AcceptorAnswer;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.SlotStep.OnSlot;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -11,13 +8,10 @@ import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.Wholeness;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.slot.SlotBook;
-import dev.torc.engine.table.KeyCursor;
-import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.util.Collections;
 import java.util.List;
@@ -32,50 +26,29 @@ import org.rocksdb.WriteBatch;
  */
 final class SlotRun {
   private final Database database;
-  private final TreeMap<Integer, Ballot> raised = new TreeMap<>();
   private final TreeMap<Integer, Wholeness> completed = new TreeMap<>();
   private final TreeMap<Integer, Long> gained = new TreeMap<>();
   private final TreeMap<Integer, Wholeness> wanted = new TreeMap<>();
-  /**
-   * One iterator for all slots of a run, opened when a step needs it. To open an iterator takes longer than to read a
-   * slot, and requests wait meanwhile.
-   */
-  private KeyCursor states;
-  private int soughtSlot;
-  private final OwedSync sync;
   private final Actors actors;
-  private final HotRecords hot;
-  private final UnsettledKeys unsettled;
 
-  SlotRun(Database database, OwedSync sync, Actors actors, HotRecords hot, UnsettledKeys unsettled) {
-    this.unsettled = unsettled;
+  SlotRun(Database database, Actors actors) {
     this.actors = actors;
-    this.hot = hot;
     this.database = database;
-    this.sync = sync;
   }
 
   /** Performs the next steps on slots, at least one. */
   void perform(List<StoreStep> steps, Tables tables, List<StoreAnswer> answers) {
     int from = answers.size();
-    raised.clear();
     completed.clear();
     gained.clear();
     wanted.clear();
-    boolean synced = false;
     try (var batch = new WriteBatch()) {
       while (answers.size() < steps.size() && steps.get(answers.size()) instanceof OnSlot step) {
         answers.add(perform(step, tables, batch));
-        synced |= step.isSynced();
       }
-      // A sync is also due if nothing is written. The answer may depend on an earlier write that is not on disk yet.
-      boolean isDue = sync.isDue(synced);
-      unsettled.write(tables, batch);
       if (batch.count() > 0) {
-        database.write(tables, batch, isDue);
+        database.write(tables, batch, false);
       }
-      unsettled.onWritten();
-      raised.forEach(database.book()::onFloor);
       completed.forEach(database.book()::onWholeness);
       gained.forEach(database.book()::onGained);
       wanted.forEach(database.book()::setWanted);
@@ -85,9 +58,6 @@ final class SlotRun {
       int failed = Math.max(answers.size() - from, 1);
       answers.subList(from, answers.size()).clear();
       answers.addAll(Collections.nCopies(failed, new Failed(Cause.COMMIT, EngineException.line(cause))));
-    } finally {
-      unsettled.discard();
-      closeStates();
     }
   }
 
@@ -98,31 +68,11 @@ final class SlotRun {
       return new Failed(Cause.DISK, refusal);
     }
     return switch (step) {
-      case SlotStep.Raise raise when database.book().awaitsSalvage(raise.slot()) -> SlotStep.UNREAD;
-      case SlotStep.Raise raise -> {
-        var answer = raise.judge(greatest(raise.slot(), tables),
-            database.book().believed(raise.slot(), database.incarnation().era()));
-        if (answer.content() instanceof AcceptorAnswer.Accepted) {
-          SlotBook.writeFloor(tables, batch, raise.slot(), raise.ballot());
-          raised.put(raise.slot(), raise.ballot());
-        }
-        yield answer;
-      }
-      case SlotStep.RaiseAtLeast raise -> {
-        if (floor(raise.slot()).isBelow(raise.ballot())) {
-          SlotBook.writeFloor(tables, batch, raise.slot(), raise.ballot());
-          raised.put(raise.slot(), raise.ballot());
-        }
-        yield new AcceptorAnswer.Accepted();
-      }
       case SlotStep.Gain gain -> {
         var now = wholeness(gain.slot());
         var then = gain.apply(now, database.incarnation().era());
         if (gain.isNew()) {
-          deleteStates(gain.slot(), tables, batch);
-          unsettled.removeSlot(gain.slot());
-          SlotBook.writeFloor(tables, batch, gain.slot(), Ballot.NONE);
-          raised.put(gain.slot(), Ballot.NONE);
+          database.formerStates().deleteSlot(gain.slot(), tables, batch);
           actors.renew(tables, batch, database.incarnation().era(), gain.slot());
         }
         SlotBook.write(tables, batch, gain.slot(), then);
@@ -161,59 +111,5 @@ final class SlotRun {
   private Wholeness lacking(int slot) {
     var wholeness = wholeness(slot);
     return wholeness.isWhole() ? wanted.getOrDefault(slot, database.book().wanted(slot)) : wholeness;
-  }
-
-  /** The floor after the earlier steps of the run. A gain has reset it. */
-  private Ballot floor(int slot) {
-    return raised.getOrDefault(slot, database.book().floor(slot));
-  }
-
-  /**
-   * Each cached state is on disk as well, so a slot without any costs one seek. Such a slot gets no deletion of a
-   * range, because each one slows down later reads of the table.
-   */
-  private void deleteStates(int slot, Tables tables, WriteBatch batch) throws RocksDBException {
-    seek(slot, tables);
-    if (states.isValid() && states.slot() == slot) {
-      tables.deleteSlot(batch, Table.ACCEPTORS, slot);
-    }
-    for (; states.isValid() && states.slot() == slot; states.next()) {
-      hot.putAcceptor(states.key(), null);
-    }
-    states.status();
-  }
-
-  /** The greatest ballot that was promised or accepted for any key of the slot. */
-  private Ballot greatest(int slot, Tables tables) throws RocksDBException {
-    var greatest = floor(slot);
-    seek(slot, tables);
-    for (; states.isValid() && states.slot() == slot; states.next()) {
-      greatest = Ballot.max(greatest, AcceptorCodec.floor(states.value()));
-    }
-    states.status();
-    return greatest;
-  }
-
-  /**
-   * Moves the iterator to the first state of the slot. Few slots have any. If the iterator is already behind the slot's
-   * begin, the slots between are empty, and no seek is needed.
-   */
-  private void seek(int slot, Tables tables) throws RocksDBException {
-    boolean isThere = states != null && slot > soughtSlot
-        && (!states.isValid() || states.slot() >= slot);
-    if (states == null) {
-      states = tables.keys(Table.ACCEPTORS);
-    }
-    if (!isThere) {
-      states.seek(new ScanPoint(slot, 0));
-    }
-    soughtSlot = slot;
-  }
-
-  private void closeStates() {
-    if (states != null) {
-      states.close();
-      states = null;
-    }
   }
 }

@@ -1,10 +1,7 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.Parts;
@@ -35,7 +32,7 @@ import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
 
 /**
- * Performs a run: steps that each concern one key, on records, acceptors' states and hints mixed. A run reads all
+ * Performs a run: steps that each concern one key, on records and hints mixed. A run reads all
  * values that its steps touch, applies the steps in order, and commits the changes as one batch. The answers are valid
  * only after the commit.
  *
@@ -50,7 +47,6 @@ public final class StepRun {
   private final SlotRebuild slots;
   private final ShardCommit commit;
   private final OwedSync owed;
-  private final UnsettledKeys unsettled;
   private final CollectionCounts collections;
   private final WorkingSets values;
   private final AnswerBytes answered;
@@ -69,9 +65,8 @@ public final class StepRun {
   private boolean synced;
 
   public StepRun(Database database, StepContext context, HotRecords hot, SlotRebuild slots, ShardCommit commit,
-      StoreMeters meters, OwedSync owed, UnsettledKeys unsettled, CollectionCounts collections) {
+      StoreMeters meters, OwedSync owed,  CollectionCounts collections) {
     this.collections = collections;
-    this.unsettled = unsettled;
     this.database = database;
     this.owed = owed;
     this.context = context;
@@ -97,7 +92,7 @@ public final class StepRun {
   }
 
   private static boolean isOnKey(StoreStep step) {
-    return step instanceof OnKey || step instanceof AcceptorStep || step instanceof ReapStep
+    return step instanceof OnKey  || step instanceof ReapStep
         || step instanceof HintStep.OnKey;
   }
 
@@ -118,7 +113,6 @@ public final class StepRun {
   void clear() {
     isStalled = false;
     values.clear();
-    unsettled.discard();
     changed = false;
     synced = false;
   }
@@ -148,7 +142,7 @@ public final class StepRun {
     while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
       var answer = apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused);
-      boolean reads = steps.get(end) instanceof StoreStep.Fetch || steps.get(end) instanceof AcceptorStep.Prepare;
+      boolean reads = steps.get(end) instanceof StoreStep.Fetch ;
       answers.add(reads ? answered.admit(answer) : answer);
       end++;
     }
@@ -173,7 +167,6 @@ public final class StepRun {
         database.damage().note("a collection", refused);
       }
       values.discard();
-      unsettled.discard();
       collections.discard();
       return false;
     }
@@ -184,27 +177,6 @@ public final class StepRun {
       }
     }
     return true;
-  }
-
-  /**
-   * Merges an acceptor's state of a database that was set aside into the current one.
-   *
-   * @throws RocksDBException if it cannot be read or written
-   */
-  void add(Key key, AcceptorState salvaged, Tables tables) throws RocksDBException {
-    clear();
-    var record = values.records.gather(key);
-    var acceptor = values.acceptors.gather(key);
-    values.read(tables);
-    require(acceptor.trouble == null && record.trouble == null);
-    var now = acceptor.now;
-    var accepted = now.accepted().isBelow(salvaged.accepted()) ? salvaged : now;
-    var both = new AcceptorState(Ballot.max(now.promised(), salvaged.promised()), accepted.accepted(), accepted.value(),
-        accepted.results(), now.era());
-    acceptor.now = both.equals(now) ? now : both;
-    unsettled.onAcceptor(key, acceptor.now, record.now);
-    require(commit(tables, List.of()));
-    values.acceptors.discard();
   }
 
   /**
@@ -251,9 +223,6 @@ public final class StepRun {
           ? values.records.gather(key, write::isEnough)
           : values.records.gather(key));
       elementsOf.add(steps.get(i) instanceof OnKey onKey ? gatherElements(key, onKey.elements(), tables) : List.of());
-      if (!(steps.get(i) instanceof OnKey)) {
-        values.acceptors.gather(key);
-      }
     }
   }
 
@@ -279,7 +248,7 @@ public final class StepRun {
     if (step instanceof OnKey onKey) {
       return onKey.key();
     }
-    return step instanceof ReapStep reap ? reap.key() : ((AcceptorStep) step).key();
+    return ((ReapStep) step).key();
   }
 
   private boolean isRead(StoreStep step, Entry<Key, StoredRecord> record, List<Entry<Key, StoredRecord>> elements) {
@@ -291,7 +260,7 @@ public final class StepRun {
         return false;
       }
     }
-    return record.isRead() && (step instanceof OnKey || values.acceptors.gather(record.id).isRead());
+    return record.isRead() ;
   }
 
   /** If the cache had only the outline of the record, reads the record for a step that needs all of it. */
@@ -321,20 +290,11 @@ public final class StepRun {
       }
       var applied = onKey.apply(record.now, context);
       record.now = applied.record();
-      if (record.isChanged()) {
-        changed = true;
-        unsettled.onRecord(record.id, record.now);
-      }
+      changed |= record.isChanged();
       synced |= owed.isDue(onKey.isSynced());
       return applied.answer();
     }
-    var acceptor = values.acceptors.gather(record.id);
-    if (acceptor.trouble != null) {
-      return new Failed(refused, acceptor.trouble);
-    }
-    return step instanceof ReapStep reap
-        ? apply(reap, record, acceptor, refused)
-        : apply((AcceptorStep) step, record, acceptor, refused);
+    return apply((ReapStep) step, record, refused);
   }
 
   private StoreAnswer applyWithElements(OnKey step, Entry<Key, StoredRecord> record,
@@ -351,10 +311,7 @@ public final class StepRun {
     var applied = step.apply(current, context);
     if (applied.record() != current) {
       record.now = Parts.own(applied.record(), record.now);
-      if (record.isChanged()) {
-        changed = true;
-        unsettled.onRecord(record.id, record.now);
-      }
+      changed |= record.isChanged();
       for (int i = 0; i < ids.size(); i++) {
         var element = elements.get(i);
         element.now = Parts.element(ids.get(i), applied.record(), element.now);
@@ -365,36 +322,15 @@ public final class StepRun {
     return applied.answer();
   }
 
-  private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record, Entry<Key, AcceptorState> acceptor,
+  private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record, 
       Cause refused) {
     if (refusal(step) != null) {
       return new Failed(refused, refusal(step));
     }
-    var judged = step.apply(record.now, acceptor.now, context);
+    var judged = step.apply(record.now, context);
     record.now = judged.record();
-    acceptor.now = judged.state();
-    unsettled.onAcceptor(record.id, acceptor.now, record.now);
-    changed |= record.isChanged() || acceptor.isChanged();
+    changed |= record.isChanged() ;
     synced |= owed.isDue(step.isSynced());
-    return judged.answer();
-  }
-
-  /**
-   * A promise must survive a power cut, whatever the configuration says. So an acceptor's state is synced with each
-   * change, and a step that does not change the state needs no sync.
-   */
-  private StoreAnswer apply(AcceptorStep step, Entry<Key, StoredRecord> record, Entry<Key, AcceptorState> acceptor,
-      Cause refused) {
-    if (refusal(step) != null && step.isSynced()) {
-      return new Failed(refused, refusal(step));
-    }
-    var judged = step.apply(record.now, acceptor.now, context);
-    if (judged.state() != acceptor.now) {
-      acceptor.now = judged.state();
-      unsettled.onAcceptor(record.id, acceptor.now, record.now);
-      changed = true;
-      synced |= step.isSynced();
-    }
     return judged.answer();
   }
 

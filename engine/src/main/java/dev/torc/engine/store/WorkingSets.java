@@ -1,13 +1,11 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.AcceptorCodec;
 import dev.torc.cluster.wire.HintCodec;
 import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.database.Damage;
@@ -28,20 +26,17 @@ final class WorkingSets {
   record HintId(NodeId owner, Key key) {}
 
   final WorkingSet<Key, StoredRecord> records;
-  final WorkingSet<Key, AcceptorState> acceptors;
   final WorkingSet<HintId, Hint> hints;
   /** By owner, the wall time at which the run dropped a hint that was not delivered. */
   final Map<NodeId, Long> missedMillis = new HashMap<>();
 
   WorkingSets(HotRecords hot, StoreMeters meters, Damage damage) {
     records = new WorkingSet<>(new Records(hot, meters), meters, damage);
-    acceptors = new WorkingSet<>(new Acceptors(hot), meters, damage);
     hints = new WorkingSet<>(new Hints(), meters, damage);
   }
 
   void clear() {
     records.clear();
-    acceptors.clear();
     hints.clear();
     missedMillis.clear();
   }
@@ -61,18 +56,15 @@ final class WorkingSets {
 
   private void read(Tables tables, int leastRecords, int leastHints, long mostBytes) {
     records.read(tables, leastRecords, mostBytes);
-    acceptors.read(tables, 1);
     hints.read(tables, leastHints);
   }
 
   void keepHot() {
     records.keepHot();
-    acceptors.keepHot();
   }
 
   void discard() {
     records.discard();
-    acceptors.discard();
     hints.discard();
     missedMillis.clear();
   }
@@ -141,38 +133,6 @@ final class WorkingSets {
     @Override
     public void cacheOutline(Key id, StoredRecord now, boolean adds) {
       hot.putOutline(id, now, adds);
-    }
-  }
-
-  private record Acceptors(HotRecords hot) implements WorkingSet.Backing<Key, AcceptorState> {
-    @Override
-    public String kind() {
-      return "an acceptor's state";
-    }
-
-    @Override
-    public int slot(Key id) {
-      return id.slot();
-    }
-
-    @Override
-    public AcceptorState cached(Key id) {
-      return hot.acceptor(id);
-    }
-
-    @Override
-    public byte[] read(Tables tables, Key id) throws RocksDBException {
-      return tables.acceptor(DiskKey.of(id));
-    }
-
-    @Override
-    public AcceptorState decode(byte[] onDisk) {
-      return onDisk == null ? AcceptorState.EMPTY : AcceptorCodec.decode(onDisk);
-    }
-
-    @Override
-    public void cache(Key id, byte[] onDisk) {
-      hot.putAcceptor(id, onDisk);
     }
   }
 

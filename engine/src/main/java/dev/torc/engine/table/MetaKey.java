@@ -36,12 +36,9 @@ public enum MetaKey {
   HINTS("hints/"),
   /** Prefix, then the slot in 2 bytes: 8 bytes, while the slot is catching up ({@code SlotBook}). */
   CATCHING_UP("catching-up/"),
-  /** Prefix, then the slot in 2 bytes: the ballot's counter and proposer, 8 bytes each. */
+  /** Prefix of the lowest ballots of slots in formats 1 and 2. The migration deletes these keys. */
   FLOOR("floor/"),
-  /**
-   * Prefix, then a {@link DiskKey}: the transactions whose writes to the key may not be in its record
-   * ({@link dev.torc.cluster.storage.Unsettled}). From format 2 on. An earlier release does not read this key.
-   */
+  /** Prefix of the locks of format 2. The migration deletes these keys. */
   UNSETTLED("unsettled/"),
   /** Prefix of the sizes of large collections in format 2. A start deletes them, because nothing keeps them current. */
   SIZE("size/"),

@@ -13,14 +13,14 @@ public enum Table {
   EXPIRY("expiry"),
   /** The node's metadata, by {@link MetaKey}. */
   META("meta"),
-  /** {@link DiskKey} to the replica's state as the key's acceptor ({@link dev.torc.cluster.paxos.AcceptorState}). */
+  /** {@link DiskKey} to the state of an acceptor of format 1 or 2. The migration empties it. */
   ACCEPTORS("acceptors"),
   /** {@link HintKey} to the hint for that owner ({@link dev.torc.cluster.storage.Hint}). */
   HINTS("hints"),
   /** The time when each hint began and its {@link HintKey}, to nothing. */
   HINT_AGES("hint-ages"),
   /**
-   * A {@link DiskKey} with an age as its position, for each key that has only tombstones or promises left, to nothing.
+   * A {@link DiskKey} with an age as its position, for each key that has only tombstones left, to nothing.
    * A few entries may be stale ({@code Leftovers}).
    */
   LEFTOVERS("leftovers"),

@@ -3,8 +3,12 @@ package dev.torc.engine.database;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.migration.FormerState;
+import dev.torc.cluster.migration.FormerStateBytes;
+import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.storage.AcceptorAnswer;
+import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreStep;
@@ -13,20 +17,20 @@ import dev.torc.cluster.wire.MalformedException;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.config.EngineHost;
-import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.HotRecords;
 import dev.torc.engine.store.OwedSync;
 import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.engine.store.StepRun;
-import dev.torc.engine.store.UnsettledKeys;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
@@ -35,6 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
+import org.rocksdb.WriteBatch;
 
 /** Damage on the disk is detected, and the readable records are copied, without help from other replicas. */
 class DamageTest {
@@ -124,35 +129,24 @@ class DamageTest {
   }
 
   @Test
-  void whatAnAcceptorRemembersIsKeptWhereItCanBeReadAndAbstainsElsewhere() throws Exception {
+  void theStatesOfAFormerReleaseAreKeptWhereTheyCanBeRead() throws Exception {
+    var states = new TreeMap<Key, byte[]>();
+    for (int i = 0; i < KEYS; i++) {
+      states.put(Key.of(Bytes.of("k" + i)), FormerStateBytes.accepted(5, Scratch.foreign("v" + i, i)).encode().array());
+    }
     try (var database = Scratch.database(directory, BOOT)) {
-      var store = Scratch.store(database, 1);
-      var steps = new ArrayList<StoreStep>();
-      for (int i = 0; i < KEYS; i++) {
-        steps.add(Scratch.accept("k" + i, Scratch.ballot(5), "v" + i));
-        steps.add(Scratch.prepare("k" + i, Scratch.ballot(9)));
-      }
-      store.perform(steps, Scratch.NOW);
+      Scratch.leave(database, states);
     }
     Rot.damage(directory, Table.ACCEPTORS);
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 2);
-      for (int i = 0; i < KEYS; i++) {
-        Scratch.one(store, Scratch.query("k" + i));
-      }
+      states.keySet().forEach(key -> Scratch.one(store, new MigrationStep.Advance(key, FormerState.NONE.encode())));
       assertThat(database.damage().isFound()).isTrue();
       heal(database, store);
-      int abstained = 0;
-      for (int i = 0; i < KEYS; i++) {
-        var answer = Scratch.one(store, Scratch.prepare("k" + i, Scratch.ballot(8)));
-        if (database.book().wholeness(Rot.slot("k" + i)).isWhole()) {
-          assertThat(answer).isEqualTo(new AcceptorAnswer.Nacked(Scratch.ballot(9)));
-        } else {
-          assertThat(answer).isEqualTo(new AcceptorAnswer.Abstained());
-          abstained++;
-        }
-      }
-      assertThat(abstained).isBetween(1, KEYS / 10);
+      var whole = states.keySet().stream().filter(key -> database.book().wholeness(key.slot()).isWhole()).toList();
+      assertThat(KEYS - whole.size()).isBetween(1, KEYS / 10);
+      assertThat(whole).allSatisfy(key -> assertThat(Scratch.one(store, new StoreStep.Look(key, Selected.NONE)))
+          .isEqualTo(MigrationStep.UNFINISHED));
     }
   }
 
@@ -170,6 +164,23 @@ class DamageTest {
     }
   }
 
+  @Test
+  void aReplicaWhoseLedgerHadRowsLacksItsPromisesAfterTheHealing() throws Exception {
+    var values = Rot.fill(directory);
+    try (var database = Scratch.database(directory, BOOT); var batch = new WriteBatch()) {
+      var store = Scratch.store(database, 2);
+      database.write(tables -> {
+        tables.put(batch, Table.LEDGER, new byte[] {1}, new byte[] {2});
+        tables.write(batch);
+      });
+      database.fail(new RocksDBException("block checksum mismatch",
+          new Status(Status.Code.Corruption, Status.SubCode.None, "block checksum mismatch")));
+      heal(database, store);
+      assertThat(database.book().wholeness(Rot.slot("k1"))).matches(it -> it.lacksPromises() && it.hasForgotten());
+      assertThat(Scratch.read(store, "k1")).isEqualTo(values[1]);
+    }
+  }
+
   /** This is how a run is repeated after its commit has failed. */
   @Test
   void aWriteThatFailedMayHaveBeenDoneThoughItsRecordCanNoLongerBeRead() throws Exception {
@@ -182,7 +193,7 @@ class DamageTest {
         unreadable++;
       }
       var run = new StepRun(database, store, new HotRecords(0), null, null, new StoreMeters(),
-          new OwedSync(), new UnsettledKeys(0, 1), new CollectionCounts(0, 1));
+          new OwedSync(), null);
       var answers = new ArrayList<StoreAnswer>();
       run.perform(List.of(Scratch.put("k" + unreadable, "new")), 0, 1, database.enter(), answers, Cause.COMMIT);
       database.leave();
@@ -317,5 +328,4 @@ class DamageTest {
     }
     return asides;
   }
-
 }

@@ -39,7 +39,7 @@ class SalvageTest {
   @Test
   void aHintIsKeptWithItsAgeAndUntilThenCountsAsHeld() throws Exception {
     var owner = new NodeId(77);
-    var record = Scratch.chosen("v", Scratch.ballot(1));
+    var record = Scratch.foreign("v", 1);
     Rot.fill(directory);
     try (var database = Scratch.database(directory, BOOT)) {
       Scratch.one(Scratch.store(database, 1), new HintStep.Keep(owner, Key.of(Bytes.of("hint")), record));
@@ -51,7 +51,7 @@ class SalvageTest {
       Rot.readEverything(store);
       database.onSecond();
       assertThat(oldestHint(store, later)).isEqualTo(Scratch.NOW.wallMillis());
-      store.perform(List.of(new HintStep.Keep(owner, Key.of(Bytes.of("hint")), Scratch.chosen("w", Scratch.ballot(2)))),
+      store.perform(List.of(new HintStep.Keep(owner, Key.of(Bytes.of("hint")), Scratch.foreign("w", 2))),
           later);
       Rot.readAll(store);
       database.onSecond();
@@ -74,7 +74,6 @@ class SalvageTest {
     var range = new SlotRange(slot, slot);
     var scope = new TreeStep.Scope(new NodeId(9), 0, 0, 0);
     var steps = List.of(new SlotStep.Records(range, new ScanPoint(slot, 0), 100),
-        new SlotStep.Acceptors(range, new ScanPoint(slot, 0), 100), new SlotStep.Raise(slot, 0, Scratch.ballot(1)),
         new TreeStep.Compare(scope, SlotSet.ALL, List.of(new TreeStep.Shown(TreeNodes.ROOT, 1))));
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 2);

@@ -2,14 +2,11 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.AcceptorCodec;
-import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.engine.Scratch;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.protocol.Bytes;
@@ -21,23 +18,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HotRecordsTest {
   private static final Key KEY = Key.of(Bytes.of("k"));
-
-  @Test
-  void recordsAndAcceptorsStatesAreKeptSideBySide() {
-    var hot = new HotRecords(1 << 20);
-    hot.putRecord(KEY, RecordCodec.encode(record(100)));
-    assertThat(hot.record(KEY)).isEqualTo(record(100));
-    assertThat(hot.acceptor(KEY)).isNull();
-    assertThat(hot.hasAcceptor(KEY)).isFalse();
-    hot.putAcceptor(KEY, AcceptorCodec.encode(state()));
-    assertThat(hot.acceptor(KEY)).isEqualTo(state());
-    assertThat(hot.hasAcceptor(KEY)).isTrue();
-    hot.putRecord(KEY, null);
-    assertThat(hot.record(KEY)).isNull();
-    assertThat(hot.acceptor(KEY)).isEqualTo(state());
-    hot.putAcceptor(KEY, null);
-    assertThat(hot.acceptor(KEY)).isNull();
-  }
 
   @Test
   void whatHasBecomeTooLargeToBeHotIsNotAnsweredAsItWas(@TempDir Path directory) {
@@ -67,11 +47,6 @@ class HotRecordsTest {
       assertThat(Scratch.read(store, "repaired")).isEqualTo("v");
       assertThat(meters.hotMisses.sum()).isEqualTo(misses + 1);
     }
-  }
-
-  private static AcceptorState state() {
-    var ballot = Scratch.ballot(3);
-    return AcceptorState.EMPTY.accept(ballot, ballot, record(100), Scratch.results(ballot));
   }
 
   private static StoredRecord record(int bytes) {

@@ -41,8 +41,8 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     LogSettings log, AccessSettings access, TlsSettings tls, MemorySettings memory) {
 
   private static final long MOST_JOURNAL_BYTES = 32 << 20;
-  /** The cached ballots of an event loop. */
-  private static final long BALLOTS_BYTES = 8 << 20;
+  /** What the executor of an event loop caches of keys at other nodes. */
+  private static final long COPIES_BYTES = 8 << 20;
 
   public NodeConfig {
     Allowed.word("torc.name", name);
@@ -83,7 +83,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
   public MemorySum memorySum(long directBytes) {
     var heap = memory.heap();
     long caches = engine.hotRecordsBytes() + Math.min(engine.hotRecordsBytes() / 2, MOST_JOURNAL_BYTES)
-        + heap.compiledScriptsBytes() + loops.eventLoops() * BALLOTS_BYTES;
+        + heap.compiledScriptsBytes() + loops.eventLoops() * COPIES_BYTES;
     // Commands that are read ahead have an eighth of the limit of commands. Connections may keep three quarters of it.
     // Elements have the limit of replies once more.
     long clients = client.inputLimitBytes() * 15 / 8 + 2 * client.replyLimitBytes()

@@ -222,7 +222,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> request(begin.request(), nobodyWaits -> {});
-        default -> throw new IllegalStateException("no event loop performs " + effects.get(i));
       }
     }
   }

@@ -1,10 +1,10 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.storage.AcceptorStep;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
@@ -59,18 +59,18 @@ final class StoreLinks {
     }
     int slot = switch (EpochStep.within(store.step())) {
       case StoreStep.OnKey step -> step.key().slot();
-      case AcceptorStep step -> step.key().slot();
       case HintStep step -> step.slot();
       case StoreStep.FetchPage page -> page.key().slot();
       case StoreStep.Look look -> look.key().slot();
       case StoreStep.FetchRange range -> range.key().slot();
       case StoreStep.Scan scan -> scan.from().slot();
       case StoreStep.Count count -> 0;
+      case MigrationStep step -> 0;
       case StoreStep.Leftovers left -> left.from().slot();
       case ReapStep step -> step.key().slot();
       case TreeStep.Compare compare -> 0;
       case TreeStep.Digests digests -> digests.from().slot();
-      case SlotStep.Listing listing -> listing.from().slot();
+      case SlotStep.Records listing -> listing.from().slot();
       case SlotStep.OnSlot step -> step.slot();
       case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);

@@ -93,8 +93,6 @@ public final class UpkeepShell {
         case Effect.Begin begin -> coordinator.request(begin.request(),
             outcome -> perform(upkeep.onOutcome(begin.ticket(), outcome, SystemClock.now())));
         case Effect.Execute execute -> throw new IllegalStateException("background tasks have no executor");
-        case Effect.Run run -> throw new IllegalStateException("background tasks run no program");
-        case Effect.RunOnKeys run -> throw new IllegalStateException("background tasks run no program");
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Reply reply -> throw new IllegalStateException("no client asked for " + reply);
       }

@@ -1,16 +1,12 @@
 package dev.torc.cluster.coordination.operation;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ProgramResult;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Level;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * One open operation. It gets events and returns its effects through the {@link EventContext}. The {@code Coordinator}
@@ -108,17 +104,6 @@ public abstract class Coordination {
   /** The time of {@link EventContext#wakeAfter} has come. */
   public void onWake(EventContext context) {}
 
-  /** Programs have ended: {@link EventContext#run}. */
-  public void onRun(int attempt, List<ChangeBatch.Applied> applied, EventContext context) {}
-
-  /** The program of a transaction has ended: {@link EventContext#runOnKeys}. */
-  public void onRunOnKeys(int attempt, ProgramResult result, EventContext context) {}
-
-  /** Those of the programs that it runs now which another replica has got before. */
-  public List<Bytes> repeatedPrograms() {
-    return List.of();
-  }
-
   /** The timeout has passed: the operation must answer now. */
   public abstract void onTimeout(EventContext context);
 
@@ -136,9 +121,6 @@ public abstract class Coordination {
 
   /** The same for operations that need no numbers. */
   public void onPart(Outcome outcome, EventContext context) {}
-
-  /** A part of this operation transfers values of this size. */
-  public void onBytes(long bytes, EventContext context) {}
 
   public final long timeoutMillis(CoordinatorConfig config) {
     return extraMillis + (timeoutMillis == 0 ? config.timeoutMillis() : timeoutMillis);

@@ -1,17 +1,14 @@
 package dev.torc.cluster.coordination.operation;
 
-import dev.torc.cluster.change.ChangeBatch;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ProgramInput;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
-import dev.torc.protocol.Bytes;
 import java.util.List;
 
 /** What an operation can see and do while it handles one event. */
@@ -123,19 +120,6 @@ public interface EventContext {
 
   /** Calls {@link Coordination#onLate} once more after this time. */
   void lateAfter(Coordination operation, long millis);
-
-  /**
-   * Has the shell apply changes that contain programs. What they have done goes to {@link Coordination#onRun}.
-   *
-   * @param attempt tells the results of several runs of one operation apart
-   */
-  void run(Coordination operation, int attempt, ChangeBatch changes);
-
-  /**
-   * Has the shell run the programs of transactions, one after the other, on what their keys hold. What they have done
-   * goes to {@link Coordination#onRunOnKeys}.
-   */
-  void runOnKeys(Coordination operation, int attempt, List<Bytes> programs, ProgramInput input);
 
   void announce(Effect.Event event);
 

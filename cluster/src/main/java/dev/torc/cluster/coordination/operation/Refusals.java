@@ -12,6 +12,10 @@ public final class Refusals {
   public static final StoreAnswer.Failed LATE = new StoreAnswer.Failed(StoreAnswer.Cause.LATE,
       "the request arrived after its deadline");
 
+  /** For a strong operation of a node of format 2. That node then asks other replicas. */
+  public static final StoreAnswer.Failed RETIRED = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+      "this node has a later release; the command works again when all nodes are upgraded");
+
   private Refusals() {}
 
   public static Outcome writeLevel(Level level, int required, int live, int replicas) {
@@ -76,40 +80,13 @@ public final class Refusals {
         + context.ring().dataCenter(context.self()) + "'");
   }
 
-  /** @param level the reason that fits the operation: a read or a write level */
-  public static Outcome strongUnanswered(Reason level, int required, int replicas, String within) {
-    return new Outcome.Refused(level, "strong needs " + required + " of the key's " + replicas
-        + " replicas, they did not answer" + within + "; nothing was applied");
-  }
-
-  /** @param disk the answer of a replica whose disk takes no writes; null if there was none */
-  public static Outcome unconfirmed(String within, StoreAnswer.Failed disk) {
-    return new Outcome.Uncertain("no majority confirmed the change" + within + ", it may be applied" + because(disk));
-  }
-
   /**
    * The end of a text about a level that was not reached.
    *
-   * @param disk as in {@link #unconfirmed}
+   * @param disk the answer of a replica whose disk takes no writes; null if there was none
    */
   public static String because(StoreAnswer.Failed disk) {
     return disk == null ? "" : "; the disk of a replica takes no writes: " + disk.reason();
-  }
-
-  public static Outcome contention(String within) {
-    return new Outcome.Refused(Reason.CONTENTION,
-        "no round succeeded" + within + " because of other strong operations on the key; nothing was applied");
-  }
-
-  public static Outcome tooManyElements(int most) {
-    return new Outcome.Refused(Reason.TOO_LARGE,
-        "the transaction or script uses more than " + most + " keys and elements of collections; nothing was applied");
-  }
-
-  /** An ordinary read may lack the write of a transaction. */
-  public static Outcome transactionUnknown(Level level) {
-    return new Outcome.Refused(Reason.CONTENTION, "read level " + level + ": a transaction has locked the key, and the "
-        + "replicas of its first key did not answer in time whether it has ended");
   }
 
   /** Enough replicas have answered, but none covers the client's context. */

@@ -30,11 +30,6 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
     return ordered(replicas, replicas.contains(context.self()), context);
   }
 
-  /** In the order of the preference list, so that all nodes begin with the same replica. */
-  public static ReplicaOrder byPreference(PreferenceList replicas, EventContext context) {
-    return ordered(replicas, false, context);
-  }
-
   private static ReplicaOrder ordered(PreferenceList replicas, boolean selfFirst, EventContext context) {
     var nodes = new ArrayList<NodeId>(replicas.size());
     if (selfFirst && isReady(context.self(), context)) {

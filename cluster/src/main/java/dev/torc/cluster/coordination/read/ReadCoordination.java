@@ -9,6 +9,7 @@ import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -17,6 +18,7 @@ import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -54,10 +56,8 @@ import java.util.Optional;
  * towards R. Below a majority it counts if no other replica is left.
  *
  * <p>
- * <b>Transactions</b> write to their keys one after the other. A replica reports the locks of those that may have
- * happened. If one of them has, the read begins again until it finds the write ({@link FoundLocks}). So a client that
- * has seen one of the writes also sees the others. If it stays unknown whether the transaction has ended, a level with
- * fallbacks answers all the same, and other levels refuse the read.
+ * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While the migration from format 2
+ * completes an operation on the key, the read begins again after a pause.
  *
  * <p>
  * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. A fallback returns what it holds
@@ -78,8 +78,10 @@ public final class ReadCoordination extends Coordination {
   private Fallbacks fallbacks;
   /** The sources whose answers count. */
   private final Quorum answers;
-  private StoredRecord merged;
-  private final FoundLocks locks;
+  private StoredRecord merged = StoredRecord.EMPTY;
+  /** Whether the answer must contain each write that was committed. A level without a majority may miss one. */
+  private boolean needsLocks;
+  private boolean awaitsMigration;
   /** Where the page of elements ends, if the read asks for one. */
   private int lastPlace = Key.LAST_PLACE;
   /** Whether all sources are asked repeatedly, because the answer must contain what the client has seen. */
@@ -99,14 +101,7 @@ public final class ReadCoordination extends Coordination {
 
   /** @param replicas all replicas of the key */
   public ReadCoordination(Request.Read read, PreferenceList replicas, ReplyTarget target, EventContext context) {
-    this(read, replicas, target, StoredRecord.EMPTY, FoundLocks.of(read, replicas, context), context);
-  }
-
-  private ReadCoordination(Request.Read read, PreferenceList replicas, ReplyTarget target, StoredRecord merged,
-      FoundLocks locks, EventContext context) {
     super(target, read.terms().timeoutMillis());
-    this.merged = merged;
-    this.locks = locks;
     this.read = read;
     this.replicas = replicas;
     this.order = ReplicaOrder.of(replicas, read.level(), context);
@@ -115,6 +110,8 @@ public final class ReadCoordination extends Coordination {
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
     this.sources = new Sources(order.nodes());
+    this.needsLocks = context.format() > Format.SECOND && !read.level().isLocal()
+        && read.level().required(replicas.owners()) >= majority;
   }
 
   /** The same read after one of all elements. */
@@ -213,7 +210,7 @@ public final class ReadCoordination extends Coordination {
     context.ask(this, source.node, switch (read.selected()) {
       case Selected.Ids some when sources.isFallback(place) ->
         new HintStep.FetchKept(read.key(), replicas.nodes(), limit, some.ids());
-      case Selected.Ids some -> new StoreStep.Fetch(read.key(), limit, locks.matter(), some.ids());
+      case Selected.Ids some -> new StoreStep.Fetch(read.key(), limit, needsLocks, some.ids());
       case Selected.Page page -> new StoreStep.FetchPage(read.key(), page,
           whole ? StoreStep.Fetch.NO_LIMIT : context.config().sumOnlyAboveElements());
       case Selected.Range range -> new StoreStep.FetchRange(read.key(), range);
@@ -227,7 +224,7 @@ public final class ReadCoordination extends Coordination {
 
   @Override
   public void onLate(EventContext context) {
-    if (replied || locks.isChecking() || !hasMore()) {
+    if (replied || awaitsMigration || !hasMore()) {
       return;
     }
     long left = untilLateMillis(context);
@@ -266,7 +263,7 @@ public final class ReadCoordination extends Coordination {
   /** Each silent replica gets one fallback. */
   @Override
   public void onSilence(EventContext context) {
-    if (!replied && !waitsForLocks) {
+    if (!replied && !waitsForLocks && !awaitsMigration) {
       askFallbacks(order.size() - replicasAmong(answers) - sources.fallbacks(), context);
     }
   }
@@ -279,8 +276,9 @@ public final class ReadCoordination extends Coordination {
     var source = sources.get(place);
     source.isFetching = false;
     source.isCatchingUp |= answer instanceof StoreAnswer.CatchingUp;
-    if (answer instanceof StoreAnswer.HeldUnsettled held) {
-      locks.add(held.unsettled());
+    if (upToDate == null && answer instanceof StoreAnswer.Failed failed && failed.equals(MigrationStep.UNFINISHED)) {
+      onUnfinished(place, context);
+      return;
     }
     var record = source.take(answer.content(), readsElements(), sources.isFallback(place));
     if (record != null) {
@@ -293,6 +291,20 @@ public final class ReadCoordination extends Coordination {
         limit = failed.reason();
       }
       onFailure(node, Failure.LOST, context);
+    }
+  }
+
+  /** The migration needs a majority. Without one, a level with fallbacks takes the record as it is. */
+  private void onUnfinished(int place, EventContext context) {
+    if (order.live() < majority) {
+      needsLocks = false;
+      fetch(place, true, context);
+    } else if (leftMillis(context) <= 2 * ASK_AGAIN_MILLIS) {
+      finish(Refusals.of(MigrationStep.UNFINISHED), context);
+    } else {
+      awaitsMigration = true;
+      context.dropCalls(this);
+      context.wakeAfter(this, ASK_AGAIN_MILLIS);
     }
   }
 
@@ -329,15 +341,11 @@ public final class ReadCoordination extends Coordination {
     replace(context);
   }
 
-  /** The read begins again among the new owners. If only locks have delayed it, it keeps what it has found. */
+  /** The read begins again among the new owners. */
   @Override
   public void onMoved(NodeId replica, EventContext context) {
     if (replied) {
       onFailure(replica, Failure.LOST, context);
-      return;
-    }
-    if (upToDate == null && locks.delay()) {
-      readAgain(locks.same(answeredMost()), context);
       return;
     }
     context.end(this);
@@ -391,14 +399,12 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void settleIfComplete(EventContext context) {
-    if (upToDate != null || locks.isChecking() || answers.verdict() != Verdict.REACHED
+    if (upToDate != null || answers.verdict() != Verdict.REACHED
         || !hasAllValues(context) && !leavesOutMissing()) {
       return;
     }
     if (contains(read.bound())) {
-      if (locks.allow(merged, leftMillis(context) / 2, this, context)) {
-        settle(context);
-      }
+      settle(context);
     } else {
       askAll(context);
     }
@@ -476,10 +482,9 @@ public final class ReadCoordination extends Coordination {
     if (upToDate != null) {
       return;
     }
-    if (locks.isChecking()) {
-      if (locks.isPause()) {
-        readAgain(context);
-      }
+    if (awaitsMigration) {
+      context.end(this);
+      context.open(new ReadCoordination(sameRead(context), owners(context), target(), context));
       return;
     }
     for (int i = 0; i < sources.size(); i++) {
@@ -489,40 +494,6 @@ public final class ReadCoordination extends Coordination {
     }
     askForHints(context);
     context.wakeAfter(this, ASK_AGAIN_MILLIS);
-  }
-
-  /** A transaction that has locked the key has been checked. */
-  @Override
-  public void onPart(int number, Outcome outcome, EventContext context) {
-    switch (locks.onChecked(number, outcome)) {
-      case WAIT -> {
-      }
-      case ANSWER -> settleIfComplete(context);
-      case READ_AGAIN -> readAgain(context);
-      case FAIL -> {
-        if (read.level().countsHints()) {
-          settleIfComplete(context);
-        } else {
-          onTransactionUnknown(context);
-        }
-      }
-    }
-  }
-
-  private void readAgain(EventContext context) {
-    readAgain(locks.next(answeredMost(), isMajority()), context);
-  }
-
-  private void readAgain(FoundLocks known, EventContext context) {
-    context.end(this);
-    var again = new ReadCoordination(sameRead(context), owners(context), target(), merged, known, context);
-    again.knownDeletion = knownDeletion;
-    context.open(again);
-  }
-
-  /** How many replicas have answered, in this round or an earlier one. */
-  private int answeredMost() {
-    return Math.max(answers.successes(), locks.answeredBefore());
   }
 
   /** The same request, within the time that is left. */
@@ -677,9 +648,6 @@ public final class ReadCoordination extends Coordination {
    * that a majority had acknowledged when this read began.
    */
   private long staleMillis(EventContext context) {
-    if (locks.mayLackWrite()) {
-      return Outcome.Found.UNKNOWN_AGE;
-    }
     return isMajority() ? 0 : context.stalenessBounds().staleMillis(read.key(), startedAt, merged.version());
   }
 
@@ -691,21 +659,11 @@ public final class ReadCoordination extends Coordination {
   public void onTimeout(EventContext context) {
     if (replied) {
       context.end(this);
-    } else if (upToDate == null && locks.delay()) {
-      onTransactionUnknown(context);
     } else if (upToDate == null && asksAgain) {
       finish(Refusals.notSeen(within(context)), context);
     } else {
       finish(tooFewAnswers(within(context)), context);
     }
-  }
-
-  /** A majority has answered, but its answers may lack the write of a transaction. */
-  private void onTransactionUnknown(EventContext context) {
-    finish(read.level().countsHints()
-        ? new Outcome.Found(read.bound().latestOnly() ? merged.latestOnly() : merged, answeredMost(),
-            Outcome.Found.UNKNOWN_AGE)
-        : Refusals.transactionUnknown(read.level()), context);
   }
 
   private Outcome tooFewAnswers(String within) {

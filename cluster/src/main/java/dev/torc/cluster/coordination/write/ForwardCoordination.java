@@ -13,20 +13,15 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 
 /**
- * Forwards a write, or an operation on several keys, to the first live replica, which then coordinates it. {@code
+ * Forwards a write to the first live replica, which then coordinates it. {@code
  * Operations} decides when a request is forwarded.
  *
  * <p>
  * The next replica gets the request only if nothing was applied: the message never left this node, or the replica
  * refused it for a reason of its own, such as a full disk. In all other cases a second attempt could apply the write
  * twice, with another client's write in between.
- *
- * <p>
- * A request that changes nothing also goes to the next replica if the first one is lost or silent.
  */
 public final class ForwardCoordination extends Coordination {
-  private static final int PATIENCE_PARTS = 4;
-
   private final Request.ToReplica asked;
   private final ReplicaOrder order;
   /** The last refusal; null if there was none. */
@@ -83,22 +78,6 @@ public final class ForwardCoordination extends Coordination {
     } else {
       context.affinity().give(target(), replica);
       context.forward(this, replica, asked);
-      if (changesNothing()) {
-        context.wakeAfter(this, timeoutMillis(context.config()) / PATIENCE_PARTS);
-      }
-    }
-  }
-
-  private boolean changesNothing() {
-    return asked instanceof Request.Offer;
-  }
-
-  /** The replica is silent. */
-  @Override
-  public void onWake(EventContext context) {
-    if (tried < order.live()) {
-      context.dropCalls(this);
-      start(context);
     }
   }
 
@@ -126,10 +105,6 @@ public final class ForwardCoordination extends Coordination {
     switch (failure) {
       case UNDELIVERED -> start(context);
       case LOST -> {
-        if (changesNothing()) {
-          start(context);
-          return;
-        }
         context.reply(this,
             new Outcome.Uncertain("the connection to the coordinating replica broke, the write may be applied"));
         context.end(this);
@@ -140,9 +115,7 @@ public final class ForwardCoordination extends Coordination {
   @Override
   public void onTimeout(EventContext context) {
     context.reply(this,
-        changesNothing()
-            ? Refusals.readAnswers(asked.terms().level(), 1, 0, within(context))
-            : new Outcome.Uncertain(
+         new Outcome.Uncertain(
                 "the coordinating replica did not answer" + within(context) + ", the write may be applied"));
     context.end(this);
   }

@@ -13,7 +13,7 @@ import dev.torc.protocol.command.Level;
 
 /**
  * {@code SET … KEEPTTL}: reads the expiry at a quorum and then writes. This node's own replica could be behind, so it
- * is not enough. The read and the write are not atomic: a concurrent {@code EXPIRE} may be lost. A strong operation
+ * is not enough. The read and the write are not atomic: a concurrent {@code EXPIRE} may be lost. An ordered command
  * would be atomic.
  */
 public final class KeepExpiryCoordination extends Coordination {

@@ -1,6 +1,5 @@
 package dev.torc.cluster.coordination.write;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Fallbacks;
@@ -25,7 +24,6 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.resp.Decimal;
 import java.util.Optional;
@@ -433,7 +431,7 @@ public final class WriteCoordination extends Coordination {
     if ((behind || isNoNumber) && phase == Phase.PUTTING) {
       lookFor(write.causality().single(), context);
     } else if (isNoNumber) {
-      end(new Outcome.Changed(new ChangeResult.Refused(failed.reason()), VersionVector.EMPTY, 0), context);
+      end(new Outcome.NotIncremented(failed.reason()), context);
     } else if (behind) {
       end(new Outcome.Refused(Reason.BAD_CONTEXT, "no replica has the write that the context names"), context);
     } else if (failed.cause() == StoreAnswer.Cause.DISK && target() instanceof ReplyTarget.Writer
@@ -498,7 +496,7 @@ public final class WriteCoordination extends Coordination {
   private Outcome counted(EventContext context) {
     var whole = record.merge(counts).latestLive(context.now().wallMillis()).map(Sibling::content);
     var number = Decimal.parse(whole.filter(Content::isCount).orElse(write.content()).value());
-    return new Outcome.Changed(new ChangeResult.Number(number.orElseThrow()), record.version(), replication.holders());
+    return new Outcome.Incremented(number.orElseThrow(), record.version(), replication.holders());
   }
 
   private static Outcome hidden(String why) {

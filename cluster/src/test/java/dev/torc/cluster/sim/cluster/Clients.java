@@ -118,9 +118,6 @@ public final class Clients {
       case Request.Ordered ordered -> false;
       case Request.ToReplica it -> causal.follows(it.key());
       case Request.WriteElements write -> false;
-      case Request.ChangeElement change -> false;
-      case Request.Transfer transfer -> false;
-      case Request.Pop pop -> false;
       default -> causal.followsAny();
     };
   }

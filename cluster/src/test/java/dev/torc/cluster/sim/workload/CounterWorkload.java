@@ -1,6 +1,5 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Key;
@@ -114,8 +113,8 @@ public final class CounterWorkload implements JudgedWorkload {
       } else if (outcome instanceof Outcome.Found found) {
         op.end(cluster.kernel().now(), found.record().latestLive(cluster.node(node).moment().wallMillis())
             .map(it -> Long.parseLong(it.content().value().text())).orElse(0L));
-      } else if (outcome instanceof Outcome.Changed changed) {
-        op.end(cluster.kernel().now(), ((ChangeResult.Number) changed.result()).number());
+      } else if (outcome instanceof Outcome.Incremented sum) {
+        op.end(cluster.kernel().now(), sum.number());
       } else if (outcome instanceof Outcome.Executed) {
         op.end(cluster.kernel().now(), Long.parseLong(SimPrograms.text(outcome).substring(1)));
       } else if (outcome instanceof Outcome.Written) {

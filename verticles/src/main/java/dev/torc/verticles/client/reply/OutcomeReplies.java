@@ -28,9 +28,8 @@ public final class OutcomeReplies {
       case Outcome.Found other -> unexpected(other);
       case Outcome.Written other -> unexpected(other);
       case Outcome.Replaced other -> unexpected(other);
-      case Outcome.Popped other -> unexpected(other);
-      case Outcome.Offered other -> unexpected(other);
-      case Outcome.Changed other -> unexpected(other);
+      case Outcome.Incremented other -> unexpected(other);
+      case Outcome.NotIncremented other -> unexpected(other);
       case Outcome.Listed other -> unexpected(other);
       case Outcome.Counted other -> unexpected(other);
       case Outcome.Flushed other -> unexpected(other);

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.reply;
 
-import dev.torc.cluster.change.ChangeResult;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
@@ -30,9 +29,8 @@ public final class ValueReplies {
 
   /** The reply to an increment of a counter that merges. */
   public static RespValue sum(Outcome outcome) {
-    var result = ((Outcome.Changed) outcome).result();
-    return result instanceof ChangeResult.Refused refused
+    return outcome instanceof Outcome.NotIncremented refused
         ? RespValue.error(refused.error())
-        : RespValue.integer(((ChangeResult.Number) result).number());
+        : RespValue.integer(((Outcome.Incremented) outcome).number());
   }
 }

@@ -319,8 +319,7 @@ public final class KeyRequests {
       writes.wrote(executed);
     } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
       replaced.written().ifPresent(it -> onWritten(write.key(), write.terms(), it.dot(), it.replicas(), writes));
-    } else if (outcome instanceof Outcome.Changed changed && request instanceof Request.Write increment
-        && changed.version().size() > 0) {
+    } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write increment) {
       onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
       writes.wrote(swap.key(), swapped.version().greatest(), Level.QUORUM.required(replicas(swap.terms())));

@@ -1,0 +1,49 @@
+package dev.torc.cluster.wire;
+
+import dev.torc.cluster.storage.MigrationAnswer;
+import dev.torc.cluster.storage.MigrationStep;
+
+/** The binary form of {@link MigrationStep}s and their answers. */
+final class MigrationCodec {
+  private static final int OPEN = 1;
+  private static final int STATE = 2;
+
+  private MigrationCodec() {}
+
+  static void write(MigrationStep step, ByteWriter out) {
+    switch (step) {
+      case MigrationStep.ListOpen list -> out.u8(OPEN);
+      case MigrationStep.Advance advance -> out.u8(STATE).key(advance.key()).bytes(advance.state());
+      case MigrationStep.Drop own -> throw new IllegalArgumentException("a drop is for a node's own store");
+    }
+  }
+
+  static MigrationStep readStep(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case OPEN -> new MigrationStep.ListOpen();
+      case STATE -> new MigrationStep.Advance(in.key(), in.bytes());
+      default -> throw new MalformedException("a step of the migration of kind " + kind);
+    };
+  }
+
+  static void write(MigrationAnswer answer, ByteWriter out) {
+    switch (answer) {
+      case MigrationAnswer.Open open -> {
+        out.u8(OPEN).varint(open.keys().size());
+        open.keys().forEach(out::key);
+        out.bool(open.hasReadAll());
+      }
+      case MigrationAnswer.Held held -> RecordCodec.write(held.record(), out.u8(STATE).bytes(held.state()));
+    }
+  }
+
+  static MigrationAnswer readAnswer(ByteReader in) {
+    int kind = in.u8();
+    return switch (kind) {
+      case OPEN -> new MigrationAnswer.Open(StepCodec.readKeys(in), in.bool());
+      case STATE -> new MigrationAnswer.Held(in.bytes(), RecordCodec.read(in));
+      default -> throw new MalformedException("an answer of the migration of kind " + kind);
+    };
+  }
+}
