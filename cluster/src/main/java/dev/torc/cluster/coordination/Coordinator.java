@@ -429,6 +429,7 @@ public final class Coordinator {
    */
   public List<Effect> onTick(Moment now) {
     var event = event(now);
+    executor.onTick();
     open.wake(event);
     return event.bundled();
   }

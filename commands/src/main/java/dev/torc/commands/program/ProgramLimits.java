@@ -15,7 +15,7 @@ public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptB
   /** The keys and elements that a script or a transaction may write. */
   public static final int MOST_RECORDS = 100_000;
   /** The elements that a single command copies, stores or trims in one batch. Its keys are locked for so long. */
-  public static final int MOST_ELEMENTS_ALONE = 20_000;
+  public static final int MOST_ELEMENTS_ALONE = 10_000;
   /** What any program may write, unless a single value may be larger. */
   public static final long MOST_WRITTEN_BYTES = 32 << 20;
   private static final long BESIDE_VALUE_BYTES = 1 << 20;

@@ -21,8 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 
 /**
@@ -41,8 +39,6 @@ final class RehearseCommand implements Callable<Integer> {
   private static final int TIMEOUT_MILLIS = 5_000;
   private static final int KEEPS_PROFILES = 25;
   private static final int CONNECTIONS = 400;
-  private static final String REQUESTS = IntStream.range(0, 20)
-      .mapToObj(key -> "SET k" + key + " 1\r\nGET k" + key + "\r\n").collect(Collectors.joining());
   private static final List<String> QUESTIONS = List.of("HELLO 3", "SET a 1", "GET a", "INCR a", "SET b 2 NX PX 60000",
       "MSET x 1 y 2", "MGET a b x y", "KV.SET c 1 CONTEXT \"\"", "KV.GET c", "DEL a b c x y", "CLUSTER SLOTS",
       "CLUSTER NODES", "COMMAND COUNT", "INFO", "PING");
@@ -70,7 +66,7 @@ final class RehearseCommand implements Callable<Integer> {
       ask(ports[0], String.join("\r\n", QUESTIONS) + "\r\nQUIT\r\n");
       ask(ports[2], "GET /metrics HTTP/1.0\r\n\r\n");
       for (int i = 0; Runtime.version().feature() >= KEEPS_PROFILES && i < CONNECTIONS; i++) {
-        ask(ports[i % 2 * 3], REQUESTS + "QUIT\r\n");
+        ask(ports[i % 2 * 3], RehearsedRequests.of(i));
       }
       return 0;
     } finally {

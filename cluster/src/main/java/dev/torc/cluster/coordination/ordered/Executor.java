@@ -54,6 +54,7 @@ public final class Executor {
       "this command needs format 3 on all nodes, and a member has an older release; upgrade it first");
 
   private static final int MOST_OF_A_ROUND = 512;
+  private static final int ENOUGH_GATHERED = 32;
 
   /** No round begins while the open batches have more bytes. */
   private static final long MOST_OPEN_BYTES = 16 << 20;
@@ -81,6 +82,8 @@ public final class Executor {
   private Deque<Execution> waiting = new ArrayDeque<>();
   private final Set<Key> held = new LinkedHashSet<>();
   private long openBytes;
+  /** Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one. */
+  private boolean isGathering;
 
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
@@ -195,7 +198,11 @@ public final class Executor {
 
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
-    return hasNews && round == null && openBytes < MOST_OPEN_BYTES && !waiting.isEmpty();
+    return hasNews && round == null && openBytes < MOST_OPEN_BYTES && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
+  }
+
+  public void onTick() {
+    isGathering = false;
   }
 
   /** Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve. */
@@ -380,6 +387,7 @@ public final class Executor {
     }
     hold(draft.keys);
     openBytes += draft.bytes;
+    isGathering = true;
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
     }
@@ -437,6 +445,7 @@ public final class Executor {
   private void end(Draft draft) {
     release(draft.keys);
     openBytes -= draft.bytes;
+    isGathering = false;
   }
 
   private void learn(Votes votes, EventContext context) {
