@@ -63,15 +63,15 @@ public sealed interface Effect {
     WRITTEN_ABOVE,
     /** A slow replica was moved behind the others. */
     SLOW_PASSED_OVER,
-    /** A strong operation went to another replica, because the first one was late. */
+    /** An ordered request went to another executor, because the first one was lost or silent. */
     STRONG_HANDED_ON,
-    /** This node proposes a strong operation as a replica of its key. */
+    /** An ordered request has arrived at an executor of this node. */
     STRONG,
-    /** A round of a strong operation failed, and another one follows. */
+    /** A batch or a check has failed, and its requests run again. */
     STRONG_AGAIN,
-    /** A strong operation was decided in the round of another one on its key. */
+    /** An ordered request shares the batch of another one. */
     STRONG_JOINED,
-    /** A strong operation failed because of other operations on its key. */
+    /** An ordered request has failed because of other commands on its keys. */
     STRONG_CONTENTION,
     /** A linearizable read was answered after one round trip. */
     STRONG_READ_AT_ONCE,

@@ -135,7 +135,7 @@ public sealed interface Outcome {
     WRITE_LEVEL,
     /** Too many requests are open. */
     BUSY,
-    /** Other strong operations on the key prevented this one until its timeout. */
+    /** Other commands on the key prevented this one until its timeout. */
     CONTENTION,
     /** The node is starting or still counts its keys. */
     LOADING,

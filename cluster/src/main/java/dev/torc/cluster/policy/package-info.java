@@ -1,5 +1,5 @@
 /**
- * Settings for key prefixes that differ from the cluster's defaults: conflicts, levels, N, and strong operations. They
+ * Settings for key prefixes that differ from the cluster's defaults: conflicts, levels, N, and modes. They
  * are the same on all nodes. A change at run time is merged by one rule and gossiped.
  *
  * <p>

@@ -28,7 +28,7 @@ import java.util.Map;
  * such a read, a write of the key may leave the session's earlier write as an older sibling.
  *
  * <p>
- * <b>Strong operations</b> ask a majority and take no context. What the client has seen may not be on a majority
+ * <b>Ordered commands</b> ask a majority and take no context. What the client has seen may not be on a majority
  * ({@link #isBeyondQuorum}). Then a quorum read with its context comes first, and repairs the majority.
  *
  * <p>
@@ -98,7 +98,7 @@ public final class Session {
   }
 
   /**
-   * The level of the read before a strong operation on such a key. After that read, a quorum holds all that the client
+   * The level of the read before an ordered command on such a key. After that read, a quorum holds all that the client
    * has seen.
    */
   public Level beforeStrong(Key key) {
@@ -151,7 +151,7 @@ public final class Session {
     put(KeyId.of(key), context, isQuorum(level, replicas), isWhole(key), !level.countsHints());
   }
 
-  /** @param version after the strong operation, which has asked a majority */
+  /** @param version after the ordered command, which has asked a majority */
   public void onChanged(Key key, VersionVector version, int replicas) {
     put(KeyId.of(key), Context.of(version), true, isWhole(key) || meetsBucket(Level.STRONG, key, replicas),
         true);

@@ -16,7 +16,7 @@ public record Tally(long actor, long first, long last, long total, long deleted,
     implements
       Comparable<Tally> {
   static final long UNSTAMPED = 0;
-  /** Counts for all strong operations of the key, because each of them has seen the one before. */
+  /** Counts for all ordered commands of the key, because each of them has seen the one before. */
   public static final long STRONG = Dot.BATCHES;
 
   public Tally {

@@ -55,7 +55,7 @@ public final class ReplyHold {
   }
 
   /**
-   * The approximate memory for the values that a command reads or makes; 0 if they are not large. A strong operation
+   * The approximate memory for the values that a command reads or makes; 0 if they are not large. An ordered command
    * holds the old and the new value of its keys, however short its reply is. A plain write holds only its arguments.
    */
   public long expected(Command command) {
