@@ -75,7 +75,7 @@ public sealed interface Effect {
     STRONG_CONTENTION,
     /** A linearizable read was answered after one round trip. */
     STRONG_READ_AT_ONCE,
-    /** An acceptor that may lack writes fetches the record from the other replicas. */
+    /** Never happens. Its counter stays, for programs that read it. */
     STRONG_REJOIN,
     /** A replica has decided a batch whose executor was silent. */
     BATCH_RECOVERED,

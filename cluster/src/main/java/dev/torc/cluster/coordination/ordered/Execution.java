@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination.ordered;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.execution.Fetched;
 import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.message.Outcome;
@@ -103,6 +104,9 @@ final class Execution extends Coordination {
   }
 
   void refuse(Outcome.Refused refused, EventContext context) {
+    if (refused.reason() == Outcome.Reason.CONTENTION) {
+      context.announce(Effect.Event.STRONG_CONTENTION);
+    }
     answer(mayBeApplied || stage == Stage.IN_BATCH
         ? new Outcome.Uncertain("no majority has confirmed the command, it may be applied; " + refused.detail())
         : new Outcome.Refused(refused.reason(), refused.detail() + Executor.NOTHING_APPLIED), context);
