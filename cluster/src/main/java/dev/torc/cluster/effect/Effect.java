@@ -75,7 +75,7 @@ public sealed interface Effect {
     STRONG_CONTENTION,
     /** A linearizable read was answered after one round trip. */
     STRONG_READ_AT_ONCE,
-    /** Never happens. Its counter stays, for programs that read it. */
+    /** An executor has repaired a key whose replicas differed. */
     STRONG_REJOIN,
     /** A replica has decided a batch whose executor was silent. */
     BATCH_RECOVERED,
