@@ -7,8 +7,6 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.version.StoredRecord;
-import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
@@ -50,13 +48,12 @@ final class LockWait extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isFree) {
-      finish(counted().isPresent() ? withCounts(answer) : answer, context);
+      finish(locked.answer() instanceof StoreAnswer.Merged first && answer instanceof StoreAnswer.Merged again
+          ? new StoreAnswer.Merged(first.before(), again.counts())
+          : answer, context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
-    } else if (counted().isPresent()) {
-      isFree = true;
-      context.ask(this, replica, counted().get());
-    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly()) {
+    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()) {
       finish(locked.answer(), context);
     } else {
       isFree = true;
@@ -64,25 +61,8 @@ final class LockWait extends Coordination {
     }
   }
 
-  /** The merge of the counts that the step has stored; empty for other steps. */
-  private Optional<StoreStep.Merge> counted() {
-    if (call.step() instanceof StoreStep.Put put && put.content().isIncrement()
-        && locked.answer() instanceof StoreAnswer.Stored stored) {
-      return Optional.of(new StoreStep.Merge(put.key(), stored.record()));
-    }
-    return call.step() instanceof StoreStep.Merge merge && merge.incoming().hasCounts()
-        ? Optional.of(merge)
-        : Optional.empty();
-  }
-
-  /** The first answer, with the counts that the replica holds now. */
-  private StoreAnswer withCounts(StoreAnswer again) {
-    var counts = again instanceof StoreAnswer.Merged merged ? merged.counts() : StoredRecord.EMPTY;
-    return switch (locked.answer()) {
-      case StoreAnswer.Stored it -> new StoreAnswer.Stored(it.dot(), it.record().merge(counts), it.before(), it.unseen());
-      case StoreAnswer.Merged it -> new StoreAnswer.Merged(it.before(), it.counts().merge(counts));
-      default -> locked.answer();
-    };
+  private boolean mergesCounts() {
+    return call.step() instanceof StoreStep.Merge merge && merge.incoming().hasCounts();
   }
 
   @Override

@@ -22,36 +22,42 @@ class CountTranscriptTest extends Transcript {
 
   @Test
   void itTakesOneRoundAndAnswersTheNumberOfTheQuorum() {
-    says(ask(add()), store(1, putAdd()));
-    says(stores(1, stored(MINE)), send(others(0), 2, HLC, merge(MINE)), send(others(1), 3, HLC, merge(MINE)));
+    begin();
+    says(stores(2, stored(MINE)), send(others(0), 3, HLC, merge(MINE)), send(others(1), 4, HLC, merge(MINE)));
     var theirs = plus(NOTHING, 40, 8, HLC - 9);
-    says(answers(2, new StoreAnswer.Merged(Before.NOTHING, MINE.merge(theirs))), reply(number(42)));
-    answers(3, merged());
+    says(answers(3, new StoreAnswer.Merged(Before.NOTHING, MINE.merge(theirs))), reply(number(42)));
+    answers(4, merged());
     nothingIsOpen();
   }
 
   /** A plain write would be made again above the later one, and would count twice. */
   @Test
   void itIsNeverMadeAgainAboveAnOlderWriteWithALaterTime() {
-    ask(add());
-    stores(1, stored(MINE));
-    says(answers(2, new StoreAnswer.Merged(new Before(HLC + 7, 8, true))), reply(number(2)));
-    answers(3, merged());
+    begin();
+    stores(2, stored(MINE));
+    says(answers(3, new StoreAnswer.Merged(new Before(HLC + 7, 8, true))), reply(number(2)));
+    answers(4, merged());
     nothingIsOpen();
   }
 
   @Test
   void aValueThatIsNoNumberIsConfirmedByAQuorumBeforeItIsRefused() {
     var text = record("text", 8, 7);
-    ask(add());
-    says(stores(1, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)), store(3, fetch()),
-        send(others(0), 4, fetchIfSmall()));
-    stores(3, held(text));
-    answers(4, held(text));
-    says(stores(5, merged()), store(6, putAdd()));
-    says(stores(6, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)),
+    begin();
+    says(stores(2, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)), store(4, fetch()),
+        send(others(0), 5, fetchIfSmall()));
+    stores(4, held(text));
+    answers(5, held(text));
+    says(stores(6, merged()), store(7, putAdd()));
+    says(stores(7, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)),
         reply(new Outcome.NotIncremented(Errors.NOT_AN_INTEGER)));
     nothingIsOpen();
+  }
+
+  /** The read of the own store ends after the batches that lock the key. */
+  private void begin() {
+    says(ask(add()), store(1, new StoreStep.Fetch(KEY, 0)));
+    says(stores(1, held(NOTHING)), store(2, putAdd()));
   }
 
   private static Request.Write add() {

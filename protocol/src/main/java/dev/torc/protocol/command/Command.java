@@ -18,6 +18,12 @@ public sealed interface Command
   /** The order that the connection must keep. */
   Access access();
 
+  /** Whether it changes no key. Some reads are barriers, because they do not name their keys. */
+  default boolean onlyReads() {
+    return access() == Access.READ || this instanceof KeyspaceCommand.Keys || this instanceof KeyspaceCommand.Scan
+        || this instanceof CollectionCommand.Sort sort && sort.destination().isEmpty();
+  }
+
   /** The keys that the command reads or writes, in the order of its words; empty if it names none. */
   default List<Bytes> keys() {
     return List.of();

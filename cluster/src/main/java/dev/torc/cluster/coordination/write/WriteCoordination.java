@@ -77,6 +77,8 @@ import java.util.Optional;
  */
 public final class WriteCoordination extends Coordination {
   private enum Phase {
+    /** An increment depends on the value. So it waits for the batches that lock its key in the own store. */
+    WAITING,
     PUTTING,
     READING,
     CATCHING_UP,
@@ -135,6 +137,9 @@ public final class WriteCoordination extends Coordination {
       end(refusal.get(), context);
     } else if (!replication.quorum().isReachedBy(live) && !hasEnoughFallbacks(Long.bitCount(live), context)) {
       end(refusal(Long.bitCount(live), context), context);
+    } else if (write.content().isIncrement() && replicas.contains(context.self())) {
+      phase = Phase.WAITING;
+      context.ask(this, context.self(), new StoreStep.Fetch(write.key(), 0));
     } else {
       put(context);
     }
@@ -173,6 +178,11 @@ public final class WriteCoordination extends Coordination {
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (phase == Phase.WAITING) {
+      phase = Phase.PUTTING;
+      put(context);
+      return;
+    }
     switch (answer) {
       case StoreAnswer.Stored stored -> onStored(stored, context);
       case StoreAnswer.Merged caughtUp when phase == Phase.CATCHING_UP -> {
@@ -277,7 +287,7 @@ public final class WriteCoordination extends Coordination {
       return;
     }
     switch (phase) {
-      case PUTTING, PUTTING_AGAIN, REPLICATING, REPLICATING_ABOVE -> end(uncertain(within(context)), context);
+      case WAITING, PUTTING, PUTTING_AGAIN, REPLICATING, REPLICATING_ABOVE -> end(uncertain(within(context)), context);
       case PUTTING_ABOVE, REPLACED -> end(hidden(within(context)), context);
       case CATCHING_UP -> end(Refusals.notSeen(within(context)), context);
       case READING -> {

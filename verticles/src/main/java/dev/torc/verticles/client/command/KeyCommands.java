@@ -5,7 +5,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
@@ -186,7 +185,7 @@ public final class KeyCommands {
   // ---- keys
 
   private Work work(List<Bytes> words, Command command, ConnectionTerms by) {
-    return work(new Program.Words(words), keys(command, by.database()), Map.of(), command.access() == Access.READ, by);
+    return work(new Program.Words(words), keys(command, by.database()), Map.of(), command.onlyReads(), by);
   }
 
   public Work work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,

@@ -1,16 +1,13 @@
 package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.BlockingCommand;
-import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.table.CommandSpec;
@@ -302,7 +299,7 @@ final class CommandDispatch {
     /** A read ends at its next step once its client has left. */
     @Override
     public void resume(Runnable step) {
-      if (isClosed && onlyReads(command)) {
+      if (isClosed && command.onlyReads()) {
         answer(OutcomeReplies.CLIENT_HAS_LEFT);
       } else if (isPlain && !time.isUsedUp()) {
         runNow(step);
@@ -318,7 +315,7 @@ final class CommandDispatch {
         return;
       }
       LOG.error("the command {} of {} ended with an exception", calls.name(), session.address, fault);
-      answer(onlyReads(command)
+      answer(command.onlyReads()
           ? ErrorCode.ERR.error("fault of the node: " + fault)
           : ErrorCode.UNCERTAIN.error("fault of the node: " + fault + "; the command may be applied"));
     }
@@ -360,7 +357,7 @@ final class CommandDispatch {
       if (wanted == null) {
         connection.skip(ticket);
       } else {
-        given = connection.reply(ticket, wanted, onlyReads(command), readBytes);
+        given = connection.reply(ticket, wanted, command.onlyReads(), readBytes);
       }
       loop.meters().record(calls, command, given,
           !isPlain && BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
@@ -368,13 +365,6 @@ final class CommandDispatch {
         claim.done();
       }
     }
-  }
-
-  /** Some reads wait for all earlier commands, because they do not name their keys. */
-  private static boolean onlyReads(Command command) {
-    return command.access() == Access.READ || command instanceof KeyspaceCommand.Keys
-        || command instanceof KeyspaceCommand.Scan
-        || command instanceof CollectionCommand.Sort sort && sort.destination().isEmpty();
   }
 
   /** What a client gets of a reply after CLIENT REPLY OFF or SKIP: the confirmations of channels; null for nothing. */

@@ -3,7 +3,6 @@ package dev.torc.verticles.client.request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.Level;
 import dev.torc.verticles.client.connection.ConnectionTerms;
@@ -24,7 +23,7 @@ public final class Paths {
   }
 
   private Terms terms(Bytes key, Command command, ConnectionTerms by) {
-    return terms(key, command.access() == Access.READ, by);
+    return terms(key, command.onlyReads(), by);
   }
 
   public boolean isStrong(Bytes key, boolean onlyReads, ConnectionTerms by) {
@@ -33,7 +32,7 @@ public final class Paths {
 
   /** Whether any key has the level STRONG. */
   public boolean isStrong(Command command, ConnectionTerms by) {
-    return command.keys().stream().anyMatch(key -> isStrong(key, command.access() == Access.READ, by));
+    return command.keys().stream().anyMatch(key -> isStrong(key, command.onlyReads(), by));
   }
 
   /** Whether each key has a level without a majority, or the mode MERGE. A command that writes may also read. */

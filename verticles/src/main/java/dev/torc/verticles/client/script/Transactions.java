@@ -209,7 +209,7 @@ final class Transactions {
         runLater(step, command);
       } else {
         steps.add(new Program.Words(words.get(step)));
-        onlyReads &= command.access() == Access.READ || command.access() == Access.NONE;
+        onlyReads &= command.onlyReads() || command.access() == Access.NONE;
       }
       if (command instanceof ConnectionCommand.Select select && KeyspaceCommand.isDatabase(select.database())) {
         database = select.database();
