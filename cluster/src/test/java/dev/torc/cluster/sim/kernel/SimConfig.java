@@ -119,6 +119,10 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
     return with(true, farJumps, activeMillis);
   }
 
+  public SimConfig lasting(long millis) {
+    return with(diskLoss, farJumps, millis);
+  }
+
   public SimConfig withReplicas(int count) {
     return new SimConfig(nodes, count, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,

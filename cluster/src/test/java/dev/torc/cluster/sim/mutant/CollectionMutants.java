@@ -54,6 +54,18 @@ public final class CollectionMutants {
     }
   }
 
+  /** Readers see the elements of a copy while it is made. */
+  public static final class HidesNothing extends Mutant {
+    @Override
+    public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+      var answer = super.perform(store, step, now);
+      if (step instanceof StoreStep.OnKey) {
+        store.records().replaceAll((key, record) -> key.isElement() ? ForgetsWhatIsDeleted.without(record) : record);
+      }
+      return answer;
+    }
+  }
+
   /** Of concurrent writes to an element the latest one wins, also if it is a deletion. */
   public static final class LatestDecides extends Mutant {
     @Override

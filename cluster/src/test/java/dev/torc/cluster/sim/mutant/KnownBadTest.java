@@ -2,8 +2,8 @@ package dev.torc.cluster.sim.mutant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.Simulation;
-import dev.torc.cluster.sim.SimulationTest;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
 import java.io.IOException;
@@ -11,7 +11,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -34,6 +33,9 @@ class KnownBadTest {
   static final String SEEDS = "/sim/known-bad-seeds.txt";
 
   private static final long MOST_SEEDS = 300;
+
+  /** What a mutant needs to be found. */
+  enum Run { STRINGS, MOVES, COMMANDS }
 
   enum KnownBad {
     ONE_IS_A_WRITE_QUORUM(Invariant.READS_SEE_WRITES, ShellMutants.OneIsAWriteQuorum::new),
@@ -98,8 +100,23 @@ class KnownBadTest {
     LAST_WRITE_WINS(Invariant.NO_SIBLING_LOST,
         StoreMutants.LastWriteWins::new),
     
-    RECOVERY_COMES_BACK_AS_IT_WAS(Invariant.STRONG_WRITES_ARE_A_CHAIN, RecoveryMutants.ComesBackAsItWas::new),
+    RECOVERY_COMES_BACK_AS_IT_WAS(Invariant.COMMANDS_ARE_SERIALIZABLE, RecoveryMutants.ComesBackAsItWas::new, Run.COMMANDS),
     
+    FAST_PATH_OF_A_MAJORITY(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.FastPathOfAMajority::new, Run.COMMANDS),
+    VOTES_BEFORE_THE_SYNC(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesBeforeTheSync::new, Run.COMMANDS),
+    ABORTS_WITHOUT_EVIDENCE(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.DeniesItsVote::new, Run.COMMANDS),
+    COMMITS_WITHOUT_MAJORITIES(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ClaimsAVote::new, Run.COMMANDS),
+    IGNORES_WHAT_IS_ACCEPTED(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.HidesWhatItHasAccepted::new, Run.COMMANDS),
+    TAKES_ANY_FINGERPRINT(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.TakesAnyFingerprint::new, Run.COMMANDS),
+    BATCH_MISSES_A_BATCH(Invariant.STRONG_WRITES_ARE_A_CHAIN, BatchMutants.TakesAnyFingerprint::new),
+    BATCH_MISSES_A_PLAIN_WRITE(Invariant.STRONG_SEES_WRITES, BatchMutants.TakesAnyFingerprint::new),
+    LOCKS_ONLY_WRITTEN_KEYS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.LocksOnlyWrittenKeys::new, Run.COMMANDS),
+    CHECKS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ChecksPastLocks::new, Run.COMMANDS),
+    KEEPS_NO_REPLIES(Invariant.APPLIED_ONCE, BatchMutants.KeepsNoReplies::new, Run.COMMANDS),
+    NEVER_FORGETS(Invariant.NO_LOCK_STAYS, BatchMutants.NeverForgets::new, Run.COMMANDS),
+    READS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ReadsPastLocks::new, Run.COMMANDS),
+    WRITES_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.WritesPastLocks::new, Run.COMMANDS),
+    VOTES_AFTER_A_LOSS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesAfterALoss::new, Run.COMMANDS),
     HINT_COUNTS_AT_A_QUORUM(Invariant.ACKNOWLEDGED_BY_ENOUGH,
         HintMutants.CountsAtAQuorum::new),
     SLOPPY_IS_ONE(Invariant.SLOPPY_IS_QUORUM, HintMutants.SloppyIsOne::new),
@@ -123,24 +140,23 @@ class KnownBadTest {
     NEVER_TRUSTS_AGAIN(Invariant.RECOVERS, ReplyMutants.NeverTrustsAgain::new),
     NEVER_GIVES_UP(Invariant.NOTHING_STAYS_OPEN, ReplyMutants.NeverGivesUp::new),
     RUNS_OUT_OF_CHANCE(Invariant.NEVER_THROWS, ReplyMutants.RunsOutOfChance::new),
-    MOVES_IN_ONE_STEP(Invariant.READS_SEE_WRITES, MovingMutants.MovesInOneStep::new, true),
-    HANDS_OVER_TOO_SOON(Invariant.RECOVERS, MovingMutants.HandsOverTooSoon::new, true),
-    NEW_OWNER_COPIES_NOTHING(Invariant.RECOVERS, RecoveryMutants.CopiesNothing::new, true),
-    DROPS_AT_ONCE(Invariant.HINTS_REACH_THEIR_OWNER, MovingMutants.DropsAtOnce::new, true);
+    MOVES_IN_ONE_STEP(Invariant.READS_SEE_WRITES, MovingMutants.MovesInOneStep::new, Run.MOVES),
+    HANDS_OVER_TOO_SOON(Invariant.RECOVERS, MovingMutants.HandsOverTooSoon::new, Run.MOVES),
+    NEW_OWNER_COPIES_NOTHING(Invariant.RECOVERS, RecoveryMutants.CopiesNothing::new, Run.MOVES),
+    DROPS_AT_ONCE(Invariant.HINTS_REACH_THEIR_OWNER, MovingMutants.DropsAtOnce::new, Run.MOVES);
 
     final Invariant broken;
     final Supplier<Mutant> mutant;
-    /** Whether the mechanism is only used while slots move. */
-    final boolean isOfMoves;
+    final Run run;
 
     KnownBad(Invariant broken, Supplier<Mutant> mutant) {
-      this(broken, mutant, false);
+      this(broken, mutant, Run.STRINGS);
     }
 
-    KnownBad(Invariant broken, Supplier<Mutant> mutant, boolean isOfMoves) {
+    KnownBad(Invariant broken, Supplier<Mutant> mutant, Run run) {
       this.broken = broken;
       this.mutant = mutant;
-      this.isOfMoves = isOfMoves;
+      this.run = run;
     }
   }
 
@@ -158,20 +174,20 @@ class KnownBadTest {
   }
 
   static boolean breaks(KnownBad bad, long seed) {
-    return run(bad, seed).broken().containsKey(bad.broken);
+    return run(bad.run, bad.mutant.get(), seed).containsKey(bad.broken);
   }
 
-  static Simulation.Result run(KnownBad bad, long seed) {
-    return Simulation.run(seed, bad.mutant.get(), false, bad.isOfMoves);
+  static Map<Invariant, String> run(Run run, Mutant mutant, long seed) {
+    return run == Run.COMMANDS
+        ? CollectionSimulation.runCommands(seed, mutant, null)
+        : Simulation.run(seed, mutant, false, run == Run.MOVES).broken();
   }
 
-  /** In {@link SimulationTest}, slots move under every seed. */
   @Test
   void theirSeedsPassWithNothingBroken() throws IOException {
-    for (long seed : new TreeSet<>(seeds().values())) {
-      var result = Simulation.run(seed, Mutant.NONE, false, false);
-      assertThat(result.broken()).as(result.message()).isEmpty();
-    }
+    var seeds = seeds();
+    Stream.of(KnownBad.values()).map(bad -> Map.entry(bad.run, seeds.get(bad.name()))).distinct()
+        .forEach(it -> assertThat(run(it.getKey(), Mutant.NONE, it.getValue())).as(it.toString()).isEmpty());
   }
 
   /**

@@ -34,7 +34,7 @@ class MutantSearch {
       var firsts = new EnumMap<Invariant, Long>(Invariant.class);
       var counts = new EnumMap<Invariant, Integer>(Invariant.class);
       for (long seed = 1; seed <= seeds; seed++) {
-        for (var broken : KnownBadTest.run(bad, seed).broken().keySet()) {
+        for (var broken : KnownBadTest.run(bad.run, bad.mutant.get(), seed).keySet()) {
           firsts.putIfAbsent(broken, seed);
           counts.merge(broken, 1, Integer::sum);
         }
@@ -51,14 +51,18 @@ class MutantSearch {
     var known = KnownBadTest.seeds();
     // The result has the order of the mutants, although several run at once.
     var lines = Stream.of(KnownBadTest.KnownBad.values()).parallel().map(bad -> {
-      String line = bad + " " + (bad.name().matches(of) ? first(bad) : known.getOrDefault(bad.name(), 0L));
+      String line = bad + " " + (bad.name().matches(of) ? first(bad, known.getOrDefault(bad.name(), 0L)) : known.getOrDefault(bad.name(), 0L));
       System.out.println(line);
       return line;
     }).toList();
     Files.write(Path.of(RESOURCES + KnownBadTest.SEEDS), lines);
   }
 
-  private long first(KnownBadTest.KnownBad bad) {
+  /** A seed that still finds the mutant stays. */
+  private long first(KnownBadTest.KnownBad bad, long known) {
+    if (known > 0 && KnownBadTest.breaks(bad, known)) {
+      return known;
+    }
     for (long seed = 1; seed <= seeds; seed++) {
       if (KnownBadTest.breaks(bad, seed)) {
         return seed;

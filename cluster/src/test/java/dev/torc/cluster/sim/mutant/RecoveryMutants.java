@@ -20,22 +20,6 @@ public final class RecoveryMutants {
     public void onForgotten(MemoryReplicaStore store) {}
   }
 
-  /** Continues with an older copy of its disk. */
-  public static final class DoesNotRecogniseAnOlderCopy extends Mutant {
-    @Override
-    public boolean recognisesAnOlderCopy() {
-      return false;
-    }
-  }
-
-  /** Assumes after the loss of its disk that its promises remain. */
-  public static final class BelievesItsPromises extends Mutant {
-    @Override
-    public void onForgotten(MemoryReplicaStore store) {
-      store.forget(false);
-    }
-  }
-
   /** Recovers from the loss of its disk as if it had only been down. */
   public static final class TakesALossForAnAbsence extends Mutant {
     @Override

@@ -1,0 +1,78 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.batch.Batch;
+import dev.torc.cluster.batch.BatchHeader;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.topology.OperatorChange;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A batch is sent to the owners of its key, and arrives after the next owner has copied the slot. If the owners still
+ * voted for it, a majority of the next owners could lack it.
+ */
+class BatchBesideMoveTest {
+  private static final String KEY = "key14";
+
+  /** Takes each batch for one of the present epoch, and sets no fence. */
+  private static final class TakesOldBatches extends Schedule {
+    @Override
+    public BatchStep toLedger(SimNode node, BatchStep step) {
+      if (step instanceof BatchStep.Prepare(Batch(var it, var keys, var replies), var isRepeated)) {
+        return new BatchStep.Prepare(new Batch(new BatchHeader(it.id(), node.ring().epoch(), it.stampMillis(), it.deadlineMillis(),
+            it.keepMillis(), it.patienceMillis(), it.places(), it.voters()), keys, replies), isRepeated);
+      }
+      return step instanceof BatchStep.Fence it ? new BatchStep.Fence(it.slots(), 0, it.after()) : step;
+    }
+  }
+
+  @Test
+  void theNextCommandFollowsIt() {
+    assertThat(run(new Schedule())).isEqualTo(":2");
+  }
+
+  @Test
+  void itDoesNotIfTheOwnersTakeBatchesOfAnOlderEpoch() {
+    assertThat(run(new TakesOldBatches())).isEqualTo(":1");
+  }
+
+  private static String run(Schedule test) {
+    test.begin(4, true, KEY);
+    int executor = test.replicas(KEY)[0];
+    int misses = test.replicas(KEY)[1];
+    var leaves = test.cluster.node(test.replicas(KEY)[2]);
+    int[] before = test.replicas(KEY);
+    int isNew = IntStream.range(0, 4).filter(node -> IntStream.of(before).noneMatch(it -> it == node)).findFirst().orElseThrow();
+    long epoch = test.cluster.ring().epoch();
+    // The slot stays with both sets of owners, and no record is passed on.
+    var ready = test.hold(SlotStep.IsReady.class, Schedule.ANY);
+    test.hold(StoreStep.Merge.class, Schedule.ANY);
+    test.hold((node, effect) -> node.index() == misses && effect instanceof Effect.Store
+        && SimNode.stepOf(effect).orElseThrow() instanceof BatchStep step
+        && (step instanceof BatchStep.Prepare prepare && prepare.batch().header().epoch() == epoch
+            || step instanceof BatchStep.End end && end.batch().filter(it -> it.header().epoch() == epoch).isPresent()));
+    var late = test.hold(BatchStep.Prepare.class, executor);
+    var first = test.send(executor, "INCR " + KEY);
+    late.awaitOne();
+    test.cluster.node(misses).topology().change(new OperatorChange.Stand(leaves.id(), TopologyMember.Standing.OUT));
+    test.pass(3_000);
+    assertThat(test.cluster.node(isNew).disk().store().gainedIn(Schedule.key(KEY).slot())).isPositive();
+    assertThat(test.cluster.node(isNew).disk().store().isCatchingUp()).isFalse();
+    late.release();
+    assertThat(first.reply()).isEqualTo(":1");
+    ready.release();
+    test.passUntil(() -> !test.cluster.node(isNew).ring().preferenceList(Schedule.key(KEY).slot()).isMoving());
+    test.pass(100);
+    test.part(executor, misses);
+    test.part(executor, isNew);
+    test.pass(1_500);
+    return test.send(isNew, "INCR " + KEY).reply();
+  }
+}

@@ -1,0 +1,161 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.batch.Proposal;
+import dev.torc.cluster.effect.Bundles;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreStep;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The executor's rules, each in the schedule that needs it. The first replica of a key executes its requests. */
+class CommitScheduleTest {
+  private final Schedule test = new Schedule().begin(3, false, "k");
+  private final int executor = test.replicas("k")[0];
+  private final int second = test.replicas("k")[1];
+  private final int third = test.replicas("k")[2];
+
+  @AfterEach
+  void noBatchHasTwoOutcomes() {
+    assertThat(test.cluster.violations().found()).doesNotContainKeys(Invariant.BATCH_HAS_ONE_OUTCOME, Invariant.NEVER_THROWS);
+  }
+
+  @Test
+  void theVotesOfAllReplicasCommitWithoutPaxos() {
+    test.hold(BatchStep.Accept.class, Schedule.ANY);
+    assertThat(test.send(second, "INCR k").reply()).isEqualTo(":1");
+  }
+
+  /** A recovery finds the replica that has not voted, and aborts. */
+  @Test
+  void theVotesOfAMajorityAreNoCommit() {
+    var late = test.hold(BatchStep.Prepare.class, executor, third);
+    var accept = test.hold((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Accept it
+        && it.proposal().ballot() == Proposal.EXECUTOR);
+    test.hold(BatchStep.Recover.class, executor, second);
+    test.hold(BatchStep.Recover.class, second, executor);
+    var sent = test.send(executor, "INCR k");
+    test.passUntil(() -> test.cluster.counts().containsKey(Effect.Event.BATCH_RECOVERED));
+    assertThat(test.cluster.batches().committed()).isEmpty();
+    assertThat(sent.isAnswered()).isFalse();
+    late.release();
+    accept.release();
+    assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void votesThatComeAfterTheProposalToAbortDoNotCommit() {
+    var votes = test.hold((node, effect) -> effect instanceof Effect.Answer);
+    var asked = new ArrayList<Long>();
+    test.hold((node, effect) -> {
+      if (effect instanceof Effect.Send send && send.message() instanceof PeerMessage.Perform perform) {
+        asked.add(perform.id());
+      }
+      return false;
+    });
+    var accept = test.hold(BatchStep.Accept.class, executor);
+    var sent = test.send(executor, "INCR k");
+    test.pass(40);
+    var node = test.cluster.node(executor);
+    List.copyOf(asked).forEach(id -> test.effects(node, Bundles.apart(node.coordinator().onUndelivered(id, node.moment()))));
+    accept.awaitOne();
+    votes.release();
+    test.pass(40);
+    assertThat(sent.isAnswered()).isFalse();
+    accept.release();
+    assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void theVotesFindARequestThatASilentExecutorHasCommitted() {
+    test.hold((node, effect) -> node.index() == executor && effect instanceof Effect.Answer it && it.origin() == second);
+    assertThat(test.send(second, "INCR k").reply()).isEqualTo(":1");
+    assertThat(test.cluster.counts()).containsKey(Effect.Event.STRONG_HANDED_ON);
+    assertThat(test.send(second, "GET k").reply()).isEqualTo("$1 1");
+  }
+
+  @Test
+  void aRequestThatWasSentAgainIsKeptAlsoIfItWritesNothing() {
+    var first = test.hold((node, effect) -> node.index() == second && effect instanceof Effect.Send it
+        && test.cluster.indexOf(it.to()) == executor && !(SimNode.stepOf(effect).orElse(null) instanceof BatchStep.End));
+    assertThat(test.send(second, "LPOP k").reply()).isEqualTo("$-1");
+    assertThat(test.send(executor, "RPUSH k item").reply()).isEqualTo(":1");
+    first.release();
+    test.pass(1_000);
+    assertThat(test.send(third, "LLEN k").reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void readsWaitForABatchThatIsAcknowledgedButNotInTheRecords() {
+    var ends = test.hold(BatchStep.End.class, Schedule.ANY);
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
+    var plain = test.get(second, "k");
+    var ordered = test.send(third, "GET k");
+    test.pass(100);
+    assertThat(plain.isAnswered() || ordered.isAnswered()).isFalse();
+    ends.release();
+    assertThat(plain.reply()).isEqualTo("1");
+    assertThat(ordered.reply()).isEqualTo("$1 1");
+  }
+
+  @Test
+  void aPlainWriteWaitsForTheLocksThatItFindsAndFollowsTheirBatch() {
+    test.set(second, "k", "5").outcome();
+    test.pass(400);
+    test.cluster.node(executor).setClock(SimConfig.SKEW_MILLIS / 2);
+    var ends = test.hold(BatchStep.End.class, Schedule.ANY);
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":6");
+    var plain = test.set(second, "k", "100");
+    test.pass(100);
+    assertThat(plain.isAnswered()).isFalse();
+    ends.release();
+    assertThat(plain.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(test.get(third, "k").reply()).isEqualTo("100");
+  }
+
+  /** The write has an earlier dot than the batch, which has not seen it. */
+  @Test
+  void aValueOfABatchInheritsItsRankSoAPlainWriteOnItsWayIsNotHidden() {
+    test.set(second, "k", "5").outcome();
+    test.pass(400);
+    var copies = test.hold(StoreStep.Merge.class, Schedule.ANY);
+    test.hold(StoreStep.Look.class, executor, third);
+    var plain = test.set(third, "k", "100");
+    copies.awaitOne();
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":6");
+    copies.release();
+    assertThat(plain.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(test.get(second, "k").reply()).isEqualTo("100");
+    assertThat(test.cluster.counts()).doesNotContainKey(Effect.Event.WRITTEN_ABOVE);
+  }
+
+  /** No batch takes part. The judge of the simulation allows exactly this. */
+  @Test
+  void aPlainWriteThatIsMadeAgainCanBeSeenTwice() {
+    test.cluster.node(third).setClock(SimConfig.SKEW_MILLIS / 2);
+    var later = test.hold(StoreStep.Merge.class, third);
+    var apart = test.hold((node, effect) -> node.index() == third && effect instanceof Effect.Answer);
+    test.set(third, "k", "v");
+    var earlier = test.hold(StoreStep.Merge.class, executor, second, third);
+    var twice = test.set(executor, "k", "s");
+    earlier.awaitOne();
+    test.hold(StoreStep.Fetch.class, second, third);
+    assertThat(test.get(second, "k").reply()).isEqualTo("s");
+    later.release();
+    apart.release();
+    test.pass(400);
+    assertThat(test.get(second, "k").reply()).isEqualTo("v");
+    earlier.release();
+    assertThat(twice.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(test.get(second, "k").reply()).isEqualTo("s");
+  }
+}

@@ -1,0 +1,166 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.sim.Simulation;
+import dev.torc.cluster.sim.cluster.Mutant;
+import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Content;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A calm cluster in which a test holds back messages and steps, and lets them go in an order of its choice. With
+ * {@code -Dsim.trace=true}, a test that waits in vain shows its trace.
+ */
+class Schedule extends Mutant {
+  /** For a node that does not matter. */
+  static final int ANY = -1;
+  /** Longer than the slowest answer of a disk. */
+  private static final long ANSWER_MILLIS = 3_000;
+
+  /** Holds back the effects that match, until it is released. */
+  final class Hold {
+    private final BiPredicate<SimNode, Effect> matches;
+    private final List<Runnable> held = new ArrayList<>();
+
+    private Hold(BiPredicate<SimNode, Effect> matches) {
+      this.matches = matches;
+    }
+
+    void awaitOne() {
+      passUntil(() -> !held.isEmpty());
+    }
+
+    void release() {
+      holds.remove(this);
+      held.forEach(Runnable::run);
+    }
+
+    /** What it holds is lost, and later effects pass. */
+    void drop() {
+      holds.remove(this);
+    }
+  }
+
+  /** A request that a client has sent. */
+  final class Sent {
+    private Outcome outcome;
+
+    boolean isAnswered() { return outcome != null; }
+
+    Outcome outcome() {
+      passUntil(this::isAnswered);
+      return outcome;
+    }
+
+    String reply() {
+      return outcome() instanceof Outcome.Found found
+          ? found.record().latestLive(0).map(it -> it.content().value().text()).orElse("nil")
+          : SimPrograms.text(outcome);
+    }
+  }
+
+  private final List<Hold> holds = new ArrayList<>();
+  SimCluster cluster;
+
+  /** Requests wait long, so that a test has time between its steps. */
+  @Override
+  public CoordinatorConfig config() {
+    return new CoordinatorConfig(30_000, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS);
+  }
+
+  Schedule begin(int nodes, boolean moves, String... keys) {
+    cluster = new SimCluster(new SimKernel(1, Boolean.getBoolean("sim.trace")), SimConfig.calm(nodes, SimConfig.Sync.ALWAYS, 400).losingDisks(), this, moves);
+    cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
+    cluster.oracle().rest();
+    cluster.useSlots(cluster.oracle().slots());
+    cluster.nodes().forEach(SimNode::start);
+    cluster.links().look(1);
+    Simulation.keepTime(cluster);
+    pass(1_000);
+    return this;
+  }
+
+  @Override
+  public List<Effect> effects(SimNode node, List<Effect> effects) {
+    var passed = new ArrayList<Effect>();
+    for (var effect : effects) {
+      holds.stream().filter(hold -> hold.matches.test(node, effect)).findFirst()
+          .ifPresentOrElse(hold -> hold.held.add(() -> node.perform(effect)), () -> passed.add(effect));
+    }
+    return passed;
+  }
+
+  Hold hold(BiPredicate<SimNode, Effect> matches) {
+    holds.add(new Hold(matches));
+    return holds.getLast();
+  }
+
+  /** Holds steps of this kind on their way from one node to the stores of others, or to its own. */
+  Hold hold(Class<? extends StoreStep> kind, int from, int... to) {
+    return hold((node, effect) -> (from == ANY || node.index() == from) && SimNode.stepOf(effect).filter(kind::isInstance).isPresent()
+        && (to.length == 0 || IntStream.of(to).anyMatch(it -> it == (effect instanceof Effect.Send send
+            ? cluster.indexOf(send.to()) : node.index()))));
+  }
+
+  static Key key(String name) {
+    return Key.of(Bytes.of(name));
+  }
+
+  /** The first one executes the requests that begin with this key. */
+  int[] replicas(String key) {
+    return cluster.ring().preferenceList(key(key).slot()).nodes().stream().mapToInt(cluster::indexOf).toArray();
+  }
+
+  Sent send(int node, Request request) {
+    var sent = new Sent();
+    cluster.clients().ask(node, request, -1, false, outcome -> sent.outcome = outcome);
+    return sent;
+  }
+
+  Sent send(int node, String... lines) {
+    return send(node, SimPrograms.request(lines));
+  }
+
+  Sent set(int node, String key, String value) {
+    return send(node, Request.Write.blind(key(key), Content.of(Bytes.of(value)), Level.QUORUM));
+  }
+
+  Sent get(int node, String key) {
+    return send(node, new Request.Read(key(key), Level.QUORUM));
+  }
+
+  void part(int one, int other) {
+    cluster.network().cut(one, other);
+    cluster.network().cut(other, one);
+  }
+
+  void pass(long millis) {
+    cluster.kernel().runUntil(cluster.kernel().now() + millis);
+  }
+
+  void passUntil(BooleanSupplier isDone) {
+    for (int i = 0; i < ANSWER_MILLIS && !isDone.getAsBoolean(); i++) {
+      pass(1);
+    }
+    assertThat(isDone.getAsBoolean()).as(() -> "it has not happened\n" + String.join("\n", cluster.kernel().trace()))
+.isTrue();
+  }
+}
