@@ -143,7 +143,8 @@ final class CommitCoordination extends Coordination {
     if (!isWaiting) {
       isWaiting = true;
       long tookMillis = context.now().steadyMillis() - begunMillis;
-      context.lateAfter(this, Math.max(LAST_VOTE_MILLIS, tookMillis));
+      // After a stall, the slow path is faster than the votes were.
+      context.lateAfter(this, Math.max(LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)));
     }
     return true;
   }
