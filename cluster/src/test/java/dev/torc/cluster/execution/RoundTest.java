@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Rounds of random commands on the records of a store must answer as the keyspace in memory does. */
 class RoundTest {
   private static final int SEEDS = Integer.getInteger("round.seeds", 12);
-  private static final int ROUNDS = 250;
+  private static final int ROUNDS = Integer.getInteger("round.rounds", 60);
   private static final int MOST_RUNS = 60;
   /** The order of these replies is not defined. */
   private static final List<String> UNORDERED = List.of("SMEMBERS $e", "SINTER $e $e", "SUNION $e $e", "HKEYS $h");

@@ -415,7 +415,6 @@ public final class SimNode {
       case Effect.Announce announce -> cluster.count(announce.event());
       case Effect.Begin begin -> onRequest(Clients.NO_CLIENT, begin.request());
       case Effect.Execute execute -> onOtherThread(() -> run(execute.round()));
-      default -> throw new AssertionError(effect);
     }
   }
 
