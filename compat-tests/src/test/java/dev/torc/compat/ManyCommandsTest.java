@@ -16,6 +16,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
+import redis.clients.jedis.Protocol;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -77,7 +78,7 @@ class ManyCommandsTest {
       }
       try (var transaction = jedis.multi()) {
         transaction.set("multi:a", "2");
-        transaction.keys("*");
+        transaction.sendCommand(Protocol.Command.FLUSHALL, new String[0]);
         assertThatThrownBy(transaction::exec).isInstanceOf(JedisDataException.class)
             .hasMessageStartingWith("EXECABORT");
       }

@@ -13,7 +13,8 @@ record WatchedKeys(Keyspace keyspace, long nowMillis) {
   long fingerprint(KeyName key) {
     var root = keyspace.root(key);
     if (root.isEmpty()) {
-      return keyspace.fingerprint(key);
+      // An expired string leaves a tombstone with the version of its write.
+      return ~keyspace.fingerprint(key);
     }
     long expiry = root.get().expiresAtMillis();
     if (expiry != Root.NEVER && expiry <= nowMillis) {

@@ -12,6 +12,7 @@ import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.StoredScore;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds the members of a sorted set by rank, score or name. It seeks to the beginning of the range. */
 record ScoreRanges(CommandRun run, OpenCollection set) {
@@ -33,9 +34,11 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     if (selection.offset() < 0) {
       return List.of();
     }
-    var span = span(selection.range());
-    return set.inOrder(isReversed ? span.to : span.from, isReversed, selection.offset()).takeWhile(span::contains)
-        .limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count()).map(run::counted).toList();
+    var members = span(selection.range())
+        .map(span -> set.inOrder(isReversed ? span.to : span.from, isReversed, selection.offset())
+            .takeWhile(span::contains))
+        .orElseGet(() -> named((MemberRange.ByLex) selection.range(), isReversed).skip(selection.offset()));
+    return members.limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count()).map(run::counted).toList();
   }
 
   /** The members that a command removes now. If the range has more, they are left as a {@link Rest}. */
@@ -58,30 +61,45 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
   }
 
   int count(MemberRange range) {
-    var span = span(range);
-    return set.countBetween(span.from, span.to);
+    return span(range).map(span -> set.countBetween(span.from, span.to))
+        .orElseGet(() -> (int) named((MemberRange.ByLex) range, false).count());
   }
 
-  private Span span(MemberRange range) {
+  /** Empty for a range of names if the scores differ, because its members may then be anywhere. */
+  private Optional<Span> span(MemberRange range) {
     return switch (range) {
-      case MemberRange.ByScore scores ->
-        new Span(atScore(scores.min(), scores.isMinExcluded()), atScore(scores.max(), !scores.isMaxExcluded()));
-      case MemberRange.ByLex names -> new Span(atName(names.min(), true), atName(names.max(), false));
+      case MemberRange.ByScore scores -> Optional
+          .of(new Span(atScore(scores.min(), scores.isMinExcluded()), atScore(scores.max(), !scores.isMaxExcluded())));
+      case MemberRange.ByLex names -> {
+        var order = orderAtEnd(false);
+        yield order.equals(orderAtEnd(true)) ? Optional.of(span(names, order)) : Optional.empty();
+      }
       case MemberRange.ByIndex ranks -> throw new IllegalArgumentException("ranks have no positions");
     };
+  }
+
+  private Bytes orderAtEnd(boolean isLast) {
+    return set.fromEnd(isLast, 0).findFirst().map(KeyElement::order).orElse(Bytes.EMPTY);
+  }
+
+  /** Reads all members, and keeps those whose names are in the range. */
+  private Stream<KeyElement> named(MemberRange.ByLex names, boolean isReversed) {
+    return set.fromEnd(isReversed, 0).filter(member -> span(names, member.order()).contains(member));
+  }
+
+  private static Span span(MemberRange.ByLex names, Bytes order) {
+    return new Span(atName(names.min(), true, order), atName(names.max(), false, order));
   }
 
   private static SortPosition atScore(double score, boolean isBehind) {
     return isBehind ? SortPosition.behind(StoredScore.of(score)) : SortPosition.before(StoredScore.of(score));
   }
 
-  /** All members have the score of the first one, as Redis requires. */
-  private SortPosition atName(MemberRange.LexBound bound, boolean isLower) {
+  private static SortPosition atName(MemberRange.LexBound bound, boolean isLower, Bytes order) {
     return switch (bound) {
       case MemberRange.LexBound.Least least -> SortPosition.FIRST;
       case MemberRange.LexBound.Greatest greatest -> SortPosition.END;
       case MemberRange.LexBound.At at -> {
-        var order = set.fromEnd(false, 0).findFirst().map(KeyElement::order).orElse(Bytes.EMPTY);
         var position = new SortPosition(order, at.member());
         yield at.isExcluded() == isLower ? position.next() : position;
       }

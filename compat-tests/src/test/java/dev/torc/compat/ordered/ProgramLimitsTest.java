@@ -78,15 +78,16 @@ class ProgramLimitsTest {
     assertThat(((List<?>) client.call("LRANGE", key, 0, -1)).size()).isEqualTo(2_100);
   }
 
-  /** Together, the scripts would run for minutes. */
+  /** Together, the scripts would run for minutes. They still begin for the time of one request. */
   @Test
   void theWorkOfAClientEndsAfterItHasLeft() {
     client.socket().send(RespSocket.command("EVAL", SLOW_PATTERN, "1", key).repeat(500));
     assertRefused(client.socket().read());
     client.close();
-    Budgets.assertZero(SharedCluster.get().ports());
     try (var other = Client.at(SharedCluster.get().port(0))) {
-      Eventually.that("the key is served", Duration.ofSeconds(20), () -> other.attempt("INCR", key) instanceof Long);
+      Eventually.that("the node holds none of its commands", Duration.ofSeconds(60),
+          () -> other.call("INFO", "memory").toString().contains("torc_held_ahead:0"));
+      assertThat(other.call("INCR", key)).isEqualTo(1L);
     }
   }
 }

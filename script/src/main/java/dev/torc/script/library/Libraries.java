@@ -94,7 +94,9 @@ public final class Libraries {
     var globals = GLOBALS_OF_FUNCTIONS.copy(machine.memory());
     globals.put(ALL, globals);
     machine.setGlobals(globals.makeReadOnly());
-    return ((Session) machine.state()).functions;
+    var session = (Session) machine.state();
+    session.isLoaded = true;
+    return session.functions;
   }
 
   public static LuaTable list(List<Bytes> items, Memory memory) {

@@ -25,6 +25,9 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
 
   /** The body of {@code redis.register_function}. */
   static Object register(Arguments in) {
+    if (Session.of(in).isLoaded) {
+      throw error(in, "redis.register_function can only be called on FUNCTION LOAD command");
+    }
     if (in.size() < 1 || in.size() > 2) {
       throw error(in, "wrong number of arguments to redis.register_function");
     }

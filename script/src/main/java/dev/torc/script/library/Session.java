@@ -14,6 +14,8 @@ final class Session implements LibraryState {
   RespVersion replies = RespVersion.RESP2;
   /** What a library has registered, in order. */
   final List<Registration> functions = new ArrayList<>();
+  /** Whether the code of the library has ended. A function may have kept the means to register. */
+  boolean isLoaded;
 
   Session(int seed) {
     random = new RandomNumbers(seed);

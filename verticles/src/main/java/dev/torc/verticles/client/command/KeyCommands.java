@@ -5,11 +5,13 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Sends each command on keys along its path. There is one for each event loop.
@@ -47,6 +50,7 @@ public final class KeyCommands {
 
   private final KeyRequests requests;
   private final Paths paths;
+  private final Supplier<EventClasses> events;
   private final Lines lines;
   private final PlainCommands plain;
   private final MergedCommands merged;
@@ -58,7 +62,8 @@ public final class KeyCommands {
   public KeyCommands(NodeState node, CoordinatorShell shell, Context context) {
     this.requests = node.requests(shell);
     this.paths = new Paths(requests);
-    this.lines = new Lines(requests, node.notifications(), () -> node.view().policies().events(), shell.turn());
+    this.events = () -> node.view().policies().events();
+    this.lines = new Lines(requests, node.notifications(), events, shell.turn());
     this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, node.notifications(), node.commandLimits());
     this.large = new LargeCommands(requests, merged);
@@ -87,12 +92,17 @@ public final class KeyCommands {
       return paths.isStrong(get.key(), true, by);
     }
     if (command instanceof DataCommand.Set set) {
-      return paths.isStrong(set.key(), false, by);
+      return paths.isStrong(set.key(), false, by) || reportsNewKeys(command, by);
     }
     if (!accepts(command)) {
       return false;
     }
-    return isPlain(command) ? paths.isStrong(command, by) : !isMerged(command, by);
+    return isPlain(command) ? paths.isStrong(command, by) || reportsNewKeys(command, by) : !isMerged(command, by);
+  }
+
+  /** A plain write does not know whether its key is new. So it is ordered while that event is wanted. */
+  private boolean reportsNewKeys(Command command, ConnectionTerms by) {
+    return events.get().sends('n') && command.access() != Access.READ && mayJoin(command, by);
   }
 
   private boolean isPlain(Command command) {
