@@ -13,7 +13,7 @@ const startNodes = process.argv[2].split(',').map(node => node.split(':'))
 const QUEUES = 3;
 const JOBS = 10_000;
 const OPEN_JOBS = 200;
-const WORKERS = 4;
+const WORKERS = 8;
 const done = new Set();
 const results = [];
 
@@ -50,7 +50,7 @@ async function until(condition) {
 /** Of each 1,000 jobs, one is for later, one has a priority, and one fails at first. */
 async function push(queues, from, to) {
   let next = from;
-  await Promise.all(Array.from({ length: 8 }, async () => {
+  await Promise.all(Array.from({ length: 24 }, async () => {
     while (next < to) {
       const number = next++;
       const special = [{ delay: 500 }, { priority: 1 }, { attempts: 5, backoff: 100 }][number % 1000];

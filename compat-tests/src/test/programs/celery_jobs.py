@@ -1,7 +1,7 @@
 """Celery with 10,000 jobs, with Redis as its broker and for its results: python3 celery_jobs.py PORT PORT
 
-The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has a
-worker in a process of its own, which Celery's command starts.
+The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has
+workers in processes of their own, which Celery's command starts.
 """
 import json
 import os
@@ -9,11 +9,13 @@ import subprocess
 import sys
 import tempfile
 import time
+from concurrent.futures import ThreadPoolExecutor
 
 from celery import Celery, chord, group
 
 PATIENCE = 480
 JOBS = 10_000
+WORKERS = 6
 SQUARES = 10
 port = sys.argv[1] if __name__ == '__main__' else os.environ['PORT']
 redis = f'redis://127.0.0.1:{port}/0'
@@ -56,17 +58,17 @@ def with_results():
     return {name: result.get(timeout=PATIENCE) for name, result in results.items()}
 
 
-def start_worker(port, runs):
+def start_worker(name, port, runs):
     return subprocess.Popen(
         [sys.executable, '-W', 'ignore', '-m', 'celery', '--quiet', '--app', 'celery_jobs', 'worker',
-         '--pool', 'solo', '--hostname', port, '--loglevel', 'ERROR'],
+         '--pool', 'solo', '--hostname', name, '--without-gossip', '--loglevel', 'ERROR'],
         env={**os.environ, 'PORT': port, 'RUNS': runs, 'PYTHONDONTWRITEBYTECODE': '1'},
         cwd=os.path.dirname(os.path.abspath(__file__)), stdout=sys.stderr)
 
 
 def push(first, end):
-    for number in range(first, end):
-        note.delay(number)
+    with ThreadPoolExecutor(8) as threads:
+        list(threads.map(note.delay, range(first, end)))
 
 
 def await_jobs(runs, count, workers):
@@ -83,7 +85,7 @@ def await_jobs(runs, count, workers):
 
 def main():
     with tempfile.NamedTemporaryFile('r') as runs:
-        workers = [start_worker(port, runs.name) for port in sys.argv[1:]]
+        workers = [start_worker(f'w{i}', sys.argv[1 + i % 2], runs.name) for i in range(WORKERS)]
         try:
             push(0, JOBS // 5)
             await_jobs(runs, JOBS // 5, workers)

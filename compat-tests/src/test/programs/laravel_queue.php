@@ -15,7 +15,7 @@ use Illuminate\Queue\Worker;
 use Illuminate\Queue\WorkerOptions;
 use Illuminate\Redis\RedisManager;
 
-const WORKERS = 4;
+const WORKERS = 16;
 const JOBS = 10_000;
 const FAILING = [1, JOBS / 5 + 1];
 const LARGE = 5_000;
@@ -80,16 +80,21 @@ function work(string $port): void
     }
 }
 
-/** Jobs with a time are due at that time, all at once. */
+/** Pushes in pipelines, as bulk() does. Jobs with a time are due at that time, all at once. */
 function push(Manager $queue, string $runs, int $first, int $end, ?DateTimeInterface $time = null): void
 {
-    for ($number = $first; $number < $end; $number++) {
-        $job = ['runs' => $runs, 'number' => $number, 'text' => str_repeat('x', $number === LARGE ? 70_000 : 10)];
-        if ($time === null) {
-            $queue->getConnection()->push(Greeting::class, $job);
-        } else {
-            $queue->getConnection()->later($time, Greeting::class, $job);
-        }
+    $jobs = $queue->getConnection();
+    foreach (array_chunk(range($first, $end - 1), 100) as $numbers) {
+        $jobs->getConnection()->pipeline(function () use ($jobs, $runs, $numbers, $time) {
+            foreach ($numbers as $number) {
+                $job = ['runs' => $runs, 'number' => $number, 'text' => str_repeat('x', $number === LARGE ? 70_000 : 10)];
+                if ($time === null) {
+                    $jobs->push(Greeting::class, $job);
+                } else {
+                    $jobs->later($time, Greeting::class, $job);
+                }
+            }
+        });
     }
 }
 
@@ -125,7 +130,7 @@ try {
     fgets(STDIN);
     push($queue, $runs, JOBS / 5, JOBS / 5 + 200);
     echo "busy\n";
-    push($queue, $runs, JOBS / 5 + 200, JOBS / 5 + 400, new DateTimeImmutable('+10 seconds'));
+    push($queue, $runs, JOBS / 5 + 200, JOBS / 5 + 400, new DateTimeImmutable('+3 seconds'));
     push($queue, $runs, JOBS / 5 + 400, JOBS);
     echo json_encode(finish($queue, $runs)), "\n";
 } finally {

@@ -45,9 +45,13 @@ def runs
   File.readlines(RUNS).map(&:to_i).tally
 end
 
-# Of each 1,000 jobs, one is for later.
+# Of each 100 jobs, one is for later, one is pushed alone, and the others together.
 def push(numbers)
-  numbers.each { |number| (number % 1000).zero? ? Greeting.perform_in(1, number) : Greeting.perform_async(number) }
+  numbers.each_slice(100) do |later, alone, *others|
+    Greeting.perform_in(1, later)
+    Greeting.perform_async(alone)
+    Sidekiq::Client.push_bulk('class' => Greeting, 'args' => others.map { |number| [number] })
+  end
 end
 
 def finish
@@ -62,7 +66,7 @@ end
 unless Sidekiq.server?
   $stdout.sync = true
   workers = ARGV.map do |port|
-    spawn({ 'PORT' => port, 'RUNS' => RUNS }, 'sidekiq', '-r', File.expand_path(__FILE__), '-c', '4', out: :err)
+    spawn({ 'PORT' => port, 'RUNS' => RUNS }, 'sidekiq', '-r', File.expand_path(__FILE__), '-c', '12', out: :err)
   end
   at_exit do
     Process.kill('KILL', *workers)
