@@ -31,6 +31,8 @@ public final class CollectionExpiry implements BackgroundTask {
   static final int MOST_OPEN = 64;
   /** How long the other replicas leave a key to the first one. */
   static final long PATIENCE_MILLIS = 2_500;
+  /** No client waits. A request that is applied after its timeout sends no event. */
+  static final long TIMEOUT_MILLIS = 5_000;
 
   private final Supplier<Optional<Expired>> overdue;
   private final Function<Key, Bytes> programs;
@@ -62,7 +64,7 @@ public final class CollectionExpiry implements BackgroundTask {
       var key = next.get().key();
       if (isDueHere(next.get(), context) && open.add(key)) {
         var request = new Request.Ordered(List.of(key), programs.apply(key),
-            new Terms(Level.QUORUM, replicasOf.applyAsInt(key), 0), false, false);
+            new Terms(Level.QUORUM, replicasOf.applyAsInt(key), TIMEOUT_MILLIS), false, false);
         context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
       }
     }

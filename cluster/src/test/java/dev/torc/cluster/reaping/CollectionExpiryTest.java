@@ -39,7 +39,8 @@ class CollectionExpiryTest {
     var node = node(0);
     var begun = begun(node, 0, 1);
     assertThat(begun).extracting(Effect.Begin::request).containsExactly(
-        new Request.Ordered(List.of(key(0)), key(0).bytes(), Terms.of(Level.QUORUM), false, false));
+        new Request.Ordered(List.of(key(0)), key(0).bytes(),
+            new Terms(Level.QUORUM, 0, CollectionExpiry.TIMEOUT_MILLIS), false, false));
     assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
     node.onOutcome(begun.getFirst().ticket(), executed(), NOW);
     assertThat(results).containsExactly(Bytes.of("events"));

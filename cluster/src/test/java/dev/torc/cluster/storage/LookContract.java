@@ -13,6 +13,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
@@ -36,6 +37,23 @@ public abstract class LookContract extends RangeContract {
     assertThat(look(store, Selected.NONE)).isEqualTo(new Seen(StoredRecord.EMPTY, Summary.NONE));
     var stored = (StoreAnswer.Stored) one(store, put("hash", "text"));
     assertThat(look(store, Selected.NONE)).isEqualTo(new Seen(stored.record(), Summary.NONE));
+  }
+
+  @Test
+  void aPlainWriteBesideABatchIsTheLatestByItsRank() {
+    var store = store();
+    var first = ((StoreAnswer.Stored) one(store, put("hash", "first"))).record();
+    long rank = first.latest().orElseThrow().rank();
+    var plain = first.replacedBy(value(Content.NEVER), VersionVector.EMPTY, new Dot(7, rank));
+    var deletion = first.replacedBy(Content.TOMBSTONE, VersionVector.EMPTY, new Dot(Dot.BATCHES, rank + 9));
+    one(store, new StoreStep.Commit(HASH, deletion.withRank(rank)));
+    assertThat(look(store, Selected.NONE).record()).isEqualTo(deletion.withRank(rank));
+    one(store, new StoreStep.Merge(HASH, plain));
+    var both = look(store, Selected.NONE).record();
+    assertThat(both.latestLive(NOW.wallMillis())).isEqualTo(plain.latest());
+    assertThat(both.latestOnly().siblings()).isEqualTo(plain.siblings());
+    assertThat(RecordCodec.decode(RecordCodec.encode(both))).isEqualTo(both);
+    assertThat(one(store, new StoreStep.Count(0, ALL))).isEqualTo(new StoreAnswer.Counted(1));
   }
 
   @Test

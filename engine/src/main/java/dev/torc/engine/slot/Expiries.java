@@ -17,7 +17,7 @@ public record Expiries(long keys, long seconds) {
     if (record.siblings().isEmpty()) {
       return NONE;
     }
-    var content = record.siblings().getLast().content();
+    var content = record.ranked().getLast().content();
     return content.isTombstone() || content.expiresAtMillis() == Content.NEVER
         ? NONE
         : new Expiries(1, content.expiresAtMillis() / 1000);

@@ -166,7 +166,7 @@ public final class SlotRebuild {
 
   /** 0 for a record that is empty or deleted, else 1. */
   private static int valuesIn(StoredRecord record) {
-    return record.siblings().isEmpty() || record.siblings().getLast().content().isTombstone() ? 0 : 1;
+    return record.siblings().isEmpty() || record.ranked().getLast().content().isTombstone() ? 0 : 1;
   }
 
   private void seekOwn(KeyCursor records, Budget budget) {
