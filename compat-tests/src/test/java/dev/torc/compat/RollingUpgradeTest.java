@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.resp.RespSocket;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;
