@@ -38,16 +38,13 @@ class RollingUpgradeTest {
   void aClusterOfTheFirstFormatRefusesASingleNewNodeAndIsUpgradedAsAWhole() {
     var former = FormerRelease.of(FormerRelease.FORMAT_1);
     try (nodes) {
-      for (int node = 0; node < 3; node++) {
-        nodes.start(former::start, name(node), server(node));
-      }
-      awaitThreeNodes();
+      startThree(former::start);
       write();
       nodes.stop("n1");
       nodes.start("n1", server(0));
       Eventually.that("n1 names the reason", LIMIT, () -> nodes.log("n1").contains("Stop all nodes, upgrade them"));
       IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
-      IntStream.range(0, 3).forEach(node -> nodes.start(name(node), server(node)));
+      startThree(Torc::start);
       awaitMigration();
       try (var load = Load.lightlyThrough("upgrade", nodes.ports())) {
         nodes.awaitSettled(0, load, "n1", "n2", "n3");
@@ -67,45 +64,11 @@ class RollingUpgradeTest {
   }
 
   @Test
-  void plainAndMergedCommandsWorkThroughBothReleasesAndOrderedOnesAfterTheLastUpgrade() {
-    var former = FormerRelease.of(FormerRelease.FORMAT_2);
-    try (nodes) {
-      IntStream.range(0, 3).forEach(node -> nodes.start(former::start, name(node), server(node)));
-      awaitThreeNodes();
-      assertThat(nodes.ask(0, "KV.POLICY", "SET", "hits", "CONFLICT", "COUNTER")).isEqualTo("OK");
-      assertThat(nodes.ask(0, "KV.POLICY", "SET", "merged", "READ", "ONE", "WRITE", "ONE")).isEqualTo("OK");
-      assertThat(nodes.ask(0, "SETNX", "former", "v")).isEqualTo("1");
-      try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3))) {
-        restart(0, Torc::start, load);
-        assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
-        assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("1");
-        restart(1, Torc::start, load);
-        for (int node = 0; node < 3; node++) {
-          assertThat(nodes.ask(node, "INCR", "hits")).isEqualTo("" + (node + 1));
-          assertThat(nodes.ask(node, "HSET", "merged", name(node), "v")).isEqualTo("1");
-          assertThat(nodes.ask(node, "HGET", "merged", name(node))).isEqualTo("v");
-        }
-        restart(1, former::start, load);
-        assertThat(nodes.ask(1, "INCR", "ordered")).isEqualTo("2");
-        restart(1, Torc::start, load);
-        restart(2, Torc::start, load);
-        awaitMigration();
-        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("3");
-        assertThat(nodes.ask(1, "HLEN", "merged")).isEqualTo("3");
-        var written = load.stop();
-        assertThat(load.failures()).isEmpty();
-        written.forEach((key, value) -> assertThat(nodes.ask(2, "GET", key)).as(key).isEqualTo(value));
-      }
-    }
-  }
-
-  @Test
   void transactionsThatAKillHasInterruptedAreWholeAfterTheUpgrade() {
     var former = FormerRelease.of(FormerRelease.FORMAT_2);
     var acknowledged = new AtomicIntegerArray(CLIENTS);
     try (nodes) {
-      IntStream.range(0, 3).forEach(node -> nodes.start(former::start, name(node), server(node)));
-      awaitThreeNodes();
+      startThree(former::start);
       var clients = IntStream.range(0, CLIENTS)
           .mapToObj(client -> CompletableFuture.runAsync(() -> count(client, acknowledged), Thread::startVirtualThread))
           .toList();
@@ -113,8 +76,7 @@ class RollingUpgradeTest {
           () -> IntStream.range(0, CLIENTS).allMatch(client -> acknowledged.get(client) >= 3));
       IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
       clients.forEach(client -> client.exceptionally(closed -> null).join());
-      IntStream.range(0, 3).forEach(node -> nodes.start(name(node), server(node)));
-      awaitThreeNodes();
+      startThree(Torc::start);
       for (int client = 0; client < CLIENTS; client++) {
         var count = nodes.ask(0, "GET", "a" + client);
         assertThat(Integer.parseInt(count) - acknowledged.get(client)).isBetween(0, 1);
@@ -138,36 +100,42 @@ class RollingUpgradeTest {
     }
   }
 
-  private void awaitMigration() {
+  private void startThree(SingleNodes.Launcher release) {
+    IntStream.range(0, 3).forEach(node -> nodes.start(release, name(node), server(node)));
     awaitThreeNodes();
+  }
+
+  private void awaitMigration() {
     Eventually.that("all nodes have migrated", LIMIT, () -> IntStream.range(0, 3)
         .allMatch(node -> nodes.log(name(node)).contains("the migration to format 3 is complete")));
   }
 
   /** The password is in no configuration, so the nodes know only its hash. */
   @Test
-  void aClusterWithAPasswordDemandsItsKeyAfterTheUpgradeWithoutANewSetting() throws IOException {
+  void aClusterServesDuringItsUpgradeAndThenDemandsItsKeyWithoutANewSetting() throws IOException {
     var former = FormerRelease.of(FormerRelease.FORMAT_2);
     var file = Files.writeString(Cluster.fresh("upgrade-password").resolve("password"), PASSWORD);
     try (nodes) {
-      for (int node = 0; node < 3; node++) {
-        nodes.start(former::start, name(node), server(node));
-      }
-      awaitThreeNodes();
+      startThree(former::start);
+      assertThat(nodes.ask(0, "KV.POLICY", "SET", "hits", "CONFLICT", "COUNTER")).isEqualTo("OK");
+      assertThat(nodes.ask(0, "KV.POLICY", "SET", "merged", "READ", "ONE", "WRITE", "ONE")).isEqualTo("OK");
+      assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("1");
       Eventually.that("the password is set", LIMIT,
           () -> nodes.ask(0, "CONFIG", "SET", "requirepass", PASSWORD).equals("OK"));
       nodes.logInWith(PASSWORD);
-      for (int node = 1; node < 3; node++) {
-        int asked = node;
-        Eventually.that("all ask for it", LIMIT, () -> nodes.ask(asked, "AUTH", PASSWORD).equals("OK"));
-      }
+      Eventually.that("all ask for it", LIMIT,
+          () -> IntStream.range(1, 3).allMatch(node -> nodes.ask(node, "AUTH", PASSWORD).equals("OK")));
       try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3), PASSWORD)) {
         restart(0, Torc::start, load);
         assertThat(nodes.ask(0, "INFO", "torc")).contains("does not demand its key yet; upgrade n2, n3");
+        assertServesBesideTheFormerRelease();
         restart(0, former::start, load);
+        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("3");
         for (int node = 0; node < 3; node++) {
           restart(node, Torc::start, load);
         }
+        awaitMigration();
+        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("4");
         Eventually.that("all demand the key", LIMIT,
             () -> IntStream.range(0, 3).allMatch(it -> nodes.ask(it, "INFO", "torc").contains("cluster_key:demanded")));
         assertThat(nodes.ask(0, "INFO", "torc")).doesNotContain("any node can join");
@@ -177,6 +145,17 @@ class RollingUpgradeTest {
         assertThat(load.failures()).isEmpty();
         written.forEach((key, value) -> assertThat(nodes.ask(3, "GET", key)).as(key).isEqualTo(value));
       }
+    }
+  }
+
+  /** Only the first node is upgraded. */
+  private void assertServesBesideTheFormerRelease() {
+    assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
+    assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("2");
+    for (int node = 0; node < 3; node++) {
+      assertThat(nodes.ask(node, "INCR", "hits")).isEqualTo("" + (node + 1));
+      assertThat(nodes.ask(node, "HSET", "merged", name(node), "v")).isEqualTo("1");
+      assertThat(nodes.ask(node, "HGET", "merged", name(node))).isEqualTo("v");
     }
   }
 

@@ -266,7 +266,7 @@ final class StepCodec {
         int siblings = in.intVarint();
         yield new StoreAnswer.HeldVersion(RecordCodec.readVersion(in), siblings);
       }
-      case HELD_UNSETTLED -> unsettled(in);
+      case HELD_UNSETTLED -> withoutLocks(in);
       case HELD_PAGE -> {
         int lastPlace = in.intVarint();
         yield new StoreAnswer.HeldPage(RecordCodec.read(in), lastPlace);
@@ -303,7 +303,7 @@ final class StepCodec {
         (flags & WITH_COUNTS) != 0 ? RecordCodec.read(in) : StoredRecord.EMPTY);
   }
 
-  private static StoreAnswer unsettled(ByteReader in) {
+  private static StoreAnswer withoutLocks(ByteReader in) {
     RetiredForms.skipLocks(in);
     int kind = in.peek();
     if (kind != HELD && kind != HELD_VERSION && kind != HELD_PAGE && kind != HELD_PAGE_SUM && kind != HELD_RANGE) {

@@ -53,6 +53,8 @@ public final class FormerStates {
   private final Map<Key, Integer> openParts = new HashMap<>();
   private ScanPoint dropped = ScanPoint.START;
   private int opening;
+  /** How many open keys this process has finished. */
+  private long finished;
   private volatile boolean isEmpty;
   private volatile boolean isFinished;
 
@@ -208,6 +210,7 @@ public final class FormerStates {
       tables.put(batch, Table.ACCEPTORS, DiskKey.of(key), state.encode().array());
       database.write(tables, batch, synced);
     }
+    finished += !isOpen && open.contains(key) ? 1 : 0;
     note(key, isOpen);
     dropped = ScanPoint.START;
     isEmpty = false;
@@ -234,7 +237,8 @@ public final class FormerStates {
       isEmpty = !states.isValid();
     }
     if (isEmpty) {
-      LOG.info("the migration to format {} is complete at this node", Format.CURRENT);
+      LOG.info("the migration to format {} is complete at this node; {} keys had an open operation", Format.CURRENT,
+          finished);
     }
     return new StoreAnswer.Confirmed(isEmpty);
   }

@@ -59,7 +59,7 @@ public final class CommandRunner implements CommandHandler {
             node.config().topology().maxBytesPerSecond()),
         new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies()),
         new ServerCommands(node, users, policies), users,
-        new ConnectionCommands(node.clients(), () -> node.view().users(), shell::format),
+        new ConnectionCommands(node.clients(), () -> node.view().users()),
         new PubSubCommands(vertx, node.clients(), node.shared()));
   }
 

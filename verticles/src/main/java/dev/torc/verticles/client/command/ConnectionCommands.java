@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.UserTable;
@@ -15,12 +16,10 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.ClientSession;
 import dev.torc.verticles.client.connection.KeyspaceScope;
-import dev.torc.verticles.client.request.Databases;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -35,13 +34,10 @@ final class ConnectionCommands {
 
   private final ClientRegistry clients;
   private final Supplier<UserTable> users;
-  private final IntSupplier format;
 
-  /** @param format of the cluster */
-  ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users, IntSupplier format) {
+  ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users) {
     this.clients = clients;
     this.users = users;
-    this.format = format;
   }
 
   RespValue reply(ConnectionCommand command, ClientConnection connection) {
@@ -146,10 +142,11 @@ final class ConnectionCommands {
     if (database != 0 && session.scope() == KeyspaceScope.NODE) {
       return RespValue.error(Errors.SELECT_IN_CLUSTER);
     }
-    return Databases.refusal(database, format.getAsInt()).orElseGet(() -> {
-      session.terms(session.terms().withDatabase(database));
-      return RespValue.OK;
-    });
+    if (database < 0 || database >= Key.DATABASES) {
+      return RespValue.error(Errors.DB_INDEX);
+    }
+    session.terms(session.terms().withDatabase(database));
+    return RespValue.OK;
   }
 
   private static RespValue readOnly(ClientSession session, boolean on) {
