@@ -71,8 +71,17 @@ final class CountedSiblings {
       return content.counter();
     }
     var number = isValid ? Decimal.parse(content.value()) : OptionalLong.empty();
-    text = isValid && number.isEmpty() ? sibling : text;
-    return Counter.startedBy(sibling.dot(), number, content.counter());
+    boolean isLater = text == null || start(sibling).compareTo(start(text)) > 0;
+    text = isValid && number.isEmpty() && isLater ? sibling : text;
+    return Counter.startedBy(start(sibling), number, content.counter());
+  }
+
+  /**
+   * The place of a value among the start values. That of a batch follows the value whose rank it has inherited, and
+   * earlier batches of that rank. So a plain write that the batch has not seen still follows it.
+   */
+  private static Dot start(Sibling value) {
+    return value.dot().actor() == Dot.BATCHES ? new Dot(value.dot().hlc(), value.rank() + 1) : value.dot();
   }
 
   boolean isExpired(Sibling sibling) {
@@ -81,7 +90,7 @@ final class CountedSiblings {
 
   /** What clients see: a number, a text, or a tombstone. */
   Sibling value() {
-    if (text != null && text.dot().equals(counter.started())) {
+    if (text != null && start(text).equals(counter.started())) {
       return text;
     }
     return isPresent()
