@@ -83,8 +83,11 @@ public final class CommandWorkload implements JudgedWorkload {
 
   private void act(int client, int node, Runnable then) {
     int dice = random.nextInt(100);
-    if (dice < 50) {
+    if (dice < 25) {
       pipeline(client, node, lines(1), then);
+    } else if (dice < 50) {
+      var line = commands.next();
+      pipeline(client, node, List.of(line), () -> lookAtOnce(client, line, then));
     } else if (dice < 58) {
       pipeline(client, node, lines(random.nextInt(2, 5)), then);
     } else if (dice < 66) {
@@ -98,6 +101,20 @@ public final class CommandWorkload implements JudgedWorkload {
       get(client, node, commands.filled("$s"), then);
     } else {
       set(client, node, commands.filled(random.nextInt(3) == 0 ? "$n" : "$s"), then);
+    }
+  }
+
+  /** The reply may overtake the outcome on its way to the replicas. So the client reads a key of the command at once. */
+  private void lookAtOnce(int client, String line, Runnable then) {
+    var named = Stream.of(line.split(" ")).filter(commands.keys()::contains).toList();
+    var key = named.get(random.nextInt(named.size()));
+    int node = random.nextInt(cluster.nodes().size());
+    if (!cluster.node(node).isUp()) {
+      then.run();
+    } else if ((key.startsWith("s") || key.startsWith("n")) && random.nextInt(3) > 0) {
+      get(client, node, key, then);
+    } else {
+      pipeline(client, node, List.of("EVAL show 1 " + key), then);
     }
   }
 
