@@ -308,6 +308,9 @@ public final class StorageShard {
     var steps = alone ? taken.getFirst().steps() : allSteps();
     var answers = withLocks(steps, store.performUntilStalled(steps, now), now);
     sweep.onRequests(answers.size(), now);
+    if (isRetry && !answers.isEmpty()) {
+      held.onTaken();
+    }
     int from = 0;
     long bytes = 0;
     while (!taken.isEmpty() && from + taken.getFirst().steps().size() <= answers.size()) {
@@ -319,9 +322,6 @@ public final class StorageShard {
     }
     queuedBytes.addAndGet(-bytes);
     queuedSteps.addAndGet(-answers.size());
-    if (isRetry && !answers.isEmpty()) {
-      held.onTaken();
-    }
     if (!taken.isEmpty()) {
       hold(List.copyOf(answers.subList(from, answers.size())));
     }

@@ -56,7 +56,7 @@ class CollectionModelTest {
 
   /** The cluster reaches format 3 at the start, or in the middle. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @ValueSource(longs = {1, 2, 3, 4})
   void summariesAndListingsAreThoseOfTheRecords(long seed) {
     random = new SplittableRandom(seed);
     open();

@@ -1,6 +1,5 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -37,7 +36,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private final MemorySlots slots = new MemorySlots();
   private final RecentElements recent = new RecentElements();
   private long era = FIRST_ERA;
-  private int format = Format.SECOND;
   private final HybridClock clock;
   private final RandomGenerator actorIds;
   private Moment now = new Moment(0, 0);
@@ -55,11 +53,6 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   public void onRing(Ring newRing, NodeId itself) {
     ring = newRing;
     onOwners(newRing, itself);
-  }
-
-  /** From format 3 on, the sweep drops elements that a deletion of their key has removed. */
-  public void onFormat(int ofCluster) {
-    format = ofCluster;
   }
 
   /** The store counts records of slots that this ring gives to others. */
@@ -216,7 +209,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     if (key.isElement()) {
       var root = held(key.collection());
       record.fieldExpiredAt(root, wallMillis).ifPresent(due -> listener.onOverdue(key.collection(), due));
-      boolean drops = format >= Format.CURRENT && record.isDroppedBy(root);
+      boolean drops = record.isDroppedBy(root);
       if (drops) {
         trees.onChanged(key, new ReapStep.Release(key, record), record, StoredRecord.EMPTY);
         records.remove(key);

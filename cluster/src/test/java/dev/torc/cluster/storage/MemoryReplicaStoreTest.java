@@ -2,7 +2,6 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
@@ -14,9 +13,7 @@ class MemoryReplicaStoreTest extends ReplicaStoreContract {
 
   @Override
   protected MemoryReplicaStore store() {
-    var store = new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
-    store.onFormat(Format.CURRENT);
-    return store;
+    return new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
   }
 
   @Override

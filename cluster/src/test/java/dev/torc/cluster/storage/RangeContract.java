@@ -2,7 +2,6 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StoreAnswer.HeldRange;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
@@ -72,7 +71,6 @@ public abstract class RangeContract extends ElementContract {
       var random = new SplittableRandom(seed);
       var writers = List.of(replica(1), replica(2));
       var reference = replica(3);
-      reference.onFormat(Format.CURRENT);
       var board = key("board" + seed);
       var type = random.nextBoolean() ? ValueType.SORTED_SET : ValueType.LIST;
       var late = new ArrayList<StoreStep>();

@@ -21,6 +21,7 @@ import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.Summary;
 import dev.torc.cluster.storage.Survey;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
@@ -149,7 +150,8 @@ final class ArbitraryMessage {
   }
 
   private StoreStep step() {
-    return switch (random.nextInt(15)) {
+    return switch (random.nextInt(16)) {
+      case 15 -> new StoreStep.Look(key(), selected());
       case 14 -> new StoreStep.FetchRange(key(), new Selected.Range(ValueType.LIST, place(), place(),
           random.nextBoolean(), random.nextInt(99), random.nextInt(99), ids()));
       case 13 -> new StoreStep.Fetch(key(), random.nextInt(1 << 20), random.nextBoolean(), ids());
@@ -197,8 +199,27 @@ final class ArbitraryMessage {
     return random.nextInt(4) == 0 ? new StoreAnswer.CatchingUp(whole(), random.nextBoolean()) : whole();
   }
 
+  private Selected selected() {
+    return switch (random.nextInt(3)) {
+      case 0 -> new Selected.Ids(ids());
+      case 1 -> new Selected.Page(ValueType.SET, random.nextInt(Key.LAST_PLACE), 1 + random.nextInt(9_999));
+      default -> new Selected.Range(ValueType.HASH, place(), place(), random.nextBoolean(), random.nextInt(99),
+          random.nextInt(99), ids());
+    };
+  }
+
+  private StoreAnswer seen() {
+    var ranked = StoredRecord.EMPTY.replacedBy(Content.of(bytes()), VersionVector.EMPTY, new Dot(Dot.BATCHES, 99))
+        .withRank(number());
+    return random.nextBoolean()
+        ? new StoreAnswer.Seen(ranked, Summary.NONE)
+        : new StoreAnswer.Seen(withElements(), new Summary(1 + random.nextInt(999), number(), number()),
+            random.nextInt(Key.LAST_PLACE), new Survey(true, 0, 1 + random.nextInt(999), List.of(), place(), List.of()));
+  }
+
   private StoreAnswer whole() {
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(17)) {
+      case 16 -> seen();
       case 12 -> new StoreAnswer.Moved(number());
       case 13 -> new SlotAnswer.Records(list(() -> new SlotAnswer.Kept(key(), bytes())), point());
       case 9 -> tally();

@@ -35,7 +35,7 @@ class PeerCodecTest {
   @Test
   void whatIsWrittenIsRead() {
     var kinds = new TreeSet<String>();
-    for (int seed = 0; seed < 5_000; seed++) {
+    for (int seed = 0; seed < 15_000; seed++) {
       var message = new ArbitraryMessage(new SplittableRandom(seed)).message();
       assertThat(PeerCodec.decode(PeerCodec.encode(message))).isEqualTo(message);
       kinds.add(kind(message));
@@ -46,13 +46,13 @@ class PeerCodecTest {
         "OfTopology Refused", "OfTopology Seated", "OfTopology Wanted", "Perform Advance", "Perform Compare",
         "Perform Confirm", "Perform Count", "Perform CountKept", "Perform Digests", "Perform Fetch",
         "Perform FetchKept", "Perform FetchPage", "Perform FetchRange", "Perform Inspect", "Perform IsReady",
-        "Perform Keep", "Perform Leftovers", "Perform ListOpen", "Perform Merge", "Perform Reap", "Perform Records",
+        "Perform Keep", "Perform Leftovers", "Perform ListOpen", "Perform Look", "Perform Merge", "Perform Reap", "Perform Records",
         "Perform ReportMissed", "Perform Review", "Perform Scan", "Perform Settle", "Perform of an epoch",
         "Performed CatchingUp", "Performed Compared", "Performed Confirmed", "Performed Counted",
         "Performed Digested", "Performed Failed", "Performed Held", "Performed HeldPage", "Performed HeldPageSum",
         "Performed HeldRange", "Performed HeldVersion", "Performed Inspected", "Performed Merged", "Performed Moved",
         "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reviewed",
-        "Performed Settled", "Performed Tally", "Spread", "Together");
+        "Performed Seen", "Performed Settled", "Performed Tally", "Spread", "Together");
   }
 
   @Test
