@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The keys that have expired, on their way from the shards to the node. The node wants strings only while clients
- * can get notifications about them. It always wants collections, because it must delete them. Any thread may use it.
+ * The keys that have expired, on their way from the shards to the node. The node wants strings only while clients can
+ * get notifications about them. It always wants collections, because it must delete them. Any thread may use it.
  */
 public final class ExpiredKeys implements ExpiryListener {
   /** The shards expire no further values while so many keys wait. */

@@ -224,7 +224,9 @@ public final class RocksEngine implements AutoCloseable {
   }
 
   /** Whether nothing is left of the strong operations of formats 1 and 2. False until the store has looked. */
-  public boolean isMigrated() { return database.formerStates().isEmpty(); }
+  public boolean isMigrated() {
+    return database.formerStates().isEmpty();
+  }
 
   /**
    * Sets whether the database may be an older copy, which lasts until another member confirms that it is the latest.

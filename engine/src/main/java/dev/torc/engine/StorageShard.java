@@ -62,7 +62,10 @@ public final class StorageShard {
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
-  /** Held by the thread that uses the store. The shard's own thread releases it while it is idle, and between batches for a thread that waits. */
+  /**
+   * Held by the thread that uses the store. The shard's own thread releases it while it is idle, and between batches
+   * for a thread that waits.
+   */
   private final ReentrantLock inUse = new ReentrantLock(true);
   private final AtomicLong idleMillis = new AtomicLong();
   private final ArrayDeque<StepBatch> taken = new ArrayDeque<>();
@@ -73,7 +76,8 @@ public final class StorageShard {
   private volatile boolean stopping;
   private volatile boolean broken;
 
-  StorageShard(int number, RocksReplicaStore store, KeyLocks locks, LateAnswers late, ExpiredKeys expired, EngineHost host,
+  StorageShard(int number, RocksReplicaStore store, KeyLocks locks, LateAnswers late, ExpiredKeys expired,
+      EngineHost host,
       EngineConfig limits) {
     this.store = store;
     this.locks = locks;
@@ -130,7 +134,8 @@ public final class StorageShard {
     }
     try {
       if (stopping) {
-        return Collections.nCopies(steps.size(), new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the store has stopped"));
+        return Collections.nCopies(steps.size(),
+            new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the store has stopped"));
       }
       var now = host.time().get();
       sweep.onRequests(steps.size(), now);

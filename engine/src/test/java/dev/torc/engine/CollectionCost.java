@@ -64,7 +64,8 @@ public final class CollectionCost {
   private void large(ValueType type) {
     var key = Batches.key(type.word());
     var page = new Selected.Page(type, 0, 100);
-    measure(type.word() + ": 1,000 new elements", size / 2_000, i -> batches.add(key, type, 1_000L * i, 1_000L * i + 1_000));
+    measure(type.word() + ": 1,000 new elements", size / 2_000,
+        i -> batches.add(key, type, 1_000L * i, 1_000L * i + 1_000));
     if (type == ValueType.LIST) {
       for (int times : new int[] {1, 100}) {
         measure("skip 40,000", times, i -> batches.look(key, Batches.range(type, false, 40_000, 1)));

@@ -211,7 +211,9 @@ class CollectionModelTest {
   /** An answer from the caches must be the same. */
   private StoreAnswer.Seen look(ReplicaStore store, Key key, Selected selected) {
     var look = new StoreStep.Look(key, selected);
-    var cached = store == disk && random.nextBoolean() ? disk.performCached(List.of(look), now) : List.<StoreAnswer>of();
+    var cached = store == disk && random.nextBoolean()
+        ? disk.performCached(List.of(look), now)
+        : List.<StoreAnswer>of();
     return (StoreAnswer.Seen) (cached.isEmpty() ? one(store, look) : cached.getFirst()).content();
   }
 

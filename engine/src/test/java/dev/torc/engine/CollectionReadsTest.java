@@ -167,11 +167,13 @@ class CollectionReadsTest {
       long from = random.nextBoolean() ? 0 : random.nextLong(MANY / 2);
       long to = random.nextBoolean() ? Long.MAX_VALUE : from + random.nextLong(MANY);
       var range = new Selected.Range(ValueType.LIST, Optional.of(BigEndian.of(from)).filter(any -> from > 0),
-          Optional.of(BigEndian.of(to)).filter(any -> to < Long.MAX_VALUE), random.nextBoolean(), random.nextInt(MANY / 2),
+          Optional.of(BigEndian.of(to)).filter(any -> to < Long.MAX_VALUE), random.nextBoolean(),
+          random.nextInt(MANY / 2),
           random.nextInt(3), List.of());
       var within = numbers.subSet(from, true, to, false);
       var survey = batches.look(KEY, range).survey();
-      assertThat(survey.count()).isEqualTo(range.limit() == 0 ? within.size() : Math.min(within.size(), range.skipped()));
+      assertThat(survey.count())
+          .isEqualTo(range.limit() == 0 ? within.size() : Math.min(within.size(), range.skipped()));
       assertThat(survey.listed().stream().map(it -> BigEndian.read(it.name())).toList()).isEqualTo(
           (range.isReversed() ? within.descendingSet() : within).stream().skip(range.skipped()).limit(range.limit())
               .toList());

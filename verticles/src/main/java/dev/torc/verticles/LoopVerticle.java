@@ -210,7 +210,8 @@ final class LoopVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
-    return clients.close().eventually(peerServer::close).onComplete(closed -> links.close()).onComplete(closed -> shell.close());
+    return clients.close().eventually(peerServer::close).onComplete(closed -> links.close())
+        .onComplete(closed -> shell.close());
   }
 
   private Coordinator coordinator(HybridClock clock) {

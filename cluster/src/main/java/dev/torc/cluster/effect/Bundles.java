@@ -248,7 +248,8 @@ public final class Bundles {
       case StoreAnswer.Counted counted -> 0;
       case StoreAnswer.Confirmed confirmed -> 0;
       case StoreAnswer.Locked locked -> bytesOf(locked.answer());
-      case BatchAnswer.Done done -> done.replies().stream().flatMap(it -> it.reply().stream()).mapToLong(Bytes::size).sum();
+      case BatchAnswer.Done done ->
+        done.replies().stream().flatMap(it -> it.reply().stream()).mapToLong(Bytes::size).sum();
       case BatchAnswer.Ended ended -> ended.rows().stream().mapToLong(Bytes::size).sum();
       case BatchAnswer other -> 0;
       case StoreAnswer.Moved moved -> 0;

@@ -33,8 +33,7 @@ public interface StepContext {
    * <ul>
    * <li>The store removes no record and no hint. Otherwise a record could move from a node that is copied late to one
    * that was copied early, and would be in no copy.
-   * <li>No batch gets a vote. Otherwise one copy could show that it has happened, and another that it
-   * has not.
+   * <li>No batch gets a vote. Otherwise one copy could show that it has happened, and another that it has not.
    * </ul>
    */
   default boolean keepsAll() {

@@ -8,10 +8,11 @@ import java.util.List;
 
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
-    StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange, 
+    StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange,
     StoreAnswer.Seen, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
-    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer, ReapAnswer, TreeAnswer {
+    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer,
+    ReapAnswer, TreeAnswer {
   /** Answers a fetch with the record; empty if there is none. */
   record Held(StoredRecord record) implements StoreAnswer {}
 

@@ -93,8 +93,8 @@ public sealed interface StoreStep
    * Reads a record.
    *
    * @param valueLimitBytes if the record has more bytes of values, the answer contains only its version
-   * @param withLocks whether the read needs each write that was committed. Then a replica that may have lost a lock does
-   *   not count, and one whose migration of the key is open gives no record
+   * @param withLocks whether the read needs each write that was committed. Then a replica that may have lost a lock
+   *   does not count, and one whose migration of the key is open gives no record
    * @param elements the ids of the elements that the answer contains
    */
   record Fetch(Key key, int valueLimitBytes, boolean withLocks, List<Bytes> elements) implements OnKey {
@@ -417,7 +417,9 @@ public sealed interface StoreStep
       boolean hasMoreCounts = incoming.hasCounts() && !merged.equals(incoming);
       var before = Before.of(current, incoming, at.now().wallMillis());
       return new Applied(record, new StoreAnswer.Merged(before,
-          hasMoreCounts || isHiddenBesideBatches(before, merged) ? merged.withElements(List.of()) : StoredRecord.EMPTY));
+          hasMoreCounts || isHiddenBesideBatches(before, merged)
+              ? merged.withElements(List.of())
+              : StoredRecord.EMPTY));
     }
 
     private boolean isHiddenBesideBatches(Before before, StoredRecord merged) {

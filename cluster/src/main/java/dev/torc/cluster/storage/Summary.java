@@ -40,7 +40,8 @@ public record Summary(long count, long checksum, long nextExpiryMillis) {
     for (int i = 0; i < siblings.size(); i++) {
       var sibling = siblings.get(i);
       if (sibling.isSeen(deleted, 0)) {
-        hash = RecordHash.with(RecordHash.with(hash == 0 ? hash(id) : hash, sibling.dot().actor()), sibling.dot().hlc());
+        hash = RecordHash.with(RecordHash.with(hash == 0 ? hash(id) : hash, sibling.dot().actor()),
+            sibling.dot().hlc());
         hash = hash == 0 ? 1 : hash;
       }
     }

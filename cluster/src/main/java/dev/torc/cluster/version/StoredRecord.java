@@ -550,8 +550,9 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   }
 
   /**
-   * Whether a store may drop this element without a tombstone. The root says all that the tombstone would, and is reaped
-   * only when no replica has an element left. A record without a value is left to the reaper, on all replicas alike.
+   * Whether a store may drop this element without a tombstone. The root says all that the tombstone would, and is
+   * reaped only when no replica has an element left. A record without a value is left to the reaper, on all replicas
+   * alike.
    */
   public boolean isDroppedBy(StoredRecord root) {
     return siblings.stream().anyMatch(it -> !it.content().isTombstone()) && root.deletedForGood().covers(version);

@@ -92,7 +92,8 @@ public abstract class LookContract extends RangeContract {
     store.sweepExpired(1_000, NOW.plus(5_000));
     one(store, new ReapStep.Release(HASH.element(id("b")), removed));
     assertThat(fingerprint(store)).isEqualTo(before);
-    assertThat(((StoreAnswer.Page) one(store, new StoreStep.Scan(StoreStep.ELEMENTS, ALL, ScanPoint.START, 500))).keys())
+    assertThat(
+        ((StoreAnswer.Page) one(store, new StoreStep.Scan(StoreStep.ELEMENTS, ALL, ScanPoint.START, 500))).keys())
         .containsExactly(HASH.element(id("a")));
   }
 

@@ -183,7 +183,8 @@ public abstract class ReplicaStoreContract extends LookContract {
     var store = store();
     var mine = (Stored) one(store, put("a", "mine"));
     var theirs = record("theirs", new Dot(7, mine.dot().hlc() + 1));
-    assertThat(((Merged) one(store, new StoreStep.Merge(key("a"), theirs))).before().rank()).isEqualTo(mine.dot().hlc());
+    assertThat(((Merged) one(store, new StoreStep.Merge(key("a"), theirs))).before().rank())
+        .isEqualTo(mine.dot().hlc());
     var merged = ((Held) one(store, fetch("a"))).record();
     assertThat(merged).isEqualTo(mine.record().merge(theirs));
     one(store, new StoreStep.Merge(key("a"), theirs));

@@ -214,7 +214,8 @@ final class ArbitraryMessage {
     return random.nextBoolean()
         ? new StoreAnswer.Seen(ranked, Summary.NONE)
         : new StoreAnswer.Seen(withElements(), new Summary(1 + random.nextInt(999), number(), number()),
-            random.nextInt(Key.LAST_PLACE), new Survey(true, 0, 1 + random.nextInt(999), List.of(), place(), List.of()));
+            random.nextInt(Key.LAST_PLACE),
+            new Survey(true, 0, 1 + random.nextInt(999), List.of(), place(), List.of()));
   }
 
   private StoreAnswer whole() {

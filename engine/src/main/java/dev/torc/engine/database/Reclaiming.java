@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Frees the space of deleted and overwritten values while the disk is nearly full. RocksDB keeps an old value until a
  * compaction reads it together with the write that superseded it, and a few tombstones cause no compaction. So a thread
- * compacts the parts of the database with the most superseded bytes.
- * The same thread compacts the index of a collection whose deleted entries slow down its reads.
+ * compacts the parts of the database with the most superseded bytes. The same thread compacts the index of a collection
+ * whose deleted entries slow down its reads.
  */
 public final class Reclaiming implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Reclaiming.class);

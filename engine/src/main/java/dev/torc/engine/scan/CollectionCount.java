@@ -179,7 +179,9 @@ final class CollectionCount {
   }
 
   /** Whether each value is the only one of a live element. Then each entry of the index stands for such an element. */
-  boolean isAllLive() { return isComplete() && values == count; }
+  boolean isAllLive() {
+    return isComplete() && values == count;
+  }
 
   /** Whether most records are those of live elements. */
   boolean isDense() { return records < 2 * count; }

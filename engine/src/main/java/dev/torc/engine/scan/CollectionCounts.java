@@ -28,8 +28,8 @@ import org.rocksdb.WriteBatch;
  * commit as the elements. Those that were used last are in memory.
  *
  * <p>
- * While the cluster has a node of format 2, this node may go back to that release, which would leave the rows stale.
- * So until then the counts are only in memory, and only sorted sets and lists have an index. The table exists from the
+ * While the cluster has a node of format 2, this node may go back to that release, which would leave the rows stale. So
+ * until then the counts are only in memory, and only sorted sets and lists have an index. The table exists from the
  * moment at which the cluster has format 3. Collections from before are counted at their first use, a limited number of
  * elements at a time, and by {@link Summarizing}.
  */
@@ -255,8 +255,8 @@ public final class CollectionCounts {
   }
 
   /**
-   * The count for the present commit; null if none is kept. It counts on only before the first change, because the
-   * disk does not have the changes yet.
+   * The count for the present commit; null if none is kept. It counts on only before the first change, because the disk
+   * does not have the changes yet.
    */
   private CollectionCount changing(Id id, VersionVector deleted, Tables tables) throws RocksDBException {
     var count = changed.get(id);

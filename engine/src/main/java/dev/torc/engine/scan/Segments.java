@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import org.rocksdb.RocksDBException;
 
 /**
- * Cuts a large sorted set or list into segments, and knows how many elements each has. Reads that skip elements make the
- * cuts on their way, and later reads jump over whole segments. Without this, each skipped element is a step in the
+ * Cuts a large sorted set or list into segments, and knows how many elements each has. Reads that skip elements make
+ * the cuts on their way, and later reads jump over whole segments. Without this, each skipped element is a step in the
  * index: 0.25 µs forwards, and up to five times as much backwards. The segments are only in memory.
  */
 final class Segments {

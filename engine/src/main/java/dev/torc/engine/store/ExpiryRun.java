@@ -80,7 +80,9 @@ final class ExpiryRun {
     if (!key.isElement()) {
       record.now = record.now.collapseExpiredStrings(wallMillis);
     }
-    var since = key.isElement() ? record.now.fieldExpiredAt(root.now, wallMillis) : root.now.collectionExpiredAt(wallMillis);
+    var since = key.isElement()
+        ? record.now.fieldExpiredAt(root.now, wallMillis)
+        : root.now.collectionExpiredAt(wallMillis);
     long later = ExpiryIndex.onlyExpiry(record.now);
     if (since.isPresent()) {
       overdue.merge(root.id, since.getAsLong(), Math::min);
@@ -104,13 +106,14 @@ final class ExpiryRun {
       elementsLeft = 0;
       visit.planNow(expiry, now);
     } else if (collections.hasUnseenValues(visit.collection(), visit.type(), tables)) {
-      int last = ElementScan.walk(visit.collection(), visit.type(), visit.fromPlace(), looks, tables, (key, element) -> {
-        elementsLeft--;
-        if (element.record().isDroppedBy(root)) {
-          records.gatherKnown(key, element.record()).now = StoredRecord.EMPTY;
-        }
-        return true;
-      });
+      int last = ElementScan.walk(visit.collection(), visit.type(), visit.fromPlace(), looks, tables,
+          (key, element) -> {
+            elementsLeft--;
+            if (element.record().isDroppedBy(root)) {
+              records.gatherKnown(key, element.record()).now = StoredRecord.EMPTY;
+            }
+            return true;
+          });
       if (last < Key.LAST_PLACE) {
         elementsLeft = 0;
         new Visit(visit.collection(), visit.type(), last + 1).planNow(expiry, now);

@@ -88,7 +88,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         new HintCommit(shard), hot, collections, this, meters);
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
         shard, config.shards());
-    this.run = new StepRun(database, this, hot, slots, commit, meters, sync,  collections);
+    this.run = new StepRun(database, this, hot, slots, commit, meters, sync, collections);
     this.answered = run.answered();
     this.slotRun = new SlotRun(database, actors);
     this.salvaging = new SalvageRun(database, this, run, shard, config.shards());

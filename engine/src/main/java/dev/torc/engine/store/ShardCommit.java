@@ -21,8 +21,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * Writes the changes of a run as one atomic batch: records and hints, with their indexes, the
- * counts of collections, the new actors and the clock's lease.
+ * Writes the changes of a run as one atomic batch: records and hints, with their indexes, the counts of collections,
+ * the new actors and the clock's lease.
  */
 final class ShardCommit {
   /** A larger batch is closed after its commit, because it would keep its native memory. */
@@ -105,8 +105,7 @@ final class ShardCommit {
   }
 
   /**
-   *  On a full disk a write must free the space
-   * of the record before it.
+   * On a full disk a write must free the space of the record before it.
    */
   private void putRecords(Tables tables, List<Entry<Key, StoredRecord>> all) throws RocksDBException {
     boolean mayWait = all.size() >= LEAST_IN_JOURNAL && database.ring().topology().isPresent()

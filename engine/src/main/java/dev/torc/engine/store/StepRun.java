@@ -32,9 +32,8 @@ import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
 
 /**
- * Performs a run: steps that each concern one key, on records and hints mixed. A run reads all
- * values that its steps touch, applies the steps in order, and commits the changes as one batch. The answers are valid
- * only after the commit.
+ * Performs a run: steps that each concern one key, on records and hints mixed. A run reads all values that its steps
+ * touch, applies the steps in order, and commits the changes as one batch. The answers are valid only after the commit.
  *
  * <p>
  * If a step of the run must be on disk before it is answered, the commit is synced. Then all steps of the run wait for
@@ -65,7 +64,7 @@ public final class StepRun {
   private boolean synced;
 
   public StepRun(Database database, StepContext context, HotRecords hot, SlotRebuild slots, ShardCommit commit,
-      StoreMeters meters, OwedSync owed,  CollectionCounts collections) {
+      StoreMeters meters, OwedSync owed, CollectionCounts collections) {
     this.collections = collections;
     this.database = database;
     this.owed = owed;
@@ -92,7 +91,7 @@ public final class StepRun {
   }
 
   private static boolean isOnKey(StoreStep step) {
-    return step instanceof OnKey  || step instanceof ReapStep
+    return step instanceof OnKey || step instanceof ReapStep
         || step instanceof HintStep.OnKey;
   }
 
@@ -142,7 +141,7 @@ public final class StepRun {
     while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
         && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
       var answer = apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused);
-      boolean reads = steps.get(end) instanceof StoreStep.Fetch ;
+      boolean reads = steps.get(end) instanceof StoreStep.Fetch;
       answers.add(reads ? answered.admit(answer) : answer);
       end++;
     }
@@ -260,7 +259,7 @@ public final class StepRun {
         return false;
       }
     }
-    return record.isRead() ;
+    return record.isRead();
   }
 
   /** If the cache had only the outline of the record, reads the record for a step that needs all of it. */
@@ -322,14 +321,14 @@ public final class StepRun {
     return applied.answer();
   }
 
-  private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record, 
+  private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record,
       Cause refused) {
     if (refusal(step) != null) {
       return new Failed(refused, refusal(step));
     }
     var judged = step.apply(record.now, context);
     record.now = judged.record();
-    changed |= record.isChanged() ;
+    changed |= record.isChanged();
     synced |= owed.isDue(step.isSynced());
     return judged.answer();
   }

@@ -9,8 +9,8 @@ import java.util.Arrays;
 /**
  * The keys of {@link Table#ORDER}. They begin with the slot and the position of the collection, as its elements do.
  * Then follow its database, the length of its name, its name and its type. These bytes are the same for all elements of
- * one collection, and no other collection has them. They are also the key of its row in {@link Table#SUMMARIES}. The rest
- * is the order of the element.
+ * one collection, and no other collection has them. They are also the key of its row in {@link Table#SUMMARIES}. The
+ * rest is the order of the element.
  */
 public final class OrderKey {
   private static final int HEAD = 8;

@@ -138,7 +138,8 @@ public final class Tuning implements AutoCloseable {
    * Whether entries are deleted soon after they are written. A read of the first entry must then skip all deleted ones.
    */
   private static boolean isQueue(Table table) {
-    return table == Table.LEDGER || table == Table.EXPIRY || table == Table.HINTS || table == Table.HINT_AGES || table == Table.LEFTOVERS
+    return table == Table.LEDGER || table == Table.EXPIRY || table == Table.HINTS || table == Table.HINT_AGES
+        || table == Table.LEFTOVERS
         || table == Table.ORDER || table == Table.OTHER_KEYS;
   }
 

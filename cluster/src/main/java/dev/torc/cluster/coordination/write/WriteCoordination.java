@@ -47,8 +47,8 @@ import java.util.Optional;
  *
  * <p>
  * <b>A slow clock</b> can stamp the write below an earlier write that this store lacks. Reads would then still return
- * the older value. The acknowledgements report its rank, and the coordinator writes the value once more above it.
- * Only what a quorum held before this write matters, so there is no third attempt. If a later plain write of the key is
+ * the older value. The acknowledgements report its rank, and the coordinator writes the value once more above it. Only
+ * what a quorum held before this write matters, so there is no third attempt. If a later plain write of the key is
  * waiting, that one is made instead, and replaces this one ({@link CoalescedWrites}).
  *
  * <p>
@@ -58,8 +58,9 @@ import java.util.Optional;
  * <p>
  * <b>A batch</b> may have read the write and superseded it. A second write would then apply it twice. So for a key that
  * batches write, the own store first merges the record that hides the write, and waits for its locks. Afterwards no
- * batch reads the write any more. If a batch has superseded it, it is not made again, with one exception. If the batch's
- * rank is still ahead of this node's wall clock, that clock is slow, and the batch has read the older value instead.
+ * batch reads the write any more. If a batch has superseded it, it is not made again, with one exception. If the
+ * batch's rank is still ahead of this node's wall clock, that clock is slow, and the batch has read the older value
+ * instead.
  *
  * <p>
  * <b>A collection</b> that this store had not seen stays beside the write. Then the write is made again

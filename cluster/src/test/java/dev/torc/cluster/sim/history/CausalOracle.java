@@ -28,7 +28,7 @@ public final class CausalOracle {
   private final TreeMap<Key, KeyHistory> histories = new TreeMap<>();
   private final TreeMap<Long, Dot> applied = new TreeMap<>();
   private final TreeMap<Dot, Long> appliedAt = new TreeMap<>();
-  
+
   /** Keys with a judge of their own. */
   private final TreeSet<Key> leftOut = new TreeSet<>();
   private boolean rests;
@@ -170,7 +170,7 @@ public final class CausalOracle {
     boolean deleted = before.siblings().stream()
         .noneMatch(sibling -> sibling.content().isLive(wallMillis));
     violations.check(same && deleted, Invariant.REAPED_IS_DELETED_EVERYWHERE,
-        () -> key.bytes() + " was " + before +  ", others " + held);
+        () -> key.bytes() + " was " + before + ", others " + held);
     if (same && deleted) {
       of(key).onReaped(before);
     }
@@ -203,7 +203,7 @@ public final class CausalOracle {
       return;
     }
     var history = of(step.key());
-    
+
     if (step instanceof HintStep.PutKept kept && answer instanceof StoreAnswer.Stored stored) {
       var put = kept.put();
       var all = history.covered(stored.record().version());
@@ -318,7 +318,7 @@ public final class CausalOracle {
     var disk = of(key).onDisk(node);
     disk.clear();
     disk.or(seen);
-    
+
     of(key).onDisk(disk);
     of(key).losses().onDisk(node, disk, kernel.now());
   }
