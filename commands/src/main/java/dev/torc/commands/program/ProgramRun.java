@@ -66,7 +66,7 @@ final class ProgramRun {
   private final RandomGenerator random;
   private final long firstBytes;
   private final long firstRecords;
-  private final RespBuffer reply = new RespBuffer();
+  private final RespBuffer reply = RespBuffer.inPieces();
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private final List<ProgramResult.Message> messages = new ArrayList<>();
   private final List<ProgramResult.Denied> denials = new ArrayList<>();
@@ -104,7 +104,7 @@ final class ProgramRun {
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
-    return new ProgramResult(Bytes.of(reply.take()), isTooLarge, rest, events, messages, denials, fingerprints);
+    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints);
   }
 
   /** The size of the reply, with the events and the messages. */
@@ -116,6 +116,7 @@ final class ProgramRun {
     keyspace.rollBack(savepoint);
     events.clear();
     messages.clear();
+    reply.takePieces();
     reply.clear();
     RespEncoder.encode(RespValue.error(error), program.version(), reply);
   }
@@ -266,9 +267,9 @@ final class ProgramRun {
   // ---- the result and its limits
 
   private void answer(RespValue value) {
-    int before = reply.size();
+    long before = reply.wholeSize();
     RespEncoder.encode(value, program.version(), reply);
-    count(reply.size() - before);
+    count(reply.wholeSize() - before);
   }
 
   private void keep(List<KeyspaceEvent> emitted, boolean areAllWanted) {

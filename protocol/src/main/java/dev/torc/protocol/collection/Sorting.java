@@ -84,14 +84,6 @@ public record Sorting(Optional<Pattern> by, long offset, long count, List<Patter
     return by.isPresent() && by.get().hasStar() || gets.stream().anyMatch(Pattern::hasStar);
   }
 
-  /** All values of other keys that the result may need. */
-  public List<Reference> references(List<Bytes> elements) {
-    var patterns = new ArrayList<>(gets);
-    by.ifPresent(patterns::add);
-    return elements.stream().flatMap(element -> patterns.stream().flatMap(pattern -> pattern.of(element).stream()))
-        .distinct().toList();
-  }
-
   /**
    * The elements in their order, and only those within the limit.
    *

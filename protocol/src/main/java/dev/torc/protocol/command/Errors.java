@@ -149,7 +149,6 @@ public final class Errors {
   public static final String FUNCTION_POLICY = "ERR Wrong restore policy given, value should be either FLUSH, "
       + "APPEND or REPLACE.";
   public static final String SCRIPT_WRITES = "ERR Can not execute a script with write flag using *_ro command.";
-  public static final String LIBRARY_NOT_FOUND = "ERR Library not found";
   public static final String FLUSH_OPTION = "ERR FUNCTION FLUSH only supports SYNC|ASYNC option";
   public static final String INVALID_COMMAND = "ERR Invalid command specified";
   public static final String NO_KEY_ARGUMENTS = "ERR The command has no key arguments";

@@ -43,6 +43,21 @@ public final class RespBuffer {
     return taken;
   }
 
+  /** Returns the pieces and the bytes behind them as one array, and empties the buffer. */
+  public byte[] takeWhole() {
+    if (piecesBytes == 0) {
+      return take();
+    }
+    endPiece();
+    var whole = new byte[Math.toIntExact(piecesBytes)];
+    int at = 0;
+    for (var piece : takePieces()) {
+      System.arraycopy(piece, 0, whole, at, piece.length);
+      at += piece.length;
+    }
+    return whole;
+  }
+
   private void endPiece() {
     addPiece(Arrays.copyOf(array, size));
     size = 0;

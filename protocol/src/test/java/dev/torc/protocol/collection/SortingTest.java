@@ -59,10 +59,6 @@ class SortingTest {
   void eachGetReturnsAValueOfEachElement() {
     var gets = List.of(new Pattern(Bytes.of("#")), new Pattern(Bytes.of("o*->f")), new Pattern(Bytes.of("plain")));
     var sorting = new Sorting(pattern("w*"), 0, -1, gets, false, false);
-    assertThat(sorting.references(words("1 2"))).containsExactly(
-        new Reference(Bytes.of("o1"), Optional.of(Bytes.of("f"))),
-        new Reference(Bytes.of("w1"), Optional.empty()), new Reference(Bytes.of("o2"), Optional.of(Bytes.of("f"))),
-        new Reference(Bytes.of("w2"), Optional.empty()));
     assertThat(sorting.values(words("1 2"), SortingTest::value)).containsExactly(Optional.of(Bytes.of("1")),
         Optional.of(Bytes.of("x")), Optional.empty(), Optional.of(Bytes.of("2")), Optional.empty(), Optional.empty());
   }

@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.LevelChange;
@@ -138,11 +138,11 @@ final class ConnectionCommands {
     return RespValue.OK;
   }
 
-  private RespValue select(int database, ClientSession session) {
+  private static RespValue select(int database, ClientSession session) {
     if (database != 0 && session.scope() == KeyspaceScope.NODE) {
       return RespValue.error(Errors.SELECT_IN_CLUSTER);
     }
-    if (database < 0 || database >= Key.DATABASES) {
+    if (!KeyspaceCommand.isDatabase(database)) {
       return RespValue.error(Errors.DB_INDEX);
     }
     session.terms(session.terms().withDatabase(database));
