@@ -23,7 +23,8 @@ class CostTest {
   @BeforeAll
   static void fill() {
     var model = new Model(KEYS);
-    List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD ranked # m#", "ZADD lex 0 m#", "RPUSH l i#", "RPUSH capped i#")
+    List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD ranked # m#", "ZADD lex 0 m#", "RPUSH l i#",
+        "RPUSH capped i#")
         .forEach(line -> model.repeat(SIZE, line));
     model.execute("SADD few m10 m11 other");
   }
@@ -41,7 +42,8 @@ class CostTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"ZRANK ranked m4990, 4990", "ZREVRANK ranked m9, 4990", "ZRANK ranked m9, 9", "ZCOUNT ranked 2500 2509, 10",
+  @CsvSource({"ZRANK ranked m4990, 4990", "ZREVRANK ranked m9, 4990", "ZRANK ranked m9, 9",
+      "ZCOUNT ranked 2500 2509, 10",
       "ZCOUNT ranked 10 4989, 4980", "ZCOUNT ranked -inf +inf, 5000", "ZCOUNT ranked 9 3, 0"})
   void aRankOrCountWalksOnlyTheSmallerSide(String command, String answer) {
     assertThat(new Model(counting()).ask(command)).isEqualTo(answer);

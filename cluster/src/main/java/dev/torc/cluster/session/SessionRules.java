@@ -29,8 +29,9 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
   }
 
   /**
-   * The read that must come before an ordered request on the key; empty if there is none. Such a request asks a majority
-   * and takes no context. So it could miss what the client has seen. This read first brings that to a majority.
+   * The read that must come before an ordered request on the key; empty if there is none. Such a request asks a
+   * majority and takes no context. So it could miss what the client has seen. This read first brings that to a
+   * majority.
    */
   public Optional<Request.Read> before(Key key, Terms terms) {
     if (!session.isBeyondQuorum(key)) {

@@ -24,7 +24,8 @@ import java.util.OptionalInt;
  *         events: from format 2 on, unless the policy is removed. "-" if the policy does not set them
  * </pre>
  *
- * The version byte is 3 if a policy has the mode MERGE, and otherwise 2. A file of version 1 has no events and no counters.
+ * The version byte is 3 if a policy has the mode MERGE, and otherwise 2. A file of version 1 has no events and no
+ * counters.
  */
 public final class PolicyCodec {
   static final int MIN_ENTRY_BYTES = 18;

@@ -71,7 +71,8 @@ class PolicyCodecTest {
   @Test
   void onlyATableWithTheModeMergeNeedsVersionThree() {
     for (var mode : Mode.values()) {
-      var policy = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(), Optional.of(mode));
+      var policy = new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(),
+          Optional.of(mode));
       var table = PolicyTable.of(List.of(new PolicyEntry(Bytes.of("p"), Optional.of(policy), 1, new NodeId(1))));
 
       assertThat(PolicyCodec.encode(table)[0]).isEqualTo((byte) (mode == Mode.MERGE ? 3 : 2));

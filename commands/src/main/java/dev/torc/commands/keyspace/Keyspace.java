@@ -10,8 +10,8 @@ import java.util.stream.Stream;
  *
  * <p>
  * A keyspace does not hide what has expired, check types, or remove a collection that has become empty. Each method may
- * throw {@link Unavailable}. It may also guess that a key is absent and go on. Such a run is discarded and repeated, so a
- * run must have no effect but its result.
+ * throw {@link Unavailable}. It may also guess that a key is absent and go on. Such a run is discarded and repeated, so
+ * a run must have no effect but its result.
  */
 public interface Keyspace {
   /**

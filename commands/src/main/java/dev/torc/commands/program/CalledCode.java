@@ -45,7 +45,8 @@ final class CalledCode {
           ? host.script(call.sha1(), text).map(script -> (function, input, commands) -> script.run(input, commands))
           : host.library(call.sha1(), text).map(library -> library::call);
     } catch (ScriptException wrong) {
-      return Optional.of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
+      return Optional
+          .of((function, input, commands) -> new ScriptResult(End.RAISED, RespValue.error(wrong.getMessage())));
     }
   }
 

@@ -133,7 +133,8 @@ final class ProgramCodec {
         new PubSubCommand.Publish(in.oneOf(PubSubCommand.Kind.values()), in.bytes(), in.bytes())));
     var denials = in.list(() -> new ProgramResult.Denied(in.oneOf(Denial.Subject.values()), in.bytes()));
     var fingerprints = in.list(in::number);
-    return new ProgramResult(in.bytes(), isTooLarge, rests.isEmpty() ? Optional.empty() : Optional.of(rests.getFirst()), events, messages, denials, fingerprints);
+    return new ProgramResult(in.bytes(), isTooLarge, rests.isEmpty() ? Optional.empty() : Optional.of(rests.getFirst()),
+        events, messages, denials, fingerprints);
   }
 
   // ---- numbers, texts and lists

@@ -12,14 +12,15 @@ import java.util.Optional;
  * What a program returns to its client's node, which sends the events and the messages after the commit.
  *
  * @param reply in RESP
- * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch
- *   has. The reply is then an error
+ * @param isTooLarge whether a single command has done nothing, because it needs more memory or writes than a batch has.
+ *   The reply is then an error
  * @param rest of a single command that has done a part
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
  * @param fingerprints of the keys of WATCH, in their order
  */
-public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events, List<Message> messages,
+public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
+    List<Message> messages,
     List<Denied> denials, List<Long> fingerprints) {
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}

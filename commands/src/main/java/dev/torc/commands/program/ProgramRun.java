@@ -256,7 +256,9 @@ final class ProgramRun {
   }
 
   /** Whether a script must end. */
-  boolean isOver() { return setting.host.nanos() - scriptsEndNanos > 0 || setting.host.isKilled(); }
+  boolean isOver() {
+    return setting.host.nanos() - scriptsEndNanos > 0 || setting.host.isKilled();
+  }
 
   /** A denial is reported also if its script fails. */
   void onDenied(Denial.Subject subject, Bytes object) {

@@ -12,8 +12,8 @@ import java.util.List;
  *
  * <p>
  * It returns the results of the first programs, and the client's node sends the others as a new request. It stops after
- * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command that
- * is too large. If it lacks the text of a script, it runs nothing and returns no result.
+ * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command
+ * that is too large. If it lacks the text of a script, it runs nothing and returns no result.
  */
 public final class ProgramRunner {
   /** For {@code mostBytes}: only the limits of the node hold. */
@@ -37,8 +37,8 @@ public final class ProgramRunner {
 
   /**
    * @param nowMillis the time by which keys expire
-   * @param mostBytes limits each kind of memory that a program uses. It is small if an executor that had the request has
-   *   stopped answering, because the request may have ended that node
+   * @param mostBytes limits each kind of memory that a program uses. It is small if an executor that had the request
+   *   has stopped answering, because the request may have ended that node
    * @throws Unavailable from the keyspace
    */
   public List<ProgramResult> run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
@@ -60,7 +60,8 @@ public final class ProgramRunner {
       results.add(run.result());
       replyBytes += run.resultBytes();
       nanos = host.nanos();
-      if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || replyBytes > ENOUGH_BYTES || nanos - startNanos > ENOUGH_NANOS
+      if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || replyBytes > ENOUGH_BYTES
+          || nanos - startNanos > ENOUGH_NANOS
           || keyspace.writtenBytes() - firstBytes > ENOUGH_BYTES
           || keyspace.writtenRecords() - firstRecords > ENOUGH_RECORDS) {
         break;

@@ -234,7 +234,9 @@ public final class OpenCollection {
 
   /** The first elements at one end. */
   public List<KeyElement> atEnd(boolean isDescending, long count) {
-    return count() == 0 ? List.of() : fromEnd(isDescending, 0).limit(Math.min(count, count())).map(run::counted).toList();
+    return count() == 0
+        ? List.of()
+        : fromEnd(isDescending, 0).limit(Math.min(count, count())).map(run::counted).toList();
   }
 
   /** The elements with ranks from the first number to before the second one. It skips from the nearer end. */

@@ -39,7 +39,8 @@ public record Lists(CommandRun run) {
       case ListCommand.Trim trim -> trim(trim);
       case ListCommand.Rem rem -> {
         var list = open(rem.key());
-        yield RespValue.integer(list.removeFound(search(list, rem.search()).stream().map(Match::item).toList(), "lrem"));
+        yield RespValue
+            .integer(list.removeFound(search(list, rem.search()).stream().map(Match::item).toList(), "lrem"));
       }
       case ListCommand.Pop pop -> {
         var list = open(pop.key());

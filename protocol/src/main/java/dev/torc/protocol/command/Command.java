@@ -6,9 +6,9 @@ import java.util.List;
 
 /**
  * A client's command, typed and checked. Each family belongs to the part of the server that answers it: plain data,
- * changes of strings and keys, collections, Torc's own commands, the keyspace, the connection, one node's figures and settings,
- * users, messages, scripts, functions, transactions, and the table of commands. {@link Refused} and {@link Answered}
- * already contain their reply.
+ * changes of strings and keys, collections, Torc's own commands, the keyspace, the connection, one node's figures and
+ * settings, users, messages, scripts, functions, transactions, and the table of commands. {@link Refused} and
+ * {@link Answered} already contain their reply.
  */
 public sealed interface Command
     permits DataCommand, StrongCommand, CollectionCommand, KvCommand, KeyspaceCommand, ConnectionCommand,

@@ -112,4 +112,3 @@ class OrderedPipelineTest extends SharedNode {
         .startsWith("-WRONGTYPE");
   }
 }
-

@@ -79,7 +79,8 @@ class TransactionTest extends SharedNode {
         client.askAll("MULTI", "CLIENT SETNAME me", "SET l 1", "CLIENT GETNAME", "SCRIPT EXISTS x", "GET l", "EXEC"))
         .endsWith("[+OK, +OK, 'me', [:0], '1']");
     assertThat(client.askAll("MULTI", "SET l 2", "KV.SIZE", "EXEC", "GET l")).endsWith(
-        "-EXECABORT Transaction discarded: KV.SIZE runs in no transaction with others. None of its commands was applied",
+        "-EXECABORT Transaction discarded: KV.SIZE runs in no transaction with others. "
+            + "None of its commands was applied",
         "'1'");
     assertThat(client.askAll("MULTI", "SET listed 1", "KEYS list*", "EXEC")).endsWith("[+OK, ['listed']]");
   }

@@ -60,11 +60,14 @@ final class LargeCommands {
   void goOn(Call call, ProgramResult first) {
     switch (call.command) {
       case Command trim when first.rest().isPresent() -> trim(call, first, 0);
-      case StrongCommand.Rename rename -> copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename");
+      case StrongCommand.Rename rename ->
+        copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename");
       case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move");
       case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy");
-      case Command write when write.access() != Access.READ && (write instanceof StrongCommand.Restore || MergedCommands.merges(write)) ->
-        merged.execute(write, this::atQuorum, call.by, call.place::answer, (run, executed) -> store(call, run, executed));
+      case Command write when write.access() != Access.READ
+          && (write instanceof StrongCommand.Restore || MergedCommands.merges(write)) ->
+        merged.execute(write, this::atQuorum, call.by, call.place::answer,
+            (run, executed) -> store(call, run, executed));
       default -> call.place.answer(ProgramReplies.of(first));
     }
   }
@@ -79,7 +82,9 @@ final class LargeCommands {
   private void trim(Call call, ProgramResult result, long removed) {
     if (result.rest().isEmpty()) {
       var last = result.reply();
-      call.place.answer(last.at(0) == ':' ? RespValue.integer(removed + Long.parseLong(last.slice(1, last.size()).text().strip())) : ProgramReplies.of(result));
+      call.place.answer(last.at(0) == ':'
+          ? RespValue.integer(removed + Long.parseLong(last.slice(1, last.size()).text().strip()))
+          : ProgramReplies.of(result));
       return;
     }
     var rest = result.rest().get();
@@ -89,10 +94,12 @@ final class LargeCommands {
       words.set(STOP, Bytes.of(Long.toString(range.stop())));
     });
     long sum = removed + rest.removed();
-    send(call, new Program.Words(words), next -> trim(call, next, sum), error -> call.place.fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
+    send(call, new Program.Words(words), next -> trim(call, next, sum), error -> call.place
+        .fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
   }
 
-  private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult, Consumer<Outcome> onError) {
+  private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
+      Consumer<Outcome> onError) {
     call.place.send(new Work(program, call.work.keys(), Map.of(), false, call.work.level()), onResult, onError);
   }
 
@@ -133,13 +140,16 @@ final class LargeCommands {
         || command instanceof SortedSetCommand.RangeStore;
   }
 
-  private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent, Runnable onDone) {
-    var request = new Request.Publish(to, source, onlyIfAbsent, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+  private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent,
+      Runnable onDone) {
+    var request = new Request.Publish(to, source, onlyIfAbsent,
+        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
     requests.ask(request, call.by, outcome -> {
       switch (outcome) {
         case Outcome.Swapped swapped when swapped.isDone() -> onDone.run();
         case Outcome.Swapped swapped -> call.place.answer(ifPresent);
-        case Outcome.Refused refused when refused.reason() == Outcome.Reason.CONTENTION -> runAsTransaction(call, refused);
+        case Outcome.Refused refused when refused.reason() == Outcome.Reason.CONTENTION ->
+          runAsTransaction(call, refused);
         default -> call.place.fail(outcome);
       }
     });

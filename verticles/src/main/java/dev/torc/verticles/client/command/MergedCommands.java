@@ -81,7 +81,8 @@ final class MergedCommands {
       requests.sendAll(del.keys().stream().distinct().map(key -> requests.delete(key, by)).toList(), by, reply,
           outcomes -> RespValue.integer(Arrays.stream(outcomes).filter(ValueReplies::existed).count()));
     } else {
-      execute(command, key -> levelOfReads(key, command, by), by, reply, (run, executed) -> write(run, executed, by, reply));
+      execute(command, key -> levelOfReads(key, command, by), by, reply,
+          (run, executed) -> write(run, executed, by, reply));
     }
   }
 
@@ -173,7 +174,8 @@ final class MergedCommands {
     }
 
     private void read(List<Need.Look> looks) {
-      var reads = looks.stream().map(look -> requests.read(look.key(), terms.apply(look.key()), look.selected(), by)).toList();
+      var reads = looks.stream().map(look -> requests.read(look.key(), terms.apply(look.key()), look.selected(), by))
+          .toList();
       requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
     }
 

@@ -111,7 +111,8 @@ final class PlainCommands {
   private static RespValue values(Outcome[] outcomes) {
     var values = new ArrayList<RespValue>(outcomes.length);
     for (var outcome : outcomes) {
-      values.add(ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome).filter(it -> !it.content().isCollection())));
+      values.add(
+          ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome).filter(it -> !it.content().isCollection())));
     }
     return RespValue.array(values);
   }

@@ -214,7 +214,9 @@ public final class ClientConnection {
   public boolean isClosed() { return closed; }
 
   /** Whether the client has left so long ago that its commands no longer begin. */
-  public boolean isAbandoned() { return commands.isAbandoned(); }
+  public boolean isAbandoned() {
+    return commands.isAbandoned();
+  }
 
   /** Whether the socket takes no more replies. */
   public boolean isOutputFull() { return !closed && !outlet.isFree(); }

@@ -234,7 +234,8 @@ public final class Line extends CommandScope {
         place.isSent = false;
       }
     } else {
-      sent.forEach(place -> place.resume(() -> place.onError.accept(place.work.onlyReads() ? ofRead(outcome) : outcome)));
+      sent.forEach(
+          place -> place.resume(() -> place.onError.accept(place.work.onlyReads() ? ofRead(outcome) : outcome)));
     }
     schedule();
   }

@@ -86,7 +86,8 @@ final class FunctionCommands {
   void find(FunctionCommand.Call call, Consumer<FunctionLibraries.Found> next, Consumer<RespValue> failed) {
     functions.known().libraries().find(call.function()).ifPresentOrElse(found -> check(call, found, next, failed),
         () -> refresh(failed, record -> functions.known().libraries().find(call.function()).ifPresentOrElse(
-            found -> check(call, found, next, failed), () -> failed.accept(RespValue.error(Errors.FUNCTION_NOT_FOUND)))));
+            found -> check(call, found, next, failed),
+            () -> failed.accept(RespValue.error(Errors.FUNCTION_NOT_FOUND)))));
   }
 
   private static void check(FunctionCommand.Call call, FunctionLibraries.Found found,

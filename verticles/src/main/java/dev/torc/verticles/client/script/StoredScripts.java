@@ -58,7 +58,9 @@ final class StoredScripts {
 
   /** Adds the script to the cache of this node. */
   void compile(Bytes text, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
-    var cached = text.size() > MOST_HASHED_BYTES ? Optional.<Scripts.Known>empty() : scripts.find(Sha1.of(text.array()));
+    var cached = text.size() > MOST_HASHED_BYTES
+        ? Optional.<Scripts.Known>empty()
+        : scripts.find(Sha1.of(text.array()));
     if (cached.isPresent() && cached.get().text().equals(text)) {
       next.accept(cached.get());
       return;

@@ -61,13 +61,15 @@ class PathsTest implements Requests, KeyEvents {
   private final List<Request> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private int acknowledged = 1;
-  private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2, 0);
+  private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2,
+      0);
 
   @ParameterizedTest
   @CsvSource({"one, k, true, true, quorum", "1, k, true, true, quorum", "any, k, true, true, quorum",
       "local_quorum, k, true, true, quorum", "sloppy, k, false, true, quorum", "quorum, k, false, false, quorum",
       "2, k, false, false, quorum", "3, k, false, false, 3", "all, k, false, false, all",
-      "strong, k, false, false, quorum", "quorum, merge:k, true, false, quorum", "strong, merge:k, false, false, quorum"})
+      "strong, k, false, false, quorum", "quorum, merge:k, true, false, quorum",
+      "strong, merge:k, false, false, quorum"})
   void theLevelAndTheModeChooseThePath(String level, String key, boolean merges, boolean mayLackMajority,
       String ofOrdered) {
     var terms = by.withLevels(Optional.empty(), Optional.of(Level.parse(level)));
