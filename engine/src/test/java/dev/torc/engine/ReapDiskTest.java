@@ -69,7 +69,7 @@ class ReapDiskTest {
       assertThat(listed(database)).isEqualTo(1);
       store.perform(List.of(Scratch.put("key", "value")), NOW.plus(6_000));
       assertThat(listed(database)).isZero();
-      store.perform(List.of( delete), NOW.plus(7_000));
+      store.perform(List.of(delete), NOW.plus(7_000));
       assertThat(listed(database)).isEqualTo(1);
     }
   }

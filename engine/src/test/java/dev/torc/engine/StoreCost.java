@@ -21,8 +21,8 @@ import java.util.SplittableRandom;
 
 /**
  * Measures the CPU that a step takes on the shard's thread, in nanoseconds, in batches of 32. The second figure of a
- * put is that of the whole process, with flushes and compactions.  It is not a test, and is started by hand. The arguments are the data directory, the number of keys, the
- * megabytes of hot records, and the bytes of a value (100).
+ * put is that of the whole process, with flushes and compactions. It is not a test, and is started by hand. The
+ * arguments are the data directory, the number of keys, the megabytes of hot records, and the bytes of a value (100).
  */
 final class StoreCost {
   private static final int BATCH = 32;

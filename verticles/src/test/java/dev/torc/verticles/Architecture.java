@@ -34,7 +34,8 @@ record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
       "session", "notification", "ledger", "decision");
-  private static final List<String> GROUND = List.of("upkeep", "effect", "execution", "batch", "table", "wire", "storage", "message", "migration", 
+  private static final List<String> GROUND = List.of("upkeep", "effect", "execution", "batch", "table", "wire",
+      "storage", "message", "migration",
       "paxos",
       "policy", "version",
       "ring", "time");
@@ -53,7 +54,7 @@ record Architecture(String root) {
       "engine", List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
           List.of("scan"), List.of("store"), List.of("")),
       "cluster.membership", List.of(List.of("detection"), List.of("")),
-      "cluster.coordination", List.of(List.of("operation"), List.of("read", "write",  "keyspace", "element", "ordered"),
+      "cluster.coordination", List.of(List.of("operation"), List.of("read", "write", "keyspace", "element", "ordered"),
           List.of("")),
       "verticles",
       List.of(List.of("time"), List.of("config.file"), List.of("config.memory"), List.of("security"), List.of("config"),

@@ -86,7 +86,7 @@ public final class Coordinator {
     this.clock = clock;
     this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
     this.executor = new Executor(random);
-    this.operations = new Operations( executor, writes, contended);
+    this.operations = new Operations(executor, writes, contended);
     follow(ring);
   }
 
@@ -398,7 +398,8 @@ public final class Coordinator {
   }
 
   public List<Effect> onRoundDue(Moment now) {
-    return executor.beginRound(event(now)).<List<Effect>>map(round -> List.of(new Effect.Execute(round))).orElse(List.of());
+    return executor.beginRound(event(now)).<List<Effect>>map(round -> List.of(new Effect.Execute(round)))
+        .orElse(List.of());
   }
 
   /** @param fault the exception that has ended the round of {@link Effect.Execute}, if any */

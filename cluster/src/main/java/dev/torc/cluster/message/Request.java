@@ -49,7 +49,8 @@ public sealed interface Request {
    * @param onlyReads whether it writes nothing for certain, but for the removal of what has expired
    * @param wantsVersions whether the outcome also has the versions of keys that were only read
    */
-  record Ordered(List<Key> keys, Bytes program, Terms terms, boolean onlyReads, boolean wantsVersions) implements Request {}
+  record Ordered(List<Key> keys, Bytes program, Terms terms, boolean onlyReads,
+      boolean wantsVersions) implements Request {}
 
   /**
    * Compare-and-swap. The outcome is {@link Outcome.Swapped}.
@@ -74,8 +75,10 @@ public sealed interface Request {
     public record Copied(Key from, boolean moves) implements Source {}
 
     /** @param sources the keys from which they were made */
-    public record Elements(ValueType type, List<ElementWrite> writes, long expiresAtMillis, List<Work.Publish.Source> sources)
-        implements Source {}
+    public record Elements(ValueType type, List<ElementWrite> writes, long expiresAtMillis,
+        List<Work.Publish.Source> sources)
+        implements
+          Source {}
   }
 
   /** How a request has come to its executor. Nodes send the number. */
@@ -88,9 +91,7 @@ public sealed interface Request {
     /** Another executor had it, and its connection broke. */
     AFTER_LOSS;
 
-    public boolean isAgain() {
-      return this == AGAIN || this == AFTER_LOSS;
-    }
+    public boolean isAgain() { return this == AGAIN || this == AFTER_LOSS; }
   }
 
   /**

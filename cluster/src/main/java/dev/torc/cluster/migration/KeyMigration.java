@@ -73,8 +73,8 @@ final class KeyMigration {
   }
 
   /**
-   * If a majority is not open, batches may be writing the key. A single write that only the others have accepted was not
-   * chosen then, and is left out.
+   * If a majority is not open, batches may be writing the key. A single write that only the others have accepted was
+   * not chosen then, and is left out.
    */
   private static FormerState candidate(List<Copy> read, int owners) {
     var greatest = greatest(read);
@@ -91,7 +91,8 @@ final class KeyMigration {
       return Optional.of(greatest);
     }
     return sealed.stream().map(Copy::state)
-        .filter(state -> 2 * sealed.stream().filter(it -> it.state.accepted().equals(state.accepted())).count() > owners)
+        .filter(
+            state -> 2 * sealed.stream().filter(it -> it.state.accepted().equals(state.accepted())).count() > owners)
         .findFirst().or(() -> sealed.size() == owners ? Optional.of(greatest) : Optional.empty());
   }
 

@@ -77,7 +77,7 @@ public final class CatchUp implements BackgroundTask {
    * @param listener gets the state about once a second
    */
   public CatchUp(CatchUpConfig config, SlotStates slots, Trees trees, Supplier<List<Integer>> replicas,
-       Consumer<CatchUpState> listener) {
+      Consumer<CatchUpState> listener) {
     this.config = config;
     this.slots = slots;
     this.trees = trees;

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
 
 /**
  * Neighbouring slots with the same replicas, which are made whole together. First the sources are fenced, if that is
- * needed. Then the slots get their records, and this node's store marks them as whole. Each request waits for the answer to the one
- * before, then for a pause of the same length, and then for the shared {@link Pace}.
+ * needed. Then the slots get their records, and this node's store marks them as whole. Each request waits for the
+ * answer to the one before, then for a pause of the same length, and then for the shared {@link Pace}.
  */
 final class Stretch {
   private static final long LONGEST_REST_MILLIS = 1_000;
@@ -60,7 +60,7 @@ final class Stretch {
   private boolean isSynced;
   private long records;
 
-  Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources,  Trees trees,
+  Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources, Trees trees,
       Pace pace, PageSize pageSize, long epoch, Ended ended) {
     this.config = config;
     this.range = range;

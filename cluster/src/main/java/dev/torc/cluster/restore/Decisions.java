@@ -8,15 +8,16 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * The transactions of format 1 or 2 that were committed when the copies were taken, but whose writes were not yet at all
- * of their keys. {@link #learn} must get every key before {@link #settle} gets the first one. Batches need nothing of
- * this, because all have ended before the first node is copied.
+ * The transactions of format 1 or 2 that were committed when the copies were taken, but whose writes were not yet at
+ * all of their keys. {@link #learn} must get every key before {@link #settle} gets the first one. Batches need nothing
+ * of this, because all have ended before the first node is copied.
  */
 public final class Decisions {
   private final TreeMap<Key, List<FormerState.Write>> writes = new TreeMap<>();
 
   public void learn(KeyCopies copies) {
-    copies.latest().commits().forEach(write -> writes.computeIfAbsent(write.key(), key -> new ArrayList<>()).add(write));
+    copies.latest().commits()
+        .forEach(write -> writes.computeIfAbsent(write.key(), key -> new ArrayList<>()).add(write));
   }
 
   /** The record of a key after all transactions. */

@@ -1,5 +1,6 @@
 /**
- * What a backup of several nodes holds of each key. The copies of the nodes were taken at slightly different moments. They are combined as a coordinator would do it.
+ * What a backup of several nodes holds of each key. The copies of the nodes were taken at slightly different moments.
+ * They are combined as a coordinator would do it.
  *
  * <p>
  * Read first: {@link dev.torc.cluster.restore.KeyCopies}, {@link dev.torc.cluster.restore.Decisions}.

@@ -29,7 +29,7 @@ public sealed interface ReapStep extends StoreStep {
   record Inspect(Key key, long graceMillis) implements ReapStep {
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
-      boolean gone = isDeleted(current) 
+      boolean gone = isDeleted(current)
           && isComplete(key, context) && !isNeeded(key, current, context)
           && current.version().greatestHlc() < Hlc.atMillis(context.now().wallMillis() - graceMillis);
       var left = gone ? current : StoredRecord.EMPTY;
@@ -49,12 +49,12 @@ public sealed interface ReapStep extends StoreStep {
   record Reap(Key key, StoredRecord record) implements ReapStep {
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
-      boolean same = isComplete(key, context) && isDeleted(current) 
+      boolean same = isComplete(key, context) && isDeleted(current)
           && !isNeeded(key, current, context)
           && current.equals(record)
-           && !context.keepsAll();
+          && !context.keepsAll();
       return same
-          ? new Applied(StoredRecord.EMPTY,  new ReapAnswer.Reaped(true))
+          ? new Applied(StoredRecord.EMPTY, new ReapAnswer.Reaped(true))
           : new Applied(current, new ReapAnswer.Reaped(false));
     }
   }
@@ -67,7 +67,7 @@ public sealed interface ReapStep extends StoreStep {
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
       return current.equals(record) && !context.keepsAll()
-          ? new Applied(StoredRecord.EMPTY,  new ReapAnswer.Reaped(true))
+          ? new Applied(StoredRecord.EMPTY, new ReapAnswer.Reaped(true))
           : new Applied(current, new ReapAnswer.Reaped(false));
     }
   }

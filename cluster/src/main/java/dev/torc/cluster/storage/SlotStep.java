@@ -45,8 +45,8 @@ public sealed interface SlotStep extends StoreStep {
 
   /**
    * Marks the slot as complete: it has the records that it lacked since that era. The answer is
-   * {@link StoreAnswer.Confirmed}, which does not hold if the slot has lost something since. Only for a
-   * node's own store.
+   * {@link StoreAnswer.Confirmed}, which does not hold if the slot has lost something since. Only for a node's own
+   * store.
    *
    * <p>
    * This step needs no sync. The store has one log, so the mark survives a power cut only together with the earlier

@@ -2,7 +2,9 @@ package dev.torc.cluster.storage;
 
 /**
  * Whether a replica's data of a slot is complete. A replica that may have lost acknowledged writes is <em>catching
- * up</em>. It takes new writes, but its answers do not count towards a quorum, because they may lack a write. It votes on no batch. If it lacks its <em>promises</em>, the rows of its ledger, it takes no part in the decision of batches either.
+ * up</em>. It takes new writes, but its answers do not count towards a quorum, because they may lack a write. It votes
+ * on no batch. If it lacks its <em>promises</em>, the rows of its ledger, it takes no part in the decision of batches
+ * either.
  *
  * <p>
  * A replica that was away for longer than other nodes keep hints for it is catching up, too. It still has every write

@@ -78,7 +78,8 @@ public final class GossipCodec {
    */
   public static boolean isTooOld(byte[] datagram, GossipMessage decoded) {
     return datagram[0] - VERSION_OF_FORMAT == Format.FIRST
-        && !(decoded instanceof Syn syn && !syn.entries().isEmpty() && syn.entries().getFirst().format() > Format.FIRST);
+        && !(decoded instanceof Syn syn && !syn.entries().isEmpty()
+            && syn.entries().getFirst().format() > Format.FIRST);
   }
 
   static byte[] sealed(ByteWriter body) {

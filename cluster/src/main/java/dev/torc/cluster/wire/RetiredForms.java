@@ -10,9 +10,9 @@ import java.util.List;
  * A <em>shape</em> has a letter for each field: {@code 1}, {@code 4} and {@code 8} for so many bytes, {@code x} for 16,
  * {@code n} a variable-length number, {@code b} bytes with their length, {@code k} a key, {@code c} a content,
  * {@code r} a record, {@code v} a version vector, {@code u} a client's context, {@code p} a past, {@code t} terms,
- * {@code R} a result, {@code L} a lock or none, {@code W} the write of a commit, {@code C} a change, {@code S} a
- * step of a transaction, {@code T} a transaction. {@code ?(…)} is
- * there if a flag says so, and {@code *(…)} as often as a count says.
+ * {@code R} a result, {@code L} a lock or none, {@code W} the write of a commit, {@code C} a change, {@code S} a step
+ * of a transaction, {@code T} a transaction. {@code ?(…)} is there if a flag says so, and {@code *(…)} as often as a
+ * count says.
  */
 public final class RetiredForms {
   private static final int ACCEPTOR = 5;
@@ -142,7 +142,8 @@ public final class RetiredForms {
       case 'W' -> {
         in.key();
         int parts = in.u8();
-        skip(((parts & 1) == 0 ? "" : "c") + ((parts & 2) == 0 ? "" : "x1") + ((parts & 4) == 0 ? "" : KEPT_RESULTS), in,
+        skip(((parts & 1) == 0 ? "" : "c") + ((parts & 2) == 0 ? "" : "x1") + ((parts & 4) == 0 ? "" : KEPT_RESULTS),
+            in,
             depth);
       }
       default -> {

@@ -87,7 +87,8 @@ class BatchTranscriptTest extends Transcript {
     var effects = coordinator.onPeerMessage(ORIGIN, asked, now);
     assertThat(effects).hasSize(KEYS);
     says(storeAnswers(effects, HELD), new Effect.Answer(ORIGIN, new Together(LongStream
-        .rangeClosed(1, KEYS).<PeerMessage.Single>mapToObj(id -> new PeerMessage.Performed(id, 0, held(HELD))).toList())));
+        .rangeClosed(1, KEYS).<PeerMessage.Single>mapToObj(id -> new PeerMessage.Performed(id, 0, held(HELD)))
+        .toList())));
     nothingIsOpen();
   }
 

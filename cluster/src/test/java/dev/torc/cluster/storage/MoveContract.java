@@ -66,8 +66,8 @@ public abstract class MoveContract extends SlotContract {
     var from = new ScanPoint(SLOT, 0);
     var range = new SlotRange(SLOT - 1, SLOT);
     for (var step : List.of(fetch("a"),
-        new StoreStep.Merge(key("a"), StoredRecord.EMPTY), 
-        new SlotStep.Records(range, from, 100), 
+        new StoreStep.Merge(key("a"), StoredRecord.EMPTY),
+        new SlotStep.Records(range, from, 100),
         new ReapStep.Inspect(key("a"), 0), new SlotStep.IsReady(SLOT, 1))) {
       assertThat(one(store, step)).as("%s", step).isEqualTo(new Moved(2));
       assertThat(one(store, new EpochStep(2, step))).as("%s", step).isNotInstanceOf(Moved.class);
@@ -118,7 +118,8 @@ public abstract class MoveContract extends SlotContract {
     one(store, new SlotStep.Gain(SLOT, false, 5));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
-    assertThat(one(store, new SlotStep.Complete(SLOT, ERA, false))).as("without a fence").isEqualTo(new StoreAnswer.Confirmed(false));
+    assertThat(one(store, new SlotStep.Complete(SLOT, ERA, false))).as("without a fence")
+        .isEqualTo(new StoreAnswer.Confirmed(false));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     one(store, new SlotStep.Complete(SLOT, ERA, true));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Confirmed(true));

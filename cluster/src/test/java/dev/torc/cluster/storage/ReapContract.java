@@ -108,7 +108,7 @@ public abstract class ReapContract extends HintContract {
     var store = store();
     var expected = new ArrayList<Key>();
     for (int i = 0; i < 1_500; i++) {
-      store.perform(List.of( delete("{slot}" + i)), NOW.plus(i));
+      store.perform(List.of(delete("{slot}" + i)), NOW.plus(i));
       expected.add(key("{slot}" + i));
     }
     var seen = new ArrayList<Key>();

@@ -47,7 +47,8 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
     var written = (Stored) one(store, put("a", "1"));
     store = afterForgetting(store);
     assertThat(one(store, fetch("a"))).isEqualTo(new StoreAnswer.CatchingUp(new Held(written.record())));
-    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 1, false))).isEqualTo(new StoreAnswer.Confirmed(false));
+    assertThat(one(store, new SlotStep.Complete(key("a").slot(), 1, false)))
+        .isEqualTo(new StoreAnswer.Confirmed(false));
     assertThat(one(store, new SlotStep.Complete(key("a").slot(), 2, false))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(written.record()));
   }

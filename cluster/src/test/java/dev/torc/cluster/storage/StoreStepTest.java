@@ -202,8 +202,8 @@ class StoreStepTest {
     assertThat(drop.apply(List.of(hint), at).hints()).containsExactly(Hint.NONE);
     assertThat(drop.apply(List.of(hint), held).hints()).containsExactly(hint);
     for (var step : List.of(new ReapStep.Release(KEY, gone), new ReapStep.Reap(KEY, gone))) {
-      assertThat(step.apply(gone,  at).record()).isEqualTo(StoredRecord.EMPTY);
-      assertThat(step.apply(gone,  held).record()).isEqualTo(gone);
+      assertThat(step.apply(gone, at).record()).isEqualTo(StoredRecord.EMPTY);
+      assertThat(step.apply(gone, held).record()).isEqualTo(gone);
     }
   }
 

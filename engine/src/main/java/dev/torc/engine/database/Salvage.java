@@ -60,7 +60,9 @@ public final class Salvage implements AutoCloseable {
   }
 
   /** Whether its records and hints are all that this replica ever acknowledged. */
-  public boolean isTrusted() { return isTrusted; }
+  public boolean isTrusted() {
+    return isTrusted;
+  }
 
   /** The earliest possible begin of a hint that is not copied yet; {@link HintAnswer.Tally#NONE} if there is none. */
   public long oldestHintMillis() {

@@ -11,9 +11,9 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * An index of keys that may be reaped: those with only tombstones left. With it the reaper does not have to
- * read all records. The entries are sorted by slot and then by age, so the reaper skips all that are younger than the
- * grace period. An entry is written when the last value of a key ends. It is deleted when the key has a value again, or
+ * An index of keys that may be reaped: those with only tombstones left. With it the reaper does not have to read all
+ * records. The entries are sorted by slot and then by age, so the reaper skips all that are younger than the grace
+ * period. An entry is written when the last value of a key ends. It is deleted when the key has a value again, or
  * nothing at all.
  */
 public final class Leftovers {
@@ -22,7 +22,8 @@ public final class Leftovers {
   private Leftovers() {}
 
   /** Updates the entry of a key after a change of its record. */
-  public static void write(Tables tables, WriteBatch batch, Key key, StoredRecord before, StoredRecord now) throws RocksDBException {
+  public static void write(Tables tables, WriteBatch batch, Key key, StoredRecord before, StoredRecord now)
+      throws RocksDBException {
     if (ReapStep.isLeftover(before)) {
       tables.delete(batch, Table.LEFTOVERS, entry(key, before));
     }

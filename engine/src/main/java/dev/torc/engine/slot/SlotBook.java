@@ -19,8 +19,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /**
- * The state of each slot beside its records, as in {@link Table#META}: the era since which the slot is catching up. The slot's shard changes the state here after it is on disk. Any
- * thread may read whether a slot is whole.
+ * The state of each slot beside its records, as in {@link Table#META}: the era since which the slot is catching up. The
+ * slot's shard changes the state here after it is on disk. Any thread may read whether a slot is whole.
  */
 public final class SlotBook implements SlotStates {
   private static final long WHOLE = 0;

@@ -18,8 +18,8 @@ import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 
 /**
- * A cache of the records that were used last, in their form on disk. Repeated operations on one
- * key, such as a counter, find them here.
+ * A cache of the records that were used last, in their form on disk. Repeated operations on one key, such as a counter,
+ * find them here.
  *
  * <p>
  * A quarter of the memory holds outlines of records with larger values: all that a write needs which replaces the

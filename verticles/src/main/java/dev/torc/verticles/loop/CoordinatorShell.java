@@ -217,7 +217,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
         case Effect.Execute execute ->
           executor.run(execute.round(), fault -> LoopTurn.later(context, () -> onRound(fault)));
         case Effect.Send send when send.to().equals(self) -> relay.send(number, send.message(), undelivered);
-        case Effect.Answer answer when LoopRelay.isOfLoop(answer.origin()) -> relay.answer(answer.origin(), answer.message());
+        case Effect.Answer answer when LoopRelay.isOfLoop(answer.origin()) ->
+          relay.answer(answer.origin(), answer.message());
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered, isAwaited);
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Announce announced -> announce.accept(announced.event());

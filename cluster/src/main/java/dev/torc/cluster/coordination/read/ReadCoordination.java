@@ -56,8 +56,8 @@ import java.util.Optional;
  * towards R. Below a majority it counts if no other replica is left.
  *
  * <p>
- * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While the migration from format 2
- * completes an operation on the key, the read begins again after a pause.
+ * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While the migration from format
+ * 2 completes an operation on the key, the read begins again after a pause.
  *
  * <p>
  * <b>Fallbacks</b> replace replicas that are down or silent, if the level allows it. A fallback returns what it holds

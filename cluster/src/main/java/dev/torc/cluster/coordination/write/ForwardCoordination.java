@@ -115,8 +115,8 @@ public final class ForwardCoordination extends Coordination {
   @Override
   public void onTimeout(EventContext context) {
     context.reply(this,
-         new Outcome.Uncertain(
-                "the coordinating replica did not answer" + within(context) + ", the write may be applied"));
+        new Outcome.Uncertain(
+            "the coordinating replica did not answer" + within(context) + ", the write may be applied"));
     context.end(this);
   }
 }
