@@ -235,17 +235,22 @@ public final class Line extends CommandScope {
       }
     } else {
       sent.forEach(
-          place -> place.resume(() -> place.onError.accept(place.work.onlyReads() ? ofRead(outcome) : outcome)));
+          place -> place.resume(() -> place.onError.accept(errorOf(place.work, outcome))));
     }
     schedule();
   }
 
-  /** A read changes nothing, whatever became of the other commands of its request. */
-  private static Outcome ofRead(Outcome error) {
+  /**
+   * A read changes nothing, whatever became of the other commands of its request. A write lacks replicas also if the
+   * read before its request has failed.
+   */
+  private static Outcome errorOf(Work work, Outcome error) {
+    var ofLevel = work.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
     return switch (error) {
-      case Outcome.Uncertain uncertain -> new Outcome.Refused(Outcome.Reason.READ_LEVEL, uncertain.detail());
-      case Outcome.Refused refused when refused.reason() == Outcome.Reason.WRITE_LEVEL ->
-        new Outcome.Refused(Outcome.Reason.READ_LEVEL, refused.detail());
+      case Outcome.Uncertain uncertain when work.onlyReads() -> new Outcome.Refused(ofLevel, uncertain.detail());
+      case Outcome.Refused(var reason, var detail) when reason == Outcome.Reason.READ_LEVEL
+          || reason == Outcome.Reason.WRITE_LEVEL ->
+        new Outcome.Refused(ofLevel, detail);
       default -> error;
     };
   }
