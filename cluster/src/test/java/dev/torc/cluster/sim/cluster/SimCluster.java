@@ -49,6 +49,7 @@ public final class SimCluster {
   private boolean compares;
   
   private boolean isWell;
+  private boolean delaysOutcomes;
   private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
 
   public SimCluster(SimKernel kernel, SimConfig config, Mutant mutant) {
@@ -244,6 +245,13 @@ public final class SimCluster {
   public boolean hasFewHints() {
     return kernel.stream("hints", 0).nextInt(FEW_HINTS_EVERY) == 0;
   }
+
+  /** Until the faults end, half of the outcomes of batches reach a ledger late. So more requests meet locks. */
+  public void delayOutcomes() {
+    delaysOutcomes = true;
+  }
+
+  boolean isOutcomeLate() { return delaysOutcomes && kernel.now() < config.activeMillis() && kernel.happens(0.5); }
 
   /** Starts anti-entropy at all nodes. */
   public void compare() {

@@ -23,6 +23,7 @@ import java.util.TreeMap;
  * waiting steps at once, and an answer that needs a sync leaves after it.
  */
 public final class SimLedger implements LedgerStore, LedgerState {
+  private static final long LATEST_OUTCOME_MILLIS = 80;
   private static final StoreAnswer.Failed UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
 
   private final SimCluster cluster;
@@ -65,6 +66,14 @@ public final class SimLedger implements LedgerStore, LedgerState {
   }
 
   void add(Effect.Store asked, BatchStep step) {
+    if (step instanceof BatchStep.End && cluster.isOutcomeLate()) {
+      later(cluster.kernel().between(1, LATEST_OUTCOME_MILLIS), () -> queue(asked, step));
+    } else {
+      queue(asked, step);
+    }
+  }
+
+  private void queue(Effect.Store asked, BatchStep step) {
     waiting.add(new Ledger.Asked<>(asked, cluster.mutant().toLedger(node, step)));
     if (waiting.size() == 1) {
       later(cluster.kernel().between(0, 1), this::performWaiting);

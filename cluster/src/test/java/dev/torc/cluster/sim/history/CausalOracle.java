@@ -91,7 +91,7 @@ public final class CausalOracle {
     history.covered(writes.version()).stream().forEach(i -> violations.check(history.dot(i).hlc() < written.dot().hlc(),
         Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " after " + history.dot(i)));
     int number = history.addStrong(written, writes.version());
-    violations.check(history.isInChain(number), Invariant.STRONG_WRITES_ARE_A_CHAIN, () -> written.dot().toString());
+    violations.check(history.isInChain(number), Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " is below an earlier batch");
     onApplied(WriteNumbers.of(written.content()), written.dot());
   }
 

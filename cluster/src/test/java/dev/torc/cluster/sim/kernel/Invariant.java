@@ -51,8 +51,7 @@ public enum Invariant {
    * A strong operation sees each write, ordinary or strong, that a quorum acknowledged before the operation started.
    */
   STRONG_SEES_WRITES,
-  /** Of two strong writes to a key, one has seen the other. */
-  STRONG_WRITES_ARE_A_CHAIN,
+  
   /** Each answer to a session covers everything that the session has seen of the key. */
   SESSIONS_SEE_WHAT_THEY_SAW,
   /** An answer belongs to its request. */

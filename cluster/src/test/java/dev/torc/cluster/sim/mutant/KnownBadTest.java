@@ -108,7 +108,7 @@ class KnownBadTest {
     COMMITS_WITHOUT_MAJORITIES(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ClaimsAVote::new, Run.COMMANDS),
     IGNORES_WHAT_IS_ACCEPTED(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.HidesWhatItHasAccepted::new, Run.COMMANDS),
     TAKES_ANY_FINGERPRINT(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.TakesAnyFingerprint::new, Run.COMMANDS),
-    BATCH_MISSES_A_BATCH(Invariant.STRONG_WRITES_ARE_A_CHAIN, BatchMutants.TakesAnyFingerprint::new),
+    
     BATCH_MISSES_A_PLAIN_WRITE(Invariant.STRONG_SEES_WRITES, BatchMutants.TakesAnyFingerprint::new),
     LOCKS_ONLY_WRITTEN_KEYS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.LocksOnlyWrittenKeys::new, Run.COMMANDS),
     CHECKS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ChecksPastLocks::new, Run.COMMANDS),

@@ -56,6 +56,9 @@ public final class CommandWorkload implements JudgedWorkload {
     this.judge = new CommandJudge(cluster);
     this.setsPlainly = !cluster.config().mayLoseWrites() && random.nextInt(4) > 0;
     cluster.oracle().leaveOut(keys());
+    if (!cluster.config().isCalm() && random.nextBoolean()) {
+      cluster.delayOutcomes();
+    }
   }
 
   @Override
@@ -196,14 +199,20 @@ public final class CommandWorkload implements JudgedWorkload {
     });
   }
 
-  /** Plain writes of one key through one node, each as soon as the last one is answered. */
+  /** Plain writes of one key through one node, one after the other. */
   public void storm(int node) {
     storm(clients++, node, commands.filled("$n"));
   }
 
   private void storm(int client, int node, String key) {
     if (cluster.kernel().now() < cluster.config().activeMillis()) {
-      set(client, node, key, () -> storm(client, node, key));
+      cluster.kernel().after(1 + random.nextLong(1 + cluster.config().thinkMillis()), () -> {
+        if (cluster.node(node).isUp()) {
+          set(client, node, key, () -> storm(client, node, key));
+        } else {
+          storm(client, node, key);
+        }
+      });
     }
   }
 
