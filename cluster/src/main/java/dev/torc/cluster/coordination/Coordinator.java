@@ -385,8 +385,14 @@ public final class Coordinator {
       onAnswer(call.id(), locked.answer(), event);
     } else {
       call.operation().onLocked(call.replica());
-      event.open(new LockWait(call, locked, patienceMillis, event,
-          (answer, later) -> onAnswer(call.id(), answer, (CurrentEvent) later)));
+      var wait = new LockWait(call, locked, patienceMillis, event,
+          (answer, later) -> onAnswer(call.id(), answer, (CurrentEvent) later));
+      // A request may wait at each of its replicas, so the waits have a limit of their own.
+      if (open() - config.maxOpen() < config.maxOpen() / 2) {
+        event.open(wait);
+      } else {
+        wait.onTimeout(event);
+      }
     }
   }
 

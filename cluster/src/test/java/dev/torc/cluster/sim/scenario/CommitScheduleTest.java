@@ -7,13 +7,18 @@ import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.command.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -105,6 +110,18 @@ class CommitScheduleTest {
     ends.release();
     assertThat(plain.reply()).isEqualTo("1");
     assertThat(ordered.reply()).isEqualTo("$1 1");
+  }
+
+  @Test
+  void readsThatWaitForALockStayWithinTheLimitOfOpenOperations() {
+    var ends = test.hold(BatchStep.End.class, Schedule.ANY);
+    test.send(executor, "INCR k").outcome();
+    var reads = IntStream.range(1, SimConfig.MAX_OPEN).mapToObj(i -> test.send(second,
+        new Request.Read(Schedule.key("k"), new Terms(Level.ALL, 0, 10_000 + i), ReadBound.NONE))).toList();
+    test.pass(400);
+    assertThat(test.cluster.node(second).coordinator().open()).isBetween(1, SimConfig.MOST_OPEN);
+    ends.release();
+    assertThat(reads).allMatch(it -> it.outcome() instanceof Outcome.Refused || it.reply().equals("1"));
   }
 
   @Test
