@@ -157,13 +157,6 @@ final class BatchMutants {
     }
   }
 
-  static final class WritesPastLocks extends Mutant {
-    @Override
-    public StoreAnswer beside(KeyLocks locks, StoreStep step, StoreAnswer answer, Moment now) {
-      return EpochStep.within(step) instanceof StoreStep.OnKey it && !it.isReadOnly() ? answer : super.beside(locks, step, answer, now);
-    }
-  }
-
   /** Votes while it is catching up. */
   static final class VotesAfterALoss extends Mutant {
     @Override

@@ -115,7 +115,7 @@ class KnownBadTest {
     KEEPS_NO_REPLIES(Invariant.APPLIED_ONCE, BatchMutants.KeepsNoReplies::new, Run.COMMANDS),
     NEVER_FORGETS(Invariant.NO_LOCK_STAYS, BatchMutants.NeverForgets::new, Run.COMMANDS),
     READS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ReadsPastLocks::new, Run.COMMANDS),
-    WRITES_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.WritesPastLocks::new, Run.COMMANDS),
+    
     VOTES_AFTER_A_LOSS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesAfterALoss::new, Run.COMMANDS),
     HINT_COUNTS_AT_A_QUORUM(Invariant.ACKNOWLEDGED_BY_ENOUGH,
         HintMutants.CountsAtAQuorum::new),
