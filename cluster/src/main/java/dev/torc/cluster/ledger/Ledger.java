@@ -339,6 +339,7 @@ public final class Ledger<T> {
     }
     boolean isReplica = false;
     boolean hasLost = false;
+    boolean hasRows = false;
     for (var place : header.places()) {
       boolean wasReplica = place.nodes().contains(store.self());
       boolean lacksRows = store.wholeness(place.slot()).lacksPromises();
@@ -347,8 +348,11 @@ public final class Ledger<T> {
       }
       isReplica |= wasReplica;
       hasLost |= wasReplica && lacksRows;
+      hasRows |= wasReplica && !lacksRows && store.ring().preferenceList(place.slot(), place.replicas()).contains(store.self());
     }
-    return isReplica && !hasLost ? Optional.empty() : Optional.of(new BatchAnswer.Outside());
+    // A lost disk concerns all slots. So a replica that has the rows of one of them only copies the others as their next
+    // owner. It must take part, or a recovery could commit without a majority of that slot.
+    return isReplica && (hasRows || !hasLost) ? Optional.empty() : Optional.of(new BatchAnswer.Outside());
   }
 
   /** Whether this node has copied the slot from sources that refuse the batch. It then has any outcome that they had. */

@@ -238,6 +238,16 @@ class LedgerTest {
   }
 
   @Test
+  void anOwnerOfOneKeyTakesPartWhileItCopiesTheSlotOfAnother() {
+    ledger.wholeness = Wholeness.WHOLE.forget(2, true);
+    ledger.wholeSlot = 0;
+    var it = batch(writing()).header();
+    var both = new BatchHeader(it.id(), it.epoch(), it.stampMillis(), it.deadlineMillis(), it.keepMillis(), it.patienceMillis(),
+        List.of(it.home(), new Place(0, 0, it.home().nodes())), it.voters());
+    assertThat(ledger.ask(recover(Batch.of(both), 1))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
+  }
+
+  @Test
   void aReplicaThatHasLostOnlyRecordsAnswersARecoveryButDoesNotVote() {
     ledger.wholeness = Wholeness.WHOLE.forget(2, false);
     assertThat(prepare(writing())).isInstanceOf(StoreAnswer.CatchingUp.class);

@@ -27,6 +27,8 @@ final class MemoryLedger implements LedgerStore {
   final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
   long nowMillis = 1_000_000;
   Wholeness wholeness = Wholeness.WHOLE;
+  /** A slot that is whole in any case. */
+  int wholeSlot = -1;
   private final Map<Bytes, Bytes> rows = new TreeMap<>();
   private Map<Bytes, Bytes> synced = new TreeMap<>();
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
@@ -93,7 +95,7 @@ final class MemoryLedger implements LedgerStore {
 
   @Override
   public Wholeness wholeness(int slot) {
-    return wholeness;
+    return slot == wholeSlot ? Wholeness.WHOLE : wholeness;
   }
 
   @Override

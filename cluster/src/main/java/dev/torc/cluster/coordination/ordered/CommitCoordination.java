@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination.ordered;
 import dev.torc.cluster.batch.Batch;
 import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.KeptReply;
+import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.coordination.operation.Coordination;
@@ -159,9 +160,14 @@ final class CommitCoordination extends Coordination {
 
   private void propose(Verdict verdict, EventContext context) {
     proposed = verdict;
-    acceptances = new Votes(List.of(header.home()));
+    // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort does
+    // not wait for next owners that still copy the slot.
+    var home = verdict == Verdict.ABORTED
+        ? new Place(header.home().slot(), header.home().replicas(), header.home().nodes().owned())
+        : header.home();
+    acceptances = new Votes(List.of(home));
     var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, verdict), header.keepMillis());
-    for (var acceptor : header.home().nodes().nodes()) {
+    for (var acceptor : home.nodes().nodes()) {
       if (context.isLive(acceptor)) {
         acceptances.onAsked(acceptor);
         context.ask(this, acceptor, accept);
