@@ -185,7 +185,11 @@ final class FunctionCommands {
   private FunctionLibraries restored(FunctionCommand.Restore restore, FunctionLibraries known) {
     var next = restore.policy() == FunctionCommand.Policy.FLUSH ? FunctionLibraries.NONE : known;
     for (var text : DumpPayload.readLibraries(restore.payload(), maxBytes)) {
-      next = next.with(functions.load(text), restore.policy() == FunctionCommand.Policy.REPLACE);
+      var library = functions.load(text);
+      if (restore.policy() != FunctionCommand.Policy.REPLACE && next.library(library.name()).isPresent()) {
+        throw new IllegalArgumentException("ERR Library " + library.name() + " already exists");
+      }
+      next = next.with(library, true);
     }
     return next;
   }
