@@ -46,7 +46,8 @@ class RedisComparisonTest {
   @ValueSource(strings = {"/redis/strong-commands.txt", "/redis/several-keys.txt", "/redis/every-command.txt",
       "/redis/bits-and-dumps.txt", "/redis/databases.txt", "/redis/users.txt", "/redis/functions.txt",
       "/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
-      "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt", "/redis/script-replies.txt"})
+      "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt",
+      "/redis/script-replies.txt"})
   void torcAnswersAsRedisDoesButWhereItSaysOtherwise(String resource) {
     try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
       assertSame(CommandScript.of(resource), there, here);

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
- * A queue like that of Bull. A transaction writes a job and pushes its id. A worker moves the id to the active jobs, and
- * a script finishes it. Each acknowledged job is finished, and none twice. The keys are in different slots, and the
+ * A queue like that of Bull. A transaction writes a job and pushes its id. A worker moves the id to the active jobs,
+ * and a script finishes it. Each acknowledged job is finished, and none twice. The keys are in different slots, and the
  * script does not declare those of the jobs.
  */
 final class JobQueue implements Business {
@@ -49,7 +49,8 @@ final class JobQueue implements Business {
       if (!(caller.transaction(ADD, commands) instanceof ErrorReply)) {
         acknowledged.add(id);
       }
-    } else if (caller.call(TAKE, "BLMOVE", "jobs:waiting", "jobs:active", "RIGHT", "LEFT", "0.1") instanceof String id) {
+    } else if (caller.call(TAKE, "BLMOVE", "jobs:waiting", "jobs:active", "RIGHT", "LEFT",
+        "0.1") instanceof String id) {
       taken.add(id);
       running.add(id);
     }

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * The tests of Redis 7.0 pass on three nodes, except for those in redis-suite/differences.txt. {@code -Dredis.units=} is
- * a regular expression for the files of tests.
+ * The tests of Redis 7.0 pass on three nodes, except for those in redis-suite/differences.txt. {@code -Dredis.units=}
+ * is a regular expression for the files of tests.
  */
 @Tag("system")
 class RedisSuiteTest {
