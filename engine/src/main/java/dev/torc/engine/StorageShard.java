@@ -126,7 +126,7 @@ public final class StorageShard {
 
   /**
    * Performs steps on the calling thread, which waits until the store is free. For the ledger and the executors. The
-   * answers name no locks.
+   * steps have no epoch, and the answers name no locks.
    */
   public List<StoreAnswer> performNow(List<StoreStep> steps) {
     if (!inUse.tryLock()) {
@@ -139,7 +139,7 @@ public final class StorageShard {
       }
       var now = host.time().get();
       sweep.onRequests(steps.size(), now);
-      return store.perform(steps, now);
+      return store.performInAnyEpoch(steps, now);
     } finally {
       inUse.unlock();
     }

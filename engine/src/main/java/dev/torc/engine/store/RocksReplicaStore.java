@@ -99,7 +99,18 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
 
   @Override
   public List<StoreAnswer> perform(List<StoreStep> steps, Moment at) {
-    var answers = performUntilStalled(steps, at);
+    return withStalled(steps, performUntilStalled(steps, at));
+  }
+
+  /**
+   * As {@link #perform}, also in slots that have moved. The ledger compares the epoch of a batch when it votes, and must
+   * merge the writes of a committed batch in any case.
+   */
+  public List<StoreAnswer> performInAnyEpoch(List<StoreStep> steps, Moment at) {
+    return withStalled(steps, performUntilStalled(steps, false, at));
+  }
+
+  private static List<StoreAnswer> withStalled(List<StoreStep> steps, List<StoreAnswer> answers) {
     while (answers.size() < steps.size()) {
       answers.add(STALLED);
     }
@@ -111,6 +122,10 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
    * performed, and the caller may try them again.
    */
   public List<StoreAnswer> performUntilStalled(List<StoreStep> steps, Moment at) {
+    return performUntilStalled(steps, true, at);
+  }
+
+  private List<StoreAnswer> performUntilStalled(List<StoreStep> steps, boolean comparesEpochs, Moment at) {
     now = at;
     answered.clear();
     meters.batches.increment();
@@ -119,7 +134,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     var tables = database.enter();
     try {
       follow(tables);
-      performAll(EpochStep.admitted(steps, database.ring()), tables, answers);
+      performAll(comparesEpochs ? EpochStep.admitted(steps, database.ring()) : steps, tables, answers);
       collections.narrow(tables);
     } catch (RocksDBException cause) {
       database.damage().note("the state of the slots", cause);
