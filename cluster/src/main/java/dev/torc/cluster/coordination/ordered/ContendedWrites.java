@@ -25,9 +25,9 @@ import java.util.SequencedMap;
  * in their answers, and for some seconds the plain writes of that key are sent as ordered requests.
  *
  * <p>
- * A client may send several writes without waiting, and their order must hold. So one such request of a key is open at a
- * time, and a quorum read first brings the earlier writes of this replica to a majority. Of the writes that wait, only
- * the last one is performed, and answers for all.
+ * A client may send several writes without waiting, and their order must hold. So one such request of a key is open at
+ * a time, and a quorum read first brings the earlier writes of this replica to a majority. Of the writes that wait,
+ * only the last one is performed, and answers for all.
  */
 public final class ContendedWrites {
   private static final long CONTENDED_MILLIS = 3_000;
@@ -46,7 +46,7 @@ public final class ContendedWrites {
     }
   }
 
-  /** Whether the write is to be {@linkplain #add added}. */
+  /** Whether the write is to be {@linkplain #add added}. While a slot moves, a batch may have to wait for its copy. */
   public boolean takes(Request.Write write, EventContext context) {
     while (!contended.isEmpty() && contended.firstEntry().getValue() <= context.now().steadyMillis()) {
       contended.pollFirstEntry();
@@ -57,7 +57,7 @@ public final class ContendedWrites {
     var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
     return lines.containsKey(write.key()) || contended.containsKey(write.key())
         && (write.level() instanceof Level.Quorum || write.level() instanceof Level.Sloppy)
-        && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
+        && !replicas.isMoving() && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
   }
 
   public void add(Request.Write write, ReplyTarget target, EventContext context) {
