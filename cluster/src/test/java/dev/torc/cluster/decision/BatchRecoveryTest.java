@@ -30,9 +30,12 @@ import org.junit.jupiter.api.Test;
 /** The first of five nodes recovers a batch. Its home is on the first three, and another key on the last three. */
 class BatchRecoveryTest {
   private static final List<NodeId> NODES = LongStream.rangeClosed(1, 5).mapToObj(NodeId::new).toList();
-  private static final Ring RING = Ring.of(NODES.stream().map(id -> new RingMember(id, NODES.indexOf(id), 1, "", "")).toList(), 3);
+  private static final Ring RING = Ring
+      .of(NODES.stream().map(id -> new RingMember(id, NODES.indexOf(id), 1, "", "")).toList(), 3);
   private static final BatchHeader HEADER = new BatchHeader(7, 1, 0, 1_000, 1_000, 150,
-      List.of(new Place(0, 3, new PreferenceList(NODES.subList(0, 3))), new Place(1, 3, new PreferenceList(NODES.subList(2, 5)))), NODES);
+      List.of(new Place(0, 3, new PreferenceList(NODES.subList(0, 3))),
+          new Place(1, 3, new PreferenceList(NODES.subList(2, 5)))),
+      NODES);
   private static final Moment NOW = new Moment(0, 0);
   private static final StoreAnswer YES = new BatchAnswer.Promised(true, Optional.empty());
   private static final StoreAnswer NO = new BatchAnswer.Promised(false, Optional.empty());
@@ -63,12 +66,14 @@ class BatchRecoveryTest {
   @Test
   void theAcceptedProposalWithTheGreatestBallotCounts() {
     assertThat(outcome(accepted(0, Verdict.COMMITTED), NO, SILENT, SILENT, SILENT)).contains(Verdict.COMMITTED);
-    assertThat(outcome(accepted(0, Verdict.COMMITTED), accepted(1, Verdict.ABORTED), YES, YES, YES)).contains(Verdict.ABORTED);
+    assertThat(outcome(accepted(0, Verdict.COMMITTED), accepted(1, Verdict.ABORTED), YES, YES, YES))
+        .contains(Verdict.ABORTED);
   }
 
   @Test
   void aKnownOutcomeEndsIt() {
-    assertThat(outcome(YES, SILENT, SILENT, SILENT, new BatchAnswer.Decided(Verdict.COMMITTED))).contains(Verdict.COMMITTED);
+    assertThat(outcome(YES, SILENT, SILENT, SILENT, new BatchAnswer.Decided(Verdict.COMMITTED)))
+        .contains(Verdict.COMMITTED);
   }
 
   @Test
@@ -84,7 +89,8 @@ class BatchRecoveryTest {
 
   /** What one round decides. The promises arrive in the order of the nodes. */
   private Optional<Verdict> outcome(StoreAnswer... promises) {
-    var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1), List.of(new Recovery(HEADER)::goOn));
+    var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
+        List.of(new Recovery(HEADER)::goOn));
     upkeep.onRing(RING, NOW);
     NODES.forEach(node -> upkeep.onPeerUp(node, NOW));
     var effects = new ArrayList<>(Bundles.apart(upkeep.onTick(NOW)));
@@ -95,8 +101,12 @@ class BatchRecoveryTest {
         return Optional.of(end.verdict());
       } else if (step != null) {
         int node = effect instanceof Effect.Send send ? NODES.indexOf(send.to()) : 0;
-        long id = effect instanceof Effect.Send send ? ((PeerMessage.Perform) send.message()).id() : ((Effect.Store) effect).ticket();
-        var answer = step instanceof BatchStep.Recover ? promises[node] : node < acceptors ? new BatchAnswer.Accepted() : SILENT;
+        long id = effect instanceof Effect.Send send
+            ? ((PeerMessage.Perform) send.message()).id()
+            : ((Effect.Store) effect).ticket();
+        var answer = step instanceof BatchStep.Recover
+            ? promises[node]
+            : node < acceptors ? new BatchAnswer.Accepted() : SILENT;
         effects.addAll(Bundles.apart(upkeep.onStored(new long[] {id}, List.of(answer), NOW)));
       }
     }

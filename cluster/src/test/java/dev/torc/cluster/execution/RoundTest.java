@@ -32,7 +32,8 @@ class RoundTest {
   private static final List<String> UNORDERED = List.of("SMEMBERS $e", "SINTER $e $e", "SUNION $e $e", "HKEYS $h");
   private static final List<String> FURTHER = List.of("SET $s $v PX $t", "PEXPIRE $k $t", "SET $k $v KEEPTTL",
       "RENAME $k $k", "COPY $k $k REPLACE", "SORT $l ALPHA STORE $l", "LINSERT $l AFTER $f $f");
-  private static final List<String> FILLING = List.of("RPUSH $l| $f", "HSET $h| $f $v", "SADD $e| $f", "ZADD $z| $u $f");
+  private static final List<String> FILLING = List.of("RPUSH $l| $f", "HSET $h| $f $v", "SADD $e| $f",
+      "ZADD $z| $u $f");
 
   @Test
   void keysOfTheOwnStoreAnswerAsTheModel() {
@@ -90,7 +91,8 @@ class RoundTest {
           ? lines.stream().map(SimPrograms::program).toList()
           : List.of(Program.of(0, new Program.Transaction(List.of(), lines.stream().map(SimPrograms::step).toList())));
       var request = SimPrograms.request(0, programs);
-      return new Round.Job<>(new Asked(programs, String.join("; ", lines), dice == 0), new Work.Program(request.program()),
+      return new Round.Job<>(new Asked(programs, String.join("; ", lines), dice == 0),
+          new Work.Program(request.program()),
           request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched());
     }
 
@@ -120,7 +122,8 @@ class RoundTest {
           jobs.forEach(job -> job.fetched().onSeen(look.key(), look.selected(), seen));
         }
       }
-      throw new AssertionError("seed " + seed + " still fetches for " + jobs.stream().map(job -> job.id().text).toList());
+      throw new AssertionError(
+          "seed " + seed + " still fetches for " + jobs.stream().map(job -> job.id().text).toList());
     }
 
     private void commit(Round.Group<Asked> group) {
@@ -132,7 +135,8 @@ class RoundTest {
             .isEqualTo(job.id().isUnordered ? sorted(expected) : expected);
       }
       for (var key : group.keys()) {
-        assertThat(key.fingerprint()).as("seed %d: what was read of %s", seed, key.key()).isEqualTo(fingerprint(key.key()));
+        assertThat(key.fingerprint()).as("seed %d: what was read of %s", seed, key.key())
+            .isEqualTo(fingerprint(key.key()));
         if (!key.writes().isEmpty()) {
           perform(new StoreStep.Commit(key.key(), key.writes()));
           assertThat(fingerprint(key.key())).as("seed %d: %s after %s", seed, key.key(), group.jobs())

@@ -114,7 +114,8 @@ class LedgerTest {
     var first = voted(writing());
     assertThat(conflict(prepare(new KeyPart(KEY, fingerprint(), 1, StoredRecord.EMPTY)))).isEqualTo(Conflict.Kind.BUSY);
     end(first, Verdict.ABORTED);
-    assertThat(prepare(writing())).isEqualTo(new BatchAnswer.Conflicting(List.of(new Conflict(KEY, Conflict.Kind.BUSY, 1))));
+    assertThat(prepare(writing()))
+        .isEqualTo(new BatchAnswer.Conflicting(List.of(new Conflict(KEY, Conflict.Kind.BUSY, 1))));
     ledger.nowMillis += 100;
     voted(writing());
   }
@@ -144,7 +145,8 @@ class LedgerTest {
     var answer = new StoreAnswer.Confirmed(true);
     for (var step : List.of(new StoreStep.Fetch(KEY, 1), new StoreStep.Merge(KEY, StoredRecord.EMPTY), put(),
         new StoreStep.Count(0, List.of(SLOT)))) {
-      assertThat(ledger.locks.beside(step, answer, ledger.now())).isEqualTo(new StoreAnswer.Locked(answer, found, false));
+      assertThat(ledger.locks.beside(step, answer, ledger.now()))
+          .isEqualTo(new StoreAnswer.Locked(answer, found, false));
     }
     assertThat(ledger.answers(new BatchStep.Await(found, TIMEOUT_MILLIS))).isEmpty();
     voted(reading());
@@ -170,8 +172,10 @@ class LedgerTest {
     ledger.nowMillis += 10 * TIMEOUT_MILLIS;
     var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of());
     assertThat(keepsAfter(settled, settled)).isTrue();
-    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(batch.header().keepMillis(), List.of()))).isTrue();
-    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(ledger.nowMillis, List.of(batch.header().id())))).isTrue();
+    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(batch.header().keepMillis(), List.of())))
+        .isTrue();
+    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(ledger.nowMillis, List.of(batch.header().id()))))
+        .isTrue();
     assertThat(keepsAfter(settled, settled, settled)).isFalse();
   }
 
@@ -219,7 +223,8 @@ class LedgerTest {
     copy.ask(new BatchStep.Adopt(SLOT, ledger.nowMillis, ended.rows()));
     assertThat(copy.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Decided(Verdict.COMMITTED));
     ledger.nowMillis++;
-    assertThat(copy.ask(new BatchStep.Prepare(new Batch(batch(reading()).header(), batch.keys(), batch.replies()), false)))
+    assertThat(
+        copy.ask(new BatchStep.Prepare(new Batch(batch(reading()).header(), batch.keys(), batch.replies()), false)))
         .isEqualTo(new BatchAnswer.Done(batch.replies()));
   }
 
@@ -242,7 +247,8 @@ class LedgerTest {
     ledger.wholeness = Wholeness.WHOLE.forget(2, true);
     ledger.wholeSlot = 0;
     var it = batch(writing()).header();
-    var both = new BatchHeader(it.id(), it.epoch(), it.stampMillis(), it.deadlineMillis(), it.keepMillis(), it.patienceMillis(),
+    var both = new BatchHeader(it.id(), it.epoch(), it.stampMillis(), it.deadlineMillis(), it.keepMillis(),
+        it.patienceMillis(),
         List.of(it.home(), new Place(0, 0, it.home().nodes())), it.voters());
     assertThat(ledger.ask(recover(Batch.of(both), 1))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
   }
@@ -278,7 +284,8 @@ class LedgerTest {
   private Batch batch(KeyPart part) {
     long deadline = ledger.nowMillis + TIMEOUT_MILLIS;
     var place = new Place(KEY.slot(), 0, new PreferenceList(MemoryLedger.NODES));
-    return new Batch(new BatchHeader(++ids, 1, ledger.nowMillis, deadline, deadline, 150, List.of(place), MemoryLedger.NODES),
+    return new Batch(
+        new BatchHeader(++ids, 1, ledger.nowMillis, deadline, deadline, 150, List.of(place), MemoryLedger.NODES),
         List.of(part), List.of(KeptReply.of(ids, Bytes.of("reply"))));
   }
 

@@ -21,7 +21,8 @@ import java.util.TreeMap;
 final class MemoryLedger implements LedgerStore {
   static final long SKEW_MILLIS = 500;
   static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
-  private static final Ring RING = Ring.of(NODES.stream().map(id -> new RingMember(id, NODES.indexOf(id), 1, "", "")).toList(), 3);
+  private static final Ring RING = Ring
+      .of(NODES.stream().map(id -> new RingMember(id, NODES.indexOf(id), 1, "", "")).toList(), 3);
 
   final MemoryReplicaStore records = new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
   final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());

@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A run with the clients of one workload: of a collection, of counters, or of ordered commands. The faults and the quiet end are those of {@link Simulation}. */
+/**
+ * A run with the clients of one workload: of a collection, of counters, or of ordered commands. The faults and the
+ * quiet end are those of {@link Simulation}.
+ */
 public final class CollectionSimulation {
   /** In one of so many seeds, nodes leave and join. */
   private static final long MOVES_EVERY = 4;

@@ -31,7 +31,8 @@ class CollectionSimulationTest {
 
   @Test
   void membersAreInTheirOrderAndCountedUnderAnySeed() {
-    check(CollectionSimulation::isSafe, (seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, SortedSetWorkload::new));
+    check(CollectionSimulation::isSafe,
+        (seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, SortedSetWorkload::new));
   }
 
   @Test

@@ -30,7 +30,7 @@ public final class QuietEnd {
    */
   private static final long RECOVERY_MILLIS = 5_000;
   private static final long BOUND_MILLIS = 1_500;
-  
+
   /** Within this time after all faults end, replicas must hold the same records without any request. */
   private static final long CONVERGENCE_MILLIS = 20_000;
   private static final long COMPARISON_MILLIS = 3_000;

@@ -65,7 +65,8 @@ public final class ClientOracle {
     switch (outcome) {
       case Outcome.Found found when operation.request instanceof Request.Read read -> onFound(operation, read, found);
       case Outcome.Written written when operation.request instanceof Request.Write write
-          && written.dot().actor() == Dot.BATCHES -> onCommitted(operation, write.key(), written.context().version());
+          && written.dot().actor() == Dot.BATCHES ->
+        onCommitted(operation, write.key(), written.context().version());
       case Outcome.Swapped swapped when operation.request instanceof Request.Swap swap -> {
         if (swapped.isDone()) {
           onCommitted(operation, swap.key(), swapped.version());
@@ -248,7 +249,8 @@ public final class ClientOracle {
     var excused = lost(key);
     excused.or(seen);
     violations().check(KeyHistory.isWithin(operation.acknowledged, excused), Invariant.STRONG_SEES_WRITES,
-        () -> operation.request + " misses " + history.names(operation.acknowledged, excused) + ", has seen " + version);
+        () -> operation.request + " misses " + history.names(operation.acknowledged, excused) + ", has seen "
+            + version);
     int required = cluster.required(operation.node, key, Level.STRONG);
     of(key).acknowledged[required].or(seen);
     seen.stream().forEach(number -> onQuorum(key, number));
@@ -313,7 +315,7 @@ public final class ClientOracle {
   private void onRefused(Operation operation, Outcome.Refused no) {
     // Slots that move are no reason to refuse a request. A strong operation may meet a storm of reads.
     boolean isUnreached = (no.reason() == Outcome.Reason.READ_LEVEL || no.reason() == Outcome.Reason.WRITE_LEVEL)
-        && !Clients.isStrong(operation.request) ;
+        && !Clients.isStrong(operation.request);
     violations().check(!cluster.moves() || !operation.startedWell || !isUnreached, Invariant.RECOVERS,
         () -> "without faults, " + operation.request + " is refused: " + no);
     if (operation.write >= 0) {

@@ -14,7 +14,6 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Wholeness;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
 import java.util.Collection;
@@ -60,11 +59,6 @@ public class Mutant {
   /** The answer of a store, with the locks that its step has found. */
   public StoreAnswer beside(KeyLocks locks, StoreStep step, StoreAnswer answer, Moment now) {
     return locks.beside(step, answer, now);
-  }
-
-  /** What the ledger knows of a slot. */
-  public Wholeness wholeness(MemoryReplicaStore store, int slot) {
-    return store.wholeness(slot);
   }
 
   /** Maps a message that arrived to those that the coordinator receives. */

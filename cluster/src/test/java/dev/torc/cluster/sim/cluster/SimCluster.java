@@ -47,7 +47,7 @@ public final class SimCluster {
   private final TreeMap<String, SlotTable> targets = new TreeMap<>();
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
   private boolean compares;
-  
+
   private boolean isWell;
   private boolean delaysOutcomes;
   private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
@@ -263,7 +263,9 @@ public final class SimCluster {
   public boolean isWell() { return isWell; }
 
   /** Whether the whole run has no faults, and no node leaves or joins. */
-  public boolean isHealthy() { return config.isCalm() && !moves; }
+  public boolean isHealthy() {
+    return config.isCalm() && !moves;
+  }
 
   public void becomeWell() {
     isWell = true;

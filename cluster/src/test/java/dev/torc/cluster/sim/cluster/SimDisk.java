@@ -271,8 +271,10 @@ public final class SimDisk {
           boolean lost = cluster.mutant().isSynced(batch.get(i).step()) && losses != lossesBefore;
           answers.set(i, lost ? LOST : answers.get(i));
         }
-        var owed = IntStream.range(0, batch.size()).filter(i -> batch.get(i).ticket() != Effect.Store.UNANSWERED).boxed().toList();
-        node.onStored(owed.stream().mapToLong(i -> batch.get(i).ticket()).toArray(), owed.stream().map(answers::get).toList());
+        var owed = IntStream.range(0, batch.size()).filter(i -> batch.get(i).ticket() != Effect.Store.UNANSWERED)
+            .boxed().toList();
+        node.onStored(owed.stream().mapToLong(i -> batch.get(i).ticket()).toArray(),
+            owed.stream().map(answers::get).toList());
         if (!busy && !queue.isEmpty()) {
           batch();
         }
@@ -291,11 +293,12 @@ public final class SimDisk {
   /** The ledger and the executor borrow the store, so their steps do not wait in its queue. */
   StoreAnswer performNow(StoreStep step) {
     stepsFrom.add(unsynced.size());
-    boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look || step instanceof HintStep.FetchKept;
+    boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look
+        || step instanceof HintStep.FetchKept;
     if (reads ? failsToRead() : failsToWrite()) {
       return cluster.mutant().failed(step);
     }
-    
+
     if (step instanceof HintStep.OnKey hint) {
       return perform(hint);
     }

@@ -19,12 +19,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The real {@link Ledger} of a node, as its thread runs it. Its rows are in the same log as the records. It performs all
- * waiting steps at once, and an answer that needs a sync leaves after it.
+ * The real {@link Ledger} of a node, as its thread runs it. Its rows are in the same log as the records. It performs
+ * all waiting steps at once, and an answer that needs a sync leaves after it.
  */
 public final class SimLedger implements LedgerStore, LedgerState {
   private static final long LATEST_OUTCOME_MILLIS = 80;
-  private static final StoreAnswer.Failed UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
+  private static final StoreAnswer.Failed UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT,
+      "the disk failed");
 
   private final SimCluster cluster;
   private final SimNode node;
@@ -168,7 +169,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   @Override
   public Wholeness wholeness(int slot) {
-    return cluster.mutant().wholeness(disk.store(), slot);
+    return disk.store().wholeness(slot);
   }
 
   @Override

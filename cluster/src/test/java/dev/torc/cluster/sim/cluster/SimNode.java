@@ -398,7 +398,8 @@ public final class SimNode {
   public static Optional<StoreStep> stepOf(Effect effect) {
     return switch (effect) {
       case Effect.Store store -> Optional.of(EpochStep.within(store.step()));
-      case Effect.Send send when send.message() instanceof PeerMessage.Perform it -> Optional.of(EpochStep.within(it.step()));
+      case Effect.Send send when send.message() instanceof PeerMessage.Perform it ->
+        Optional.of(EpochStep.within(it.step()));
       default -> Optional.empty();
     };
   }

@@ -68,7 +68,8 @@ public final class SimPrograms {
       "unlock", "if redis.call('GET', KEYS[1]) then return redis.call('DEL', KEYS[1]) end return 0",
       "skew", "if redis.call('EXISTS', ARGV[1]) == 0 then return redis.call('APPEND', KEYS[1], ARGV[2]) end",
       "fail", "redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[2], 'lost') return redis.call('NO-SUCH-COMMAND')",
-      "expire", "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
+      "expire",
+      "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
   private static final ProgramRunner RUNNER = new ProgramRunner(
       new ProgramLimits(1 << 10, new CommandLimits(1 << 20, 64 << 20), 64 << 20, 1_000, 1_000));
   private static final ProgramHost HOST = new Host();
@@ -132,7 +133,8 @@ public final class SimPrograms {
 
   private static Stream<Bytes> keys(Program.Work work) {
     return switch (work) {
-      case Program.Words it -> CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));
+      case Program.Words it ->
+        CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));
       case Program.Call it -> it.keys().stream();
       case Program.Watch it -> it.keys().stream();
       case Program.Find it -> Stream.of(it.key());
@@ -164,7 +166,8 @@ public final class SimPrograms {
   }
 
   public static List<ProgramResult> run(List<Program> programs, Keyspace keyspace, long nowMillis) {
-    return RUNNER.run(new ProgramRequest(0, 0, EventClasses.NONE, programs), keyspace, nowMillis, ProgramRunner.ANY_BYTES, HOST);
+    return RUNNER.run(new ProgramRequest(0, 0, EventClasses.NONE, programs), keyspace, nowMillis,
+        ProgramRunner.ANY_BYTES, HOST);
   }
 
   /** The replies in RESP, with a space for each end of a line. Any other outcome is named. */

@@ -9,7 +9,6 @@ import java.util.BitSet;
 
 /** A write that the disk accepted but may still lose: a record, a row of the ledger, or a hint. */
 sealed interface Unsynced {
-  
 
   record OfRecord(Key key, StoredRecord record, BitSet seen) implements Unsynced {}
 

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Observes the batches of all executors and recoveries. A batch is decided when the first node sends its outcome. So the
- * oracle knows which runs of requests are committed, also if no client gets their replies.
+ * Observes the batches of all executors and recoveries. A batch is decided when the first node sends its outcome. So
+ * the oracle knows which runs of requests are committed, also if no client gets their replies.
  */
 public final class BatchOracle {
   /**

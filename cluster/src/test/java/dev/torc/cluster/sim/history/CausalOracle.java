@@ -91,7 +91,8 @@ public final class CausalOracle {
     history.covered(writes.version()).stream().forEach(i -> violations.check(history.dot(i).hlc() < written.dot().hlc(),
         Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " after " + history.dot(i)));
     int number = history.addStrong(written, writes.version());
-    violations.check(history.isInChain(number), Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " is below an earlier batch");
+    violations.check(history.isInChain(number), Invariant.DOTS_FOLLOW_THEIR_PAST,
+        () -> written.dot() + " is below an earlier batch");
     onApplied(WriteNumbers.of(written.content()), written.dot());
   }
 

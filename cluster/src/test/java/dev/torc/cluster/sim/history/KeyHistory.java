@@ -31,7 +31,7 @@ public final class KeyHistory {
   private final BitSet[] seen;
   private final BitSet[] onDisk;
   private final BitSet[] wiped;
-  
+
   private final Losses losses;
   /** Writes that were deleted and then removed in an allowed way. */
   private final BitSet reaped = new BitSet();
@@ -52,7 +52,7 @@ public final class KeyHistory {
     seen = sets(nodes);
     onDisk = sets(nodes);
     wiped = sets(nodes);
-    
+
     losses = new Losses(nodes);
   }
 

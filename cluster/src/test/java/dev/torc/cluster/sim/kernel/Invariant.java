@@ -39,8 +39,8 @@ public enum Invariant {
   /** A later read of any client does not show an older state. */
   READS_ARE_MONOTONIC,
   /**
-   * The answers to ordered commands, and to plain reads and writes at a quorum, are those of one server. It performs one
-   * request at a time, in the order of real time.
+   * The answers to ordered commands, and to plain reads and writes at a quorum, are those of one server. It performs
+   * one request at a time, in the order of real time.
    */
   COMMANDS_ARE_SERIALIZABLE,
   /** No node sends another outcome of a batch than the first one did. */
@@ -51,7 +51,7 @@ public enum Invariant {
    * A strong operation sees each write, ordinary or strong, that a quorum acknowledged before the operation started.
    */
   STRONG_SEES_WRITES,
-  
+
   /** Each answer to a session covers everything that the session has seen of the key. */
   SESSIONS_SEE_WHAT_THEY_SAW,
   /** An answer belongs to its request. */

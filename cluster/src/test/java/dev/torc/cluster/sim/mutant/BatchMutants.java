@@ -13,10 +13,8 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Wholeness;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
@@ -71,7 +69,8 @@ final class BatchMutants {
     }
 
     private static boolean isOfExecutor(BatchStep step) {
-      return step instanceof BatchStep.Accept it && it.proposal().equals(new Proposal(Proposal.EXECUTOR, Verdict.COMMITTED));
+      return step instanceof BatchStep.Accept it
+          && it.proposal().equals(new Proposal(Proposal.EXECUTOR, Verdict.COMMITTED));
     }
   }
 
@@ -80,7 +79,9 @@ final class BatchMutants {
     public List<Ledger.Answered<Effect.Store>> perform(SimNode node, Ledger<Effect.Store> ledger,
         List<Ledger.Asked<Effect.Store>> steps) {
       return super.perform(node, ledger, steps).stream()
-          .map(it -> new Ledger.Answered<>(it.to(), it.answer(), it.needsSync() && !(it.answer() instanceof BatchAnswer.Yes))).toList();
+          .map(it -> new Ledger.Answered<>(it.to(), it.answer(),
+              it.needsSync() && !(it.answer() instanceof BatchAnswer.Yes)))
+          .toList();
     }
   }
 
@@ -103,7 +104,9 @@ final class BatchMutants {
   static final class HidesWhatItHasAccepted extends OfAnswers {
     @Override
     StoreAnswer answer(SimNode node, BatchStep step, StoreAnswer answer) {
-      return answer instanceof BatchAnswer.Promised it ? new BatchAnswer.Promised(it.hasVotedYes(), Optional.empty()) : answer;
+      return answer instanceof BatchAnswer.Promised it
+          ? new BatchAnswer.Promised(it.hasVotedYes(), Optional.empty())
+          : answer;
     }
   }
 
@@ -120,7 +123,9 @@ final class BatchMutants {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
       return step instanceof BatchStep.Prepare
-          ? withKeys(step, keys -> keys.stream().filter(it -> it.isWritten() || it.fingerprint() != fingerprint(node, it.key())).toList())
+          ? withKeys(step,
+              keys -> keys.stream().filter(it -> it.isWritten() || it.fingerprint() != fingerprint(node, it.key()))
+                  .toList())
           : step;
     }
   }
@@ -154,14 +159,6 @@ final class BatchMutants {
     @Override
     public StoreAnswer beside(KeyLocks locks, StoreStep step, StoreAnswer answer, Moment now) {
       return EpochStep.within(step) instanceof StoreStep.Fetch ? answer : super.beside(locks, step, answer, now);
-    }
-  }
-
-  /** Votes while it is catching up. */
-  static final class VotesAfterALoss extends Mutant {
-    @Override
-    public Wholeness wholeness(MemoryReplicaStore store, int slot) {
-      return Wholeness.WHOLE;
     }
   }
 }

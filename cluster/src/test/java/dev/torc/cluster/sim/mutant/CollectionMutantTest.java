@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class CollectionMutantTest {
   /** If the simulation changes, another seed may find the mutant. */
   private static final long FORGETFUL_SEED = 2;
-  
+
   private static final long MOST_SEEDS = 300;
 
   @Test

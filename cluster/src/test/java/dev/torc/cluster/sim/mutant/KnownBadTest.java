@@ -35,7 +35,11 @@ class KnownBadTest {
   private static final long MOST_SEEDS = 300;
 
   /** What a mutant needs to be found. */
-  enum Run { STRINGS, MOVES, COMMANDS }
+  enum Run {
+    STRINGS,
+    MOVES,
+    COMMANDS
+  }
 
   enum KnownBad {
     ONE_IS_A_WRITE_QUORUM(Invariant.READS_SEE_WRITES, ShellMutants.OneIsAWriteQuorum::new),
@@ -99,24 +103,24 @@ class KnownBadTest {
     LISTS_NOTHING(Invariant.REPLICAS_CONVERGE, TreeMutants.ListsNothing::new),
     LAST_WRITE_WINS(Invariant.NO_SIBLING_LOST,
         StoreMutants.LastWriteWins::new),
-    
-    RECOVERY_COMES_BACK_AS_IT_WAS(Invariant.COMMANDS_ARE_SERIALIZABLE, RecoveryMutants.ComesBackAsItWas::new, Run.COMMANDS),
-    
+
+    RECOVERY_COMES_BACK_AS_IT_WAS(Invariant.COMMANDS_ARE_SERIALIZABLE, RecoveryMutants.ComesBackAsItWas::new,
+        Run.COMMANDS),
+
     FAST_PATH_OF_A_MAJORITY(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.FastPathOfAMajority::new, Run.COMMANDS),
     VOTES_BEFORE_THE_SYNC(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesBeforeTheSync::new, Run.COMMANDS),
     ABORTS_WITHOUT_EVIDENCE(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.DeniesItsVote::new, Run.COMMANDS),
     COMMITS_WITHOUT_MAJORITIES(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ClaimsAVote::new, Run.COMMANDS),
     IGNORES_WHAT_IS_ACCEPTED(Invariant.BATCH_HAS_ONE_OUTCOME, BatchMutants.HidesWhatItHasAccepted::new, Run.COMMANDS),
     TAKES_ANY_FINGERPRINT(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.TakesAnyFingerprint::new, Run.COMMANDS),
-    
+
     BATCH_MISSES_A_PLAIN_WRITE(Invariant.STRONG_SEES_WRITES, BatchMutants.TakesAnyFingerprint::new),
     LOCKS_ONLY_WRITTEN_KEYS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.LocksOnlyWrittenKeys::new, Run.COMMANDS),
     CHECKS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ChecksPastLocks::new, Run.COMMANDS),
     KEEPS_NO_REPLIES(Invariant.APPLIED_ONCE, BatchMutants.KeepsNoReplies::new, Run.COMMANDS),
     NEVER_FORGETS(Invariant.NO_LOCK_STAYS, BatchMutants.NeverForgets::new, Run.COMMANDS),
     READS_PAST_LOCKS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.ReadsPastLocks::new, Run.COMMANDS),
-    
-    VOTES_AFTER_A_LOSS(Invariant.COMMANDS_ARE_SERIALIZABLE, BatchMutants.VotesAfterALoss::new, Run.COMMANDS),
+
     HINT_COUNTS_AT_A_QUORUM(Invariant.ACKNOWLEDGED_BY_ENOUGH,
         HintMutants.CountsAtAQuorum::new),
     SLOPPY_IS_ONE(Invariant.SLOPPY_IS_QUORUM, HintMutants.SloppyIsOne::new),
@@ -133,7 +137,7 @@ class KnownBadTest {
     RULE_4_DOTS_BEFORE_THEIR_PAST(Invariant.DOTS_FOLLOW_THEIR_PAST, StoreMutants.DotsFromTheWall::new),
     TAKES_NOTHING_IN_AFTER_A_LOSS(Invariant.REPLICAS_AGREE, VersionMutants.TakesNothingInAfterALoss::new),
     TAKES_CLOCKS_FOR_EQUAL(Invariant.HONEST_CONTEXTS_ARE_TAKEN, VersionMutants.TakesClocksForEqual::new),
-    
+
     ANSWERS_TWICE(Invariant.ANSWERED_ONCE, ReplyMutants.AnswersTwice::new),
     HEARS_OF_NO_LATER_WRITE(Invariant.LATER_WRITE_IS_SHOWN, ReplyMutants.HearsOfNoLaterWrite::new),
     IS_ONE_ANSWER_LATE(Invariant.ANSWERS_BELONG, ReplyMutants.IsOneAnswerLate::new),

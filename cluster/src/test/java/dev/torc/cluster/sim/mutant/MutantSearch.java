@@ -51,7 +51,10 @@ class MutantSearch {
     var known = KnownBadTest.seeds();
     // The result has the order of the mutants, although several run at once.
     var lines = Stream.of(KnownBadTest.KnownBad.values()).parallel().map(bad -> {
-      String line = bad + " " + (bad.name().matches(of) ? first(bad, known.getOrDefault(bad.name(), 0L)) : known.getOrDefault(bad.name(), 0L));
+      String line = bad + " "
+          + (bad.name().matches(of)
+              ? first(bad, known.getOrDefault(bad.name(), 0L))
+              : known.getOrDefault(bad.name(), 0L));
       System.out.println(line);
       return line;
     }).toList();

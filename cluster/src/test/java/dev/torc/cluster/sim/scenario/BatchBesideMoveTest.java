@@ -26,8 +26,10 @@ class BatchBesideMoveTest {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
       if (step instanceof BatchStep.Prepare(Batch(var it, var keys, var replies), var isRepeated)) {
-        return new BatchStep.Prepare(new Batch(new BatchHeader(it.id(), node.ring().epoch(), it.stampMillis(), it.deadlineMillis(),
-            it.keepMillis(), it.patienceMillis(), it.places(), it.voters()), keys, replies), isRepeated);
+        return new BatchStep.Prepare(
+            new Batch(new BatchHeader(it.id(), node.ring().epoch(), it.stampMillis(), it.deadlineMillis(),
+                it.keepMillis(), it.patienceMillis(), it.places(), it.voters()), keys, replies),
+            isRepeated);
       }
       return step instanceof BatchStep.Fence it ? new BatchStep.Fence(it.slots(), 0, it.after()) : step;
     }
@@ -49,7 +51,8 @@ class BatchBesideMoveTest {
     int misses = test.replicas(KEY)[1];
     var leaves = test.cluster.node(test.replicas(KEY)[2]);
     int[] before = test.replicas(KEY);
-    int isNew = IntStream.range(0, 4).filter(node -> IntStream.of(before).noneMatch(it -> it == node)).findFirst().orElseThrow();
+    int isNew = IntStream.range(0, 4).filter(node -> IntStream.of(before).noneMatch(it -> it == node)).findFirst()
+        .orElseThrow();
     long epoch = test.cluster.ring().epoch();
     // The slot stays with both sets of owners, and no record is passed on.
     var ready = test.hold(SlotStep.IsReady.class, Schedule.ANY);
@@ -57,7 +60,8 @@ class BatchBesideMoveTest {
     test.hold((node, effect) -> node.index() == misses && effect instanceof Effect.Store
         && SimNode.stepOf(effect).orElseThrow() instanceof BatchStep step
         && (step instanceof BatchStep.Prepare prepare && prepare.batch().header().epoch() == epoch
-            || step instanceof BatchStep.End end && end.batch().filter(it -> it.header().epoch() == epoch).isPresent()));
+            || step instanceof BatchStep.End end
+                && end.batch().filter(it -> it.header().epoch() == epoch).isPresent()));
     var late = test.hold(BatchStep.Prepare.class, executor);
     var first = test.send(executor, "INCR " + KEY);
     late.awaitOne();

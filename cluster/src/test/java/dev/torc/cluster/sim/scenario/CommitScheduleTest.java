@@ -31,7 +31,8 @@ class CommitScheduleTest {
 
   @AfterEach
   void noBatchHasTwoOutcomes() {
-    assertThat(test.cluster.violations().found()).doesNotContainKeys(Invariant.BATCH_HAS_ONE_OUTCOME, Invariant.NEVER_THROWS);
+    assertThat(test.cluster.violations().found()).doesNotContainKeys(Invariant.BATCH_HAS_ONE_OUTCOME,
+        Invariant.NEVER_THROWS);
   }
 
   @Test
@@ -71,7 +72,8 @@ class CommitScheduleTest {
     var sent = test.send(executor, "INCR k");
     test.pass(40);
     var node = test.cluster.node(executor);
-    List.copyOf(asked).forEach(id -> test.effects(node, Bundles.apart(node.coordinator().onUndelivered(id, node.moment()))));
+    List.copyOf(asked)
+        .forEach(id -> test.effects(node, Bundles.apart(node.coordinator().onUndelivered(id, node.moment()))));
     accept.awaitOne();
     votes.release();
     test.pass(40);
@@ -82,7 +84,8 @@ class CommitScheduleTest {
 
   @Test
   void theVotesFindARequestThatASilentExecutorHasCommitted() {
-    test.hold((node, effect) -> node.index() == executor && effect instanceof Effect.Answer it && it.origin() == second);
+    test.hold(
+        (node, effect) -> node.index() == executor && effect instanceof Effect.Answer it && it.origin() == second);
     assertThat(test.send(second, "INCR k").reply()).isEqualTo(":1");
     assertThat(test.cluster.counts()).containsKey(Effect.Event.STRONG_HANDED_ON);
     assertThat(test.send(second, "GET k").reply()).isEqualTo("$1 1");
@@ -91,7 +94,8 @@ class CommitScheduleTest {
   @Test
   void aRequestThatWasSentAgainIsKeptAlsoIfItWritesNothing() {
     var first = test.hold((node, effect) -> node.index() == second && effect instanceof Effect.Send it
-        && test.cluster.indexOf(it.to()) == executor && !(SimNode.stepOf(effect).orElse(null) instanceof BatchStep.End));
+        && test.cluster.indexOf(it.to()) == executor
+        && !(SimNode.stepOf(effect).orElse(null) instanceof BatchStep.End));
     assertThat(test.send(second, "LPOP k").reply()).isEqualTo("$-1");
     assertThat(test.send(executor, "RPUSH k item").reply()).isEqualTo(":1");
     first.release();

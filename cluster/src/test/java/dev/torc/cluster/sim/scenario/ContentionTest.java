@@ -16,7 +16,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** On a healthy cluster no request fails, however many clients share their keys. {@link CommandWorkload} checks that. */
+/**
+ * On a healthy cluster no request fails, however many clients share their keys. {@link CommandWorkload} checks that.
+ */
 @Tag("system")
 class ContentionTest {
   private static final int SEEDS = Integer.getInteger("contention.seeds", 1);
@@ -41,7 +43,8 @@ class ContentionTest {
       /** The timeout of a real node. The disks of the simulation stall for up to 300 ms, once in 50 syncs. */
       @Override
       public CoordinatorConfig config() {
-        return new CoordinatorConfig(TIMEOUT_MILLIS, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS);
+        return new CoordinatorConfig(TIMEOUT_MILLIS, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN,
+            SimConfig.SKEW_MILLIS);
       }
     });
     cluster.oracle().rest();

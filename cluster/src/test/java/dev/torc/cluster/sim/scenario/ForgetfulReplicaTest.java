@@ -23,9 +23,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * One of three replicas loses writes exactly when they matter. Random faults rarely cause these sequences.
- * Each one runs with the correct code, which must pass, and without one safety mechanism, which must break an
- * invariant.
+ * One of three replicas loses writes exactly when they matter. Random faults rarely cause these sequences. Each one
+ * runs with the correct code, which must pass, and without one safety mechanism, which must break an invariant.
  */
 class ForgetfulReplicaTest {
   private static final int SEEDS = 10;

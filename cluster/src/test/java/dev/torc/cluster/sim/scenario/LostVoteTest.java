@@ -46,7 +46,8 @@ class LostVoteTest {
     int missed = test.replicas("k")[2];
     var apart = test.hold(BatchStep.class, keeps, missed);
     var ends = test.hold((node, effect) -> node.index() != missed && SimNode.stepOf(effect)
-        .filter(it -> it instanceof BatchStep.End || it instanceof BatchStep.Recover || it instanceof HintStep.Keep).isPresent());
+        .filter(it -> it instanceof BatchStep.End || it instanceof BatchStep.Recover || it instanceof HintStep.Keep)
+        .isPresent());
     assertThat(test.send(keeps, "INCR k").reply()).isEqualTo(":1");
     test.cluster.node(loses).stop(true);
     test.cluster.node(loses).disk().lose(hasCopy);

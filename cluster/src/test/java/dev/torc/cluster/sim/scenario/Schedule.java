@@ -87,7 +87,8 @@ class Schedule extends Mutant {
   }
 
   Schedule begin(int nodes, boolean moves, String... keys) {
-    cluster = new SimCluster(new SimKernel(1, Boolean.getBoolean("sim.trace")), SimConfig.calm(nodes, SimConfig.Sync.ALWAYS, 400).losingDisks(), this, moves);
+    cluster = new SimCluster(new SimKernel(1, Boolean.getBoolean("sim.trace")),
+        SimConfig.calm(nodes, SimConfig.Sync.ALWAYS, 400).losingDisks(), this, moves);
     cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
     cluster.oracle().rest();
     cluster.useSlots(cluster.oracle().slots());
@@ -115,9 +116,11 @@ class Schedule extends Mutant {
 
   /** Holds steps of this kind on their way from one node to the stores of others, or to its own. */
   Hold hold(Class<? extends StoreStep> kind, int from, int... to) {
-    return hold((node, effect) -> (from == ANY || node.index() == from) && SimNode.stepOf(effect).filter(kind::isInstance).isPresent()
+    return hold((node, effect) -> (from == ANY || node.index() == from)
+        && SimNode.stepOf(effect).filter(kind::isInstance).isPresent()
         && (to.length == 0 || IntStream.of(to).anyMatch(it -> it == (effect instanceof Effect.Send send
-            ? cluster.indexOf(send.to()) : node.index()))));
+            ? cluster.indexOf(send.to())
+            : node.index()))));
   }
 
   static Key key(String name) {
@@ -161,6 +164,6 @@ class Schedule extends Mutant {
       pass(1);
     }
     assertThat(isDone.getAsBoolean()).as(() -> "it has not happened\n" + String.join("\n", cluster.kernel().trace()))
-.isTrue();
+        .isTrue();
   }
 }

@@ -25,7 +25,9 @@ class SecondCheckTest {
 
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
-      return step instanceof BatchStep.Check it && !asked.add(node.index() + " " + it) ? new BatchStep.Check(it.epoch(), List.of()) : step;
+      return step instanceof BatchStep.Check it && !asked.add(node.index() + " " + it)
+          ? new BatchStep.Check(it.epoch(), List.of())
+          : step;
     }
   }
 
@@ -43,7 +45,8 @@ class SecondCheckTest {
     test.begin(5, false, NAMES.toArray(String[]::new));
     var a = NAMES.getFirst();
     var ofA = IntStream.of(test.replicas(a)).boxed().toList();
-    var b = NAMES.stream().filter(it -> IntStream.of(test.replicas(it)).filter(ofA::contains).count() == 1).findFirst().orElseThrow();
+    var b = NAMES.stream().filter(it -> IntStream.of(test.replicas(it)).filter(ofA::contains).count() == 1).findFirst()
+        .orElseThrow();
     var ofB = IntStream.of(test.replicas(b)).boxed().toList();
     int reader = ofA.stream().filter(it -> !ofB.contains(it)).findFirst().orElseThrow();
     int[] others = ofA.stream().filter(it -> it != reader).mapToInt(it -> it).toArray();

@@ -22,13 +22,13 @@ import java.util.List;
 public final class CollectionWorkload implements JudgedWorkload {
   public static final Key KEY = Key.of(Bytes.of("cart"));
   static final int FIELDS = 3;
-  
+
   private static final ValueType HASH = ValueType.HASH;
   private static final Selected.Page ALL = new Selected.Page(HASH, 0, 100);
 
   private final SimCluster cluster;
   private final List<CollectionOp> history = new ArrayList<>();
-  
+
   /** Some runs have no operations on the whole key, so that nothing excuses a lost field. */
   private final int kinds;
 
@@ -63,7 +63,7 @@ public final class CollectionWorkload implements JudgedWorkload {
   }
 
   private void next(int node) {
-    
+
     long dice = cluster.kernel().between(0, kinds - 1);
     int field = (int) cluster.kernel().between(0, FIELDS - 1);
     if (dice < 30) {
@@ -136,7 +136,7 @@ public final class CollectionWorkload implements JudgedWorkload {
       cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
     }
     new CollectionJudge(history, cluster.violations()).judge();
-    
+
   }
 
   static Bytes id(int field) {

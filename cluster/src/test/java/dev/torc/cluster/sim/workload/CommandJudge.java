@@ -81,7 +81,8 @@ final class CommandJudge {
     var calls = new ArrayList<Call<RedisModel.Op, String>>();
     var committed = new TreeMap<Long, List<BatchOracle.Committed>>();
     for (var it : cluster.batches().committed()) {
-      SimPrograms.Run.of(it.reply()).ifPresent(run -> committed.computeIfAbsent(run.number(), none -> new ArrayList<>()).add(it));
+      SimPrograms.Run.of(it.reply())
+          .ifPresent(run -> committed.computeIfAbsent(run.number(), none -> new ArrayList<>()).add(it));
     }
     for (int i = 0; i < ordered.size(); i++) {
       addRuns(ordered.get(i), committed.getOrDefault(i + 1L, List.of()), calls);
@@ -107,7 +108,8 @@ final class CommandJudge {
     violations.check(applied.isEmpty() || !(asked.outcome instanceof Outcome.Refused), Invariant.REFUSED_IS_NOT_APPLIED,
         asked::toString);
     runs.forEach(it -> calls.add(call(asked, it.reply(), it.hasWritten(), it.decidedAt())));
-    if (asked.outcome instanceof Outcome.Executed answer && runs.stream().noneMatch(it -> it.reply().equals(answer.reply()))) {
+    if (asked.outcome instanceof Outcome.Executed answer
+        && runs.stream().noneMatch(it -> it.reply().equals(answer.reply()))) {
       violations.check(applied.isEmpty(), Invariant.ANSWERS_BELONG, () -> "another run was applied of " + asked);
       calls.add(call(asked, answer.reply(), false, asked.returned));
     }

@@ -107,7 +107,9 @@ public final class CommandWorkload implements JudgedWorkload {
     }
   }
 
-  /** The reply may overtake the outcome on its way to the replicas. So the client reads a key of the command at once. */
+  /**
+   * The reply may overtake the outcome on its way to the replicas. So the client reads a key of the command at once.
+   */
   private void lookAtOnce(int client, String line, Runnable then) {
     var named = Stream.of(line.split(" ")).filter(commands.keys()::contains).toList();
     var key = named.get(random.nextInt(named.size()));
@@ -156,7 +158,8 @@ public final class CommandWorkload implements JudgedWorkload {
     });
   }
 
-  private void ask(int client, int node, List<Program> programs, String text, Consumer<Optional<SimPrograms.Run>> then) {
+  private void ask(int client, int node, List<Program> programs, String text,
+      Consumer<Optional<SimPrograms.Run>> then) {
     var request = SimPrograms.request(judge.nextNumber(), programs);
     var asked = new CommandJudge.Asked(client, programs, text, request.onlyReads(), cluster.kernel().now());
     judge.add(asked);
@@ -174,8 +177,9 @@ public final class CommandWorkload implements JudgedWorkload {
     send(node, read, "plain GET " + key, outcome -> {
       if (outcome instanceof Outcome.Found found && found.staleMillis() == 0) {
         var value = found.record().latestLive(0).map(Sibling::content).filter(it -> !it.isCollection());
-        judge.add(Call.known(client, new RedisModel.Get(key), value.map(it -> it.value().text()).orElse(RedisModel.NO_STRING),
-            invoked, cluster.kernel().now()));
+        judge.add(
+            Call.known(client, new RedisModel.Get(key), value.map(it -> it.value().text()).orElse(RedisModel.NO_STRING),
+                invoked, cluster.kernel().now()));
       }
       then.run();
     });
@@ -222,7 +226,8 @@ public final class CommandWorkload implements JudgedWorkload {
     cluster.kernel().trace(() -> "client: " + text);
     cluster.clients().ask(node, request, -1, false, outcome -> {
       cluster.kernel().trace(() -> "client: " + text + " -> " + SimPrograms.text(outcome));
-      cluster.violations().check(!mustSucceed || !(outcome instanceof Outcome.Refused || outcome instanceof Outcome.Uncertain),
+      cluster.violations().check(
+          !mustSucceed || !(outcome instanceof Outcome.Refused || outcome instanceof Outcome.Uncertain),
           Invariant.RECOVERS, () -> "without faults, " + text + " gets " + outcome);
       then.accept(outcome);
     });
@@ -245,9 +250,11 @@ public final class CommandWorkload implements JudgedWorkload {
       var store = cluster.node(cluster.indexOf(owner)).disk().store();
       var root = store.records().getOrDefault(key, StoredRecord.EMPTY);
       var summary = store.summary(key);
-      boolean isCollection = root.shown().filter(it -> it.content().isCollection() && !it.content().isTombstone()).isPresent();
+      boolean isCollection = root.shown().filter(it -> it.content().isCollection() && !it.content().isTombstone())
+          .isPresent();
       fingerprints.add(summary.fingerprint(key, root));
-      cluster.violations().check(fingerprints.size() == 1 && isCollection == summary.count() > 0, Invariant.REPLICAS_CONVERGE,
+      cluster.violations().check(fingerprints.size() == 1 && isCollection == summary.count() > 0,
+          Invariant.REPLICAS_CONVERGE,
           () -> owner + " has " + summary + " of " + key.bytes() + " under " + root);
     }
   }

@@ -35,7 +35,8 @@ public final class RandomCommands {
       ZRANGE $z -inf $u BYSCORE LIMIT $u 3; ZRANGE $z +inf ($u BYSCORE REV LIMIT $u 2; ZPOPMIN $z; ZPOPMAX $z $u; \
       ZREMRANGEBYRANK $z $i $i; ZREMRANGEBYSCORE $z $u $u; ZUNIONSTORE $z 2 $z $e AGGREGATE MAX; ZRANGESTORE $z $z $i -1; \
       DEL $k; EXISTS $k $k; TYPE $k; PTTL $k; PERSIST $k; EVAL expire 1 $k $t; EVAL fail 2 $k $k; EVAL show 2 $k $k; \
-      EVAL showUndeclared 1 $k $k $k""".transform(all -> List.of(all.split("; ")));
+      EVAL showUndeclared 1 $k $k $k"""
+      .transform(all -> List.of(all.split("; ")));
   private static final Pattern PLACE = Pattern.compile("\\$(.)");
   /** So seldom, a command gets a key of another type. */
   private static final int OTHER_TYPE_EVERY = 40;

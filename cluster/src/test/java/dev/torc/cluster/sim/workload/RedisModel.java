@@ -27,7 +27,8 @@ final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel
     @Override
     public String toString() {
       return root.type() + " " + root.value() + elements.stream()
-          .map(it -> it.name() + "=" + (root.type() == ValueType.SORTED_SET ? it.asScored().score() : it.value())).toList();
+          .map(it -> it.name() + "=" + (root.type() == ValueType.SORTED_SET ? it.asScored().score() : it.value()))
+          .toList();
     }
   }
 
@@ -100,7 +101,8 @@ final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel
     for (var it : held.elements) {
       keyspace.putElement(key, switch (held.root.type()) {
         case LIST -> KeyElement.item(keyspace.nameAtEnd(key, true), it.value());
-        case HASH -> new KeyElement(it.name(), BigEndian.of(keyspace.nextNumber(key)), it.value(), it.expiresAtMillis());
+        case HASH ->
+          new KeyElement(it.name(), BigEndian.of(keyspace.nextNumber(key)), it.value(), it.expiresAtMillis());
         default -> it;
       });
     }

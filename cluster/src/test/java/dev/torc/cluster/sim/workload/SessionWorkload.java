@@ -166,7 +166,7 @@ public final class SessionWorkload {
     var excused = (BitSet) answer.clone();
     excused.or(cluster.clients().oracle().lost(key));
     var mine = client.of(key);
-    
+
     cluster.violations().check(KeyHistory.isWithin(mine, excused), Invariant.SESSIONS_SEE_WHAT_THEY_SAW,
         () -> request + " misses " + history.names(mine, excused));
     mine.or(answer);
@@ -176,7 +176,7 @@ public final class SessionWorkload {
     var history = cluster.oracle().of(put.key());
     int number = history.number(cluster.oracle().dotOf(write));
     var mine = client.of(put.key());
-    
+
     var excused = (BitSet) history.past(number).clone();
     excused.or(cluster.clients().oracle().lost(put.key()));
     cluster.violations().check(!client.remembersAll || KeyHistory.isWithin(mine, excused),
