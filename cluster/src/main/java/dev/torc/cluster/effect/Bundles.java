@@ -209,6 +209,7 @@ public final class Bundles {
       case Outcome.Listed listed -> listed.keys().stream().mapToLong(key -> key.bytes().size()).sum();
       case Outcome.Executed executed -> executed.reply().size();
       case Outcome.Redirected redirected -> 0;
+      case Outcome.LacksTime late -> 0;
       case Outcome.Swapped swapped -> 0;
       case Outcome.Written written -> 0;
       case Outcome.Replaced replaced -> 0;

@@ -43,8 +43,9 @@ public final class Round<J> {
    * @param keys those that the request declares, or has touched before
    * @param first the key that is in its batch if its reply is kept
    * @param isKept whether the reply is kept even if the request writes nothing
+   * @param guesses whether further keys of other nodes count as absent, and are not fetched
    */
-  public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched) {}
+  public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched, boolean guesses) {}
 
   /** @param keys that it has touched */
   public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys) {}
@@ -97,7 +98,7 @@ public final class Round<J> {
       joined[number] = number;
       keyspace.begin(number, earlier -> join(number, earlier));
       reads.begin(job.fetched);
-      var reply = run(job, interpreter, keyspace);
+      var reply = run(job, interpreter, keyspace, reads);
       var keys = new ArrayList<Key>(keyspace.touched().size());
       keyspace.touched().forEach(state -> keys.add(state.copy.key));
       done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
@@ -106,11 +107,12 @@ public final class Round<J> {
     groups = groups(keyspace);
   }
 
-  private Bytes run(Job<J> job, Interpreter interpreter, BatchKeyspace keyspace) {
+  private Bytes run(Job<J> job, Interpreter interpreter, BatchKeyspace keyspace, StoreReads reads) {
     try {
       if (lacksDeclaredKeys(job, keyspace)) {
         return Bytes.EMPTY;
       }
+      reads.guesses = job.guesses;
       var reply = switch (job.work) {
         case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);
         case Work.Publish it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
@@ -193,6 +195,7 @@ public final class Round<J> {
   private final class StoreReads implements Reads {
     private final Function<StoreStep.Look, StoreAnswer> store;
     private Fetched fetched;
+    private boolean guesses;
 
     /** The last record with a large value. A command reads its key several times. */
     private StoreAnswer.Seen large;
@@ -204,6 +207,7 @@ public final class Round<J> {
 
     private void begin(Fetched next) {
       fetched = next;
+      guesses = false;
       next.takeIn(cache::find, (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary(), false))
           .forEach(this::onTorn);
     }
@@ -220,6 +224,9 @@ public final class Round<J> {
         return copy;
       }
       known = known == null ? cache.find(key) : known;
+      if (known == null && guesses && !setting.isLocal.test(key)) {
+        return new KeyCopy(key, KeyCopy.Origin.REMOTE, StoredRecord.EMPTY, Summary.NONE, false);
+      }
       if (known == null) {
         note(new Need.Look(key, Selected.NONE, 0));
         return new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE, false);

@@ -5,6 +5,7 @@ import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeptReply;
 import dev.torc.cluster.batch.KeyPart;
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.batch.Place;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;

@@ -83,6 +83,9 @@ public sealed interface Outcome {
    */
   record Redirected(List<Key> keys, int anchor) implements Outcome {}
 
+  /** The executor has applied nothing, because it cannot commit so many bytes in time. Only the coordinator gets this. */
+  record LacksTime(long bytes) implements Outcome {}
+
   /**
    * @param held the value that the key has, if it was not swapped
    * @param version of the key afterwards

@@ -101,9 +101,10 @@ public sealed interface Request {
    * @param deadlineMillis in the wall time of the client's node
    * @param anchor the slot whose executor it is sent to
    * @param leftMillis the time that the executor has
+   * @param mayTakeLonger whether the executor may answer {@link Outcome.LacksTime}
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
-      int anchor, Sending sending, long leftMillis) implements ToReplica {
+      int anchor, Sending sending, long leftMillis, boolean mayTakeLonger) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
         throw new IllegalArgumentException("a request with " + leftMillis + " ms left");

@@ -25,13 +25,13 @@ final class OrderedCodec {
           .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
     }
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
-        .varint(request.leftMillis());
+        .varint(request.leftMillis()).bool(request.mayTakeLonger());
   }
 
   static Request.Execute readRequest(ByteReader in) {
     try {
       return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
-          BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint());
+          BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool());
     } catch (IllegalArgumentException unfit) {
       throw new MalformedException(unfit.getMessage());
     }

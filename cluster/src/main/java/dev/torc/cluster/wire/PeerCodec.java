@@ -48,10 +48,11 @@ public final class PeerCodec {
   private static final int WRITE_ELEMENTS = 5;
   private static final int PLAIN_WRITE = 7;
 
-  /** From format 3 on: a request, and two outcomes. */
+  /** From format 3 on: a request, and three outcomes. */
   private static final int EXECUTE = 8;
   private static final int EXECUTED = 7;
   private static final int REDIRECTED = 8;
+  private static final int LACKS_TIME = 9;
 
   private static final int SMALL_BYTES = 128;
 
@@ -273,6 +274,7 @@ public final class PeerCodec {
         out.u8(0);
       }
       case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
+      case Outcome.LacksTime it -> out.u8(LACKS_TIME).varint(it.bytes());
       case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));
       case Outcome.Swapped other -> throw notForwarded(other);
       case Outcome.Replaced other -> throw notForwarded(other);
@@ -302,6 +304,7 @@ public final class PeerCodec {
       case FOUND -> new Outcome.Found(RecordCodec.read(in), in.u8(), in.i64());
       case INCREMENT -> readIncrement(in);
       case EXECUTED -> OrderedCodec.readExecuted(in);
+      case LACKS_TIME -> new Outcome.LacksTime(in.varint());
       case REDIRECTED -> OrderedCodec.readRedirected(in);
       default -> throw new MalformedException("an outcome of kind " + kind);
     };

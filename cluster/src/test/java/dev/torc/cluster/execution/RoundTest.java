@@ -93,7 +93,7 @@ class RoundTest {
       var request = SimPrograms.request(0, programs);
       return new Round.Job<>(new Asked(programs, String.join("; ", lines), dice == 0),
           new Work.Program(request.program()),
-          request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched());
+          request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched(), false);
     }
 
     private String line() {

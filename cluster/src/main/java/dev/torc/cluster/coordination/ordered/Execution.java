@@ -67,7 +67,8 @@ final class Execution extends Coordination {
     long mostBytes = request.sending() == Request.Sending.AFTER_LOSS
         ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
         : Long.MAX_VALUE;
-    return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched);
+    return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
+        failures == 0 && executor.absence.isWorthIt());
   }
 
   @Override

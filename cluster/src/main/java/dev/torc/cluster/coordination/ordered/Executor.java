@@ -67,6 +67,7 @@ public final class Executor {
 
   private final RandomGenerator random;
   private final Routes routes = new Routes();
+  final AbsenceGuess absence = new AbsenceGuess();
   private final CopyCache cache = new CopyCache();
   private ToIntFunction<Key> replicasOf = key -> 0;
   private int number;
@@ -309,8 +310,25 @@ public final class Executor {
     } else if (!group.needs().isEmpty()) {
       fetch(group, executions, context);
     } else {
-      combine(draft(group, context), drafts);
+      var draft = draft(group, context);
+      if (lacksTime(draft, context)) {
+        repeat(executions);
+      } else {
+        combine(draft, drafts);
+      }
     }
+  }
+
+  /** A short request may write much. Its client's node then sends it again, with the time for that. */
+  private static boolean lacksTime(Draft draft, EventContext context) {
+    long millis = ByteTime.millis(draft.bytes);
+    var execution = draft.jobs.getLast().id();
+    boolean lacks = millis > context.config().timeoutMillis() / 2 && millis > execution.leftMillis(context)
+        && execution.request.mayTakeLonger() && !execution.mayBeApplied && draft.needsBatch();
+    if (lacks) {
+      execution.answer(new Outcome.LacksTime(draft.bytes), context);
+    }
+    return lacks;
   }
 
   private Draft draft(Round.Group<Execution> group, EventContext context) {
@@ -466,8 +484,11 @@ public final class Executor {
       // A vote names only some of the keys.
       draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
     }
+    if (absence.isWorthIt() && votes.conflicts.stream().anyMatch(it -> it.kind() == Conflict.Kind.DIFFERS)) {
+      absence.onWrong();
+    }
     if (votes.isYes(context.self())) {
-      var stale = new LinkedHashSet<>(behind);
+      Set<Key> stale = new LinkedHashSet<>(behind);
       votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).forEach(stale::add);
       behind = stale;
     }

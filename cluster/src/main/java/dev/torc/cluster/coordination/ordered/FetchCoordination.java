@@ -97,6 +97,9 @@ final class FetchCoordination extends Coordination {
   private void onSeen(Need.Look look, StoreAnswer.Seen seen, EventContext context) {
     open--;
     into.onSeen(look.key(), look.selected(), seen);
+    if (look.selected().equals(Selected.NONE)) {
+      executor.absence.onFetched(seen.record().isEmpty());
+    }
     if (look.selected().equals(Selected.NONE) && seen.summary().count() > 0 && seen.summary().count() <= SMALL) {
       waiting.add(new Need.Look(look.key(), new Selected.Page(Summary.typeOf(seen.record()), 0, 2 * SMALL), 0));
     } else if (look.pagesAhead() > 0) {

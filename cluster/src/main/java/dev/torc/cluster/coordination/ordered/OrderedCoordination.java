@@ -56,6 +56,7 @@ public final class OrderedCoordination extends Coordination {
   private long deadlineMillis;
   private int anchor;
   private boolean isNearby;
+  private boolean isProlonged;
   private Request.Sending sending = Request.Sending.FIRST;
   private final List<NodeId> passedOver = new ArrayList<>(0);
 
@@ -144,7 +145,8 @@ public final class OrderedCoordination extends Coordination {
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : keys.getFirst().slot());
     // A read takes no lock. So it needs no other node's executor, unless it meets the locks of one.
-    isNearby = keys.isEmpty() || onlyReads && noted.isEmpty() && own.place(keys.getFirst(), context).nodes().contains(context.self());
+    isNearby = keys.isEmpty()
+        || onlyReads && noted.isEmpty() && own.place(keys.getFirst(), context).nodes().contains(context.self());
     send(context);
   }
 
@@ -168,7 +170,8 @@ public final class OrderedCoordination extends Coordination {
     executor = isNearby ? context.self() : choose(context);
     long left = leftMillis(context);
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
-        isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS));
+        isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0);
     sends++;
     askedMillis = context.now().steadyMillis();
     isProbing = false;
@@ -241,6 +244,7 @@ public final class OrderedCoordination extends Coordination {
   public void onForwarded(Outcome outcome, EventContext context) {
     switch (outcome) {
       case Outcome.Executed it -> confirm(it, context);
+      case Outcome.LacksTime it -> prolong(it.bytes(), context);
       case Outcome.Redirected it -> follow(it, context);
       case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
           && !executor.equals(context.self()) && leftMillis(context) > timeoutMillis(context.config()) / 2 ->
@@ -254,6 +258,14 @@ public final class OrderedCoordination extends Coordination {
 
   private boolean mayBeApplied() {
     return sending.isAgain() && !onlyReads;
+  }
+
+  /** Replicas keep a reply until the deadline. It may move only because no batch has had the request. */
+  private void prolong(long bytes, EventContext context) {
+    isProlonged = true;
+    allowFor(bytes, context.config());
+    deadlineMillis = context.now().wallMillis() + leftMillis(context);
+    send(context);
   }
 
   /** The next request with the same first key probably touches the same undeclared keys. */

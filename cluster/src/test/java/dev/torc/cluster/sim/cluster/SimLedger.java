@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.batch.LedgerState;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ledger.KeyLocks;
 import dev.torc.cluster.ledger.Ledger;
-import dev.torc.cluster.ledger.LedgerState;
 import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;

@@ -24,6 +24,7 @@ public final class OutcomeReplies {
       case Outcome.Uncertain uncertain -> ErrorCode.UNCERTAIN.error(uncertain.detail());
       case Outcome.Executed other -> unexpected(other);
       case Outcome.Redirected other -> unexpected(other);
+      case Outcome.LacksTime other -> unexpected(other);
       case Outcome.Swapped other -> unexpected(other);
       case Outcome.Found other -> unexpected(other);
       case Outcome.Written other -> unexpected(other);
