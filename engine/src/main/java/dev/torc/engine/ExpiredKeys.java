@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.notification.ExpiryWatch.Expired;
 import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.ExpiryListener;
 import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;

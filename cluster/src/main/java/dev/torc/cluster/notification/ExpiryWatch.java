@@ -2,6 +2,7 @@ package dev.torc.cluster.notification;
 
 import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.BackgroundTask;
@@ -51,9 +52,6 @@ public final class ExpiryWatch implements BackgroundTask {
   private int checks;
   private long lastTickMillis = Long.MIN_VALUE;
   private long upSinceWallMillis;
-
-  /** A value that the node's own store has replaced with a tombstone. */
-  public record Expired(Key key, long atMillis) {}
 
   /** @param before the number of live replicas whose turn comes first */
   private record Turn(long endMillis, int before) {}
