@@ -406,7 +406,8 @@ public final class SimNode {
 
   /** Also performs effects that a mutant delayed. */
   public void perform(Effect effect) {
-    cluster.kernel().trace(() -> index + " " + effect);
+    cluster.kernel().trace(() -> index + " "
+        + (effect instanceof Effect.Execute it ? "Execute[requests=" + it.round().all().size() + "]" : effect));
     switch (effect) {
       case Effect.Send send -> cluster.network().send(this, send.to(), send.message());
       case Effect.Answer answer ->
