@@ -15,7 +15,8 @@ class TrimInPartsTest {
   private static final int FARTHEST = SIZE + 2;
 
   @ParameterizedTest
-  @CsvSource({"RPUSH k #, LTRIM, LRANGE", "ZADD k # m#, ZREMRANGEBYRANK, ZRANGE", "ZADD k # m#, ZREMRANGEBYSCORE, ZRANGE"})
+  @CsvSource({"RPUSH k #, LTRIM, LRANGE", "ZADD k # m#, ZREMRANGEBYRANK, ZRANGE",
+      "ZADD k # m#, ZREMRANGEBYSCORE, ZRANGE"})
   void eachRangeLeavesTheSameElements(String add, String trim, String list) {
     for (int start = -FARTHEST; start <= FARTHEST; start++) {
       for (int stop = -FARTHEST; stop <= FARTHEST; stop++) {

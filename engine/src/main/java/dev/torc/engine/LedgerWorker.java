@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * rows once, and syncs once. It holds no lock during the sync, so plain requests and the executors go on meanwhile.
  *
  * <p>
- * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch without waiting
- * for the sync of other batches.
+ * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch without
+ * waiting for the sync of other batches.
  */
 public final class LedgerWorker implements LedgerState {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWorker.class);
@@ -34,9 +34,11 @@ public final class LedgerWorker implements LedgerState {
 
   /** Steps that wait for locks end at their time, also if no other step comes. */
   private static final long WAITING_NANOS = 100_000_000;
-  private static final StoreAnswer FULL = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "too many batches are waiting");
+  private static final StoreAnswer FULL = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+      "too many batches are waiting");
   private static final StoreAnswer UNREAD = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the ledger cannot be read");
-  private static final StoreAnswer UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the write is not on the disk");
+  private static final StoreAnswer UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT,
+      "the write is not on the disk");
 
   /** Gets answers on any thread. It must not block. */
   public interface Receiver {

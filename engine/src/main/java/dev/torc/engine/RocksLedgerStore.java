@@ -39,9 +39,7 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
     this.shards = shards;
   }
 
-  boolean isLoaded() {
-    return opening == database.opening();
-  }
+  boolean isLoaded() { return opening == database.opening(); }
 
   int opening() {
     return opening;
@@ -78,7 +76,9 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
     for (int shard = 0; shard < shards.size(); shard++) {
       int number = shard;
       var places = IntStream.range(0, steps.size()).filter(i -> slot(steps.get(i)) % shards.size() == number).toArray();
-      var own = places.length == 0 ? List.<StoreAnswer>of() : shards.get(shard).performNow(IntStream.of(places).mapToObj(steps::get).toList());
+      var own = places.length == 0
+          ? List.<StoreAnswer>of()
+          : shards.get(shard).performNow(IntStream.of(places).mapToObj(steps::get).toList());
       for (int i = 0; i < places.length; i++) {
         answers[places[i]] = own.get(i);
       }
@@ -155,9 +155,7 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   }
 
   @Override
-  public boolean isInDoubt() {
-    return database.book().isInDoubt();
-  }
+  public boolean isInDoubt() { return database.book().isInDoubt(); }
 
   @Override
   public boolean keepsAll() {

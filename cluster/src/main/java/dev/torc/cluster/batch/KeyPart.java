@@ -12,9 +12,7 @@ import dev.torc.cluster.version.StoredRecord;
  */
 public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes) {
 
-  public boolean isWritten() {
-    return !writes.isEmpty();
-  }
+  public boolean isWritten() { return !writes.isEmpty(); }
 
   /** The size of names and values. */
   public long bytes() {

@@ -46,7 +46,8 @@ public sealed interface Work {
    *
    * @param moves whether the first source is deleted
    */
-  record Publish(Publication publication, ValueType type, long expiresAtMillis, boolean onlyIfAbsent, List<Source> sources,
+  record Publish(Publication publication, ValueType type, long expiresAtMillis, boolean onlyIfAbsent,
+      List<Source> sources,
       boolean moves) implements Work {
 
     /** A key from which the elements were made, as it was read. */

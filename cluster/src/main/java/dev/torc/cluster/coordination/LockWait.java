@@ -75,7 +75,9 @@ final class LockWait extends Coordination {
     onTimeout(context);
   }
 
-  /** A write that the own store has stamped must not count as refused. So its operation gets no answer, and times out. */
+  /**
+   * A write that the own store has stamped must not count as refused. So its operation gets no answer, and times out.
+   */
   @Override
   public void onTimeout(EventContext context) {
     if (takesFirstAnswer) {

@@ -14,8 +14,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Starts a {@link Recovery} for each overdue lock of this node. Once a second, it asks the voters of its old batches for
- * their watermarks, and has the ledger forget what none of them needs. So a voter that is down keeps only its own
+ * Starts a {@link Recovery} for each overdue lock of this node. Once a second, it asks the voters of its old batches
+ * for their watermarks, and has the ledger forget what none of them needs. So a voter that is down keeps only its own
  * batches.
  */
 public final class LedgerWatch implements BackgroundTask {
@@ -41,7 +41,8 @@ public final class LedgerWatch implements BackgroundTask {
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
     boolean forgets = now >= nextForgetMillis && ledger.hasEntries();
-    if (isReviewing || context.ring().isEmpty() || !forgets && (now < nextReviewMillis || now < ledger.overdueAtMillis())) {
+    if (isReviewing || context.ring().isEmpty()
+        || !forgets && (now < nextReviewMillis || now < ledger.overdueAtMillis())) {
       return;
     }
     isReviewing = true;

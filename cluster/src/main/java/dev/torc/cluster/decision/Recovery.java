@@ -53,9 +53,11 @@ final class Recovery {
   void goOn(TaskContext context) {
     long now = context.now().steadyMillis();
     if (now >= nextMillis) {
-      long pause = Math.min(LONGEST_PAUSE_MILLIS, Math.max(FIRST_PAUSE_MILLIS, header.patienceMillis() / 2) << Math.min(rounds++, 5));
+      long pause = Math.min(LONGEST_PAUSE_MILLIS,
+          Math.max(FIRST_PAUSE_MILLIS, header.patienceMillis() / 2) << Math.min(rounds++, 5));
       nextMillis = now + pause + context.random().nextLong(pause);
-      greatestBallot = ((greatestBallot >>> Integer.SIZE) + 1) << Integer.SIZE | Integer.toUnsignedLong(context.random().nextInt());
+      greatestBallot = ((greatestBallot >>> Integer.SIZE) + 1) << Integer.SIZE
+          | Integer.toUnsignedLong(context.random().nextInt());
       new Round(greatestBallot, context.now().wallMillis() + ROUND_MILLIS).begin(context);
     }
   }
@@ -78,7 +80,8 @@ final class Recovery {
     }
 
     private void begin(TaskContext context) {
-      header.places().forEach(place -> asked.addAll(context.ring().preferenceList(place.slot(), place.replicas()).nodes()));
+      header.places()
+          .forEach(place -> asked.addAll(context.ring().preferenceList(place.slot(), place.replicas()).nodes()));
       for (var node : asked) {
         if (context.ring().isGone(node) && !node.equals(context.self())) {
           outside.add(node);
@@ -89,7 +92,9 @@ final class Recovery {
       }
     }
 
-    /** The own ledger must have answered. It then keeps the other replicas from forgetting the batch during the round. */
+    /**
+     * The own ledger must have answered. It then keeps the other replicas from forgetting the batch during the round.
+     */
     private void onPromise(NodeId node, StoreAnswer answer, TaskContext context) {
       switch (answer) {
         case BatchAnswer.Promised promised -> promises.put(node, promised);
@@ -114,14 +119,19 @@ final class Recovery {
       if (!haveAllAnswered && !header.home().hasMajority(promises::containsKey)) {
         return Optional.empty();
       }
-      var latest = promises.values().stream().flatMap(it -> it.accepted().stream()).max(Comparator.comparingLong(Proposal::ballot));
+      var latest = promises.values().stream().flatMap(it -> it.accepted().stream())
+          .max(Comparator.comparingLong(Proposal::ballot));
       if (latest.isPresent()) {
         return latest.map(Proposal::verdict);
       }
-      if (promises.isEmpty() ? haveAllAnswered : !promises.values().stream().allMatch(BatchAnswer.Promised::hasVotedYes)) {
+      if (promises.isEmpty()
+          ? haveAllAnswered
+          : !promises.values().stream().allMatch(BatchAnswer.Promised::hasVotedYes)) {
         return Optional.of(Verdict.ABORTED);
       }
-      return haveAllAnswered || header.hasMajorities(promises::containsKey) ? Optional.of(Verdict.COMMITTED) : Optional.empty();
+      return haveAllAnswered || header.hasMajorities(promises::containsKey)
+          ? Optional.of(Verdict.COMMITTED)
+          : Optional.empty();
     }
 
     private void propose(Verdict verdict, TaskContext context) {
@@ -132,13 +142,15 @@ final class Recovery {
         end(verdict, context);
       }
       var accept = new BatchStep.Accept(header, new Proposal(ballot, verdict), untilMillis);
-      acceptors.stream().filter(context::isLive).forEach(node -> context.ask(node, accept, ROUND_MILLIS, (answer, later) -> {
-        if (!(answer instanceof BatchAnswer.Accepted)) {
-          onOther(answer, later);
-        } else if (accepted.add(node) && (hasHome ? header.home().hasMajority(accepted::contains) : accepted.containsAll(acceptors))) {
-          end(verdict, later);
-        }
-      }));
+      acceptors.stream().filter(context::isLive)
+          .forEach(node -> context.ask(node, accept, ROUND_MILLIS, (answer, later) -> {
+            if (!(answer instanceof BatchAnswer.Accepted)) {
+              onOther(answer, later);
+            } else if (accepted.add(node)
+                && (hasHome ? header.home().hasMajority(accepted::contains) : accepted.containsAll(acceptors))) {
+              end(verdict, later);
+            }
+          }));
     }
 
     /** A replica that has not voted yes lacks the writes. The next vote on its keys finds that, and so do the trees. */
@@ -147,7 +159,8 @@ final class Recovery {
         hasEnded = true;
         context.announce(Effect.Event.BATCH_RECOVERED);
         var end = new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header)));
-        replicas.stream().filter(context::isLive).forEach(node -> context.ask(node, end, ROUND_MILLIS, (answer, later) -> {}));
+        replicas.stream().filter(context::isLive)
+            .forEach(node -> context.ask(node, end, ROUND_MILLIS, (answer, later) -> {}));
       }
     }
   }

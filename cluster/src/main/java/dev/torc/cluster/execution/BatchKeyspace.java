@@ -30,7 +30,9 @@ import java.util.TreeSet;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
-/** The keyspace of requests that run one after the other: copies of the keys that they touch, with their writes on top. */
+/**
+ * The keyspace of requests that run one after the other: copies of the keys that they touch, with their writes on top.
+ */
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
 
@@ -141,11 +143,14 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
       return mergedRoot(key, state);
     }
     return state.copy.isOutline && !state.isWritten()
-        ? state.root().map(root -> Root.string(record(state).siblings().getFirst().content().value(), root.expiresAtMillis()))
+        ? state.root()
+            .map(root -> Root.string(record(state).siblings().getFirst().content().value(), root.expiresAtMillis()))
         : state.root();
   }
 
-  /** The merged path deletes nothing for its expiry. A write that has emptied a collection may have missed an element. */
+  /**
+   * The merged path deletes nothing for its expiry. A write that has emptied a collection may have missed an element.
+   */
   private Optional<Root> mergedRoot(KeyName key, KeyState state) {
     if (state.root().isEmpty() && state.copy.type != ValueType.STRING && !state.hasExpired() && count(key) > 0) {
       state.survive();
@@ -174,11 +179,14 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return state.summary().fingerprint(state.copy.key, state.record());
   }
 
-  /** A page of the cluster's keys, with the keys that these requests have created, and without those they have deleted. */
+  /**
+   * A page of the cluster's keys, with the keys that these requests have created, and without those they have deleted.
+   */
   @Override
   public Page<Bytes> keys(int database, long cursor, int count, long atMillis) {
     var fetched = reads.fetched();
-    var page = fetched.page(database, cursor).orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, fetched.pages())));
+    var page = fetched.page(database, cursor)
+        .orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, fetched.pages())));
     var keys = new TreeSet<>(page.keys());
     var from = ScanPoint.ofCursor(cursor);
     for (var state : states.values()) {
@@ -319,10 +327,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     var changes = state.layer().changes;
     var names = new ArrayList<Bytes>();
     changes.values().forEach(change -> change.now()
-        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis).ifPresent(it -> names.add(it.name())));
+        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis)
+        .ifPresent(it -> names.add(it.name())));
     Optional<Selected> next = state.isCleared() || state.copy.summary().nextExpiryMillis() > atMillis
         ? Optional.empty()
-        : Optional.of(new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
+        : Optional.of(
+            new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
     while (next.isPresent() && names.size() < MOST_EXPIRED) {
       var seen = part(state, next.get());
       for (var field : seen.survey().listed()) {

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** All that was fetched for a request. It stays until the request ends, so each run gets further than the one before. */
+/**
+ * All that was fetched for a request. It stays until the request ends, so each run gets further than the one before.
+ */
 public final class Fetched {
   private record Cursor(int database, long cursor) {}
 

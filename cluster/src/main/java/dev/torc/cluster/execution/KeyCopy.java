@@ -122,9 +122,7 @@ final class KeyCopy {
     return id.at(0) == type.ordinal() && new Element(id, record).live(deleted, 0).isPresent();
   }
 
-  boolean isWhole() {
-    return origin == Origin.MERGED ? type == ValueType.STRING : live == summary.count();
-  }
+  boolean isWhole() { return origin == Origin.MERGED ? type == ValueType.STRING : live == summary.count(); }
 
   /** Null if the element must be read. */
   StoredRecord element(Bytes id) {

@@ -33,13 +33,14 @@ import java.util.function.Supplier;
  *
  * <p>
  * Each write gets a dot of the actor {@link Dot#BATCHES}, above all that the key has seen. One actor is enough, because
- * the batches of a key are serial. The record of the key gets a dot with each write to an element, so its version covers
- * all elements, and a deletion of the key writes only that record.
+ * the batches of a key are serial. The record of the key gets a dot with each write to an element, so its version
+ * covers all elements, and a deletion of the key writes only that record.
  */
 final class KeyState {
 
   /** An element that was written. */
-  record Change(StoredRecord before, Optional<KeyElement> old, StoredRecord record, Optional<KeyElement> now, int epoch) {
+  record Change(StoredRecord before, Optional<KeyElement> old, StoredRecord record, Optional<KeyElement> now,
+      int epoch) {
     long bytes(Bytes id) {
       return KeyCopy.EACH_BYTES + id.size() + record.valueBytes();
     }
@@ -127,9 +128,7 @@ final class KeyState {
     return ++lastHlc;
   }
 
-  boolean isWritten() {
-    return head.hlc != 0;
-  }
+  boolean isWritten() { return head.hlc != 0; }
 
   /** Whether the elements of the copy do not count. */
   boolean isCleared() {
@@ -157,11 +156,16 @@ final class KeyState {
     }
     var content = shown.get().content();
     if (!content.isCollection()) {
-      return content.isTombstone() ? Optional.empty() : Optional.of(Root.string(content.value(), content.expiresAtMillis()));
+      return content.isTombstone()
+          ? Optional.empty()
+          : Optional.of(Root.string(content.value(), content.expiresAtMillis()));
     }
-    boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten() ? !content.isTombstone() || head.isBehind || survives && !isCleared()
+    boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten()
+        ? !content.isTombstone() || head.isBehind || survives && !isCleared()
         : head.summary.count() > 0;
-    return exists ? Optional.of(new Root(content.collection().type(), Bytes.EMPTY, content.expiresAtMillis())) : Optional.empty();
+    return exists
+        ? Optional.of(new Root(content.collection().type(), Bytes.EMPTY, content.expiresAtMillis()))
+        : Optional.empty();
   }
 
   boolean hasExpired() {
@@ -184,7 +188,9 @@ final class KeyState {
 
   private Content collection() {
     var content = head.record.shown().orElseThrow().content();
-    return content.isTombstone() ? new Content(false, Bytes.EMPTY, content.expiresAtMillis(), content.collection()) : content;
+    return content.isTombstone()
+        ? new Content(false, Bytes.EMPTY, content.expiresAtMillis(), content.collection())
+        : content;
   }
 
   // ---- Writes of the key.
@@ -194,7 +200,8 @@ final class KeyState {
       replace(Content.of(root.value(), root.expiresAtMillis()));
     } else if (root().filter(it -> it.type() == root.type()).isPresent()) {
       var dot = new Dot(Dot.BATCHES, tick());
-      var record = head.record.replacedBy(collection().withExpiry(root.expiresAtMillis(), nowMillis), VersionVector.EMPTY, dot);
+      var record = head.record.replacedBy(collection().withExpiry(root.expiresAtMillis(), nowMillis),
+          VersionVector.EMPTY, dot);
       change(new Head(record, head.deleted, head.summary, dot.hlc(), false, head.first, head.layer, head.bytes));
     } else {
       if (head.record.collectionType().isPresent()) {
@@ -210,7 +217,8 @@ final class KeyState {
     var dot = new Dot(Dot.BATCHES, tick());
     var record = head.record.replacedBy(content, VersionVector.EMPTY, dot);
     var layer = content.isCollection() ? new Layer(content.collection().type()) : null;
-    change(new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
+    change(
+        new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
   }
 
   /**
@@ -300,16 +308,22 @@ final class KeyState {
         isPublished ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
   }
 
-  /** The same as plain writes. A collection that has lost its last element is not deleted, so a concurrent add stays. */
+  /**
+   * The same as plain writes. A collection that has lost its last element is not deleted, so a concurrent add stays.
+   */
   MergedRun.Write merged() {
     var root = root();
-    var writes = elements().stream().map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content())).toList();
+    var writes = elements().stream().map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content()))
+        .toList();
     if (head.layer == null && (root.isPresent() || writes.isEmpty())) {
-      return new MergedRun.OfKey(copy.key, root.map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
+      return new MergedRun.OfKey(copy.key,
+          root.map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
     }
     long expiresAtMillis = root.map(Root::expiresAtMillis).orElse(Root.NEVER);
-    boolean replaces = head.layer != null && isCleared() && (copy.root.isLive(nowMillis) || expiresAtMillis != Root.NEVER);
-    return new MergedRun.OfElements(copy.key, head.layer == null ? copy.type : type(), writes, replaces, expiresAtMillis);
+    boolean replaces = head.layer != null && isCleared()
+        && (copy.root.isLive(nowMillis) || expiresAtMillis != Root.NEVER);
+    return new MergedRun.OfElements(copy.key, head.layer == null ? copy.type : type(), writes, replaces,
+        expiresAtMillis);
   }
 
   /** The copy's elements that were removed before the key get tombstones too, which frees their space at once. */
@@ -324,7 +338,8 @@ final class KeyState {
     }
     if (head.first != null && head.first != head.layer) {
       head.first.changes.forEach((id, change) -> {
-        if (change.now.isEmpty() && change.old.isPresent() && (head.layer == null || !head.layer.changes.containsKey(id))) {
+        if (change.now.isEmpty() && change.old.isPresent()
+            && (head.layer == null || !head.layer.changes.containsKey(id))) {
           elements.add(new Element(id, change.record));
         }
       });

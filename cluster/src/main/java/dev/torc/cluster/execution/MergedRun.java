@@ -22,8 +22,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A command on the merged path. It runs on what reads at its level have found, and its writes go out as plain ones. So it
- * needs no majority, and is not atomic. The command runs again after each round of reads, until it lacks nothing.
+ * A command on the merged path. It runs on what reads at its level have found, and its writes go out as plain ones. So
+ * it needs no majority, and is not atomic. The command runs again after each round of reads, until it lacks nothing.
  */
 public final class MergedRun {
   /** A collection that is replaced more often while it is read is taken as it was found. */
@@ -40,7 +40,8 @@ public final class MergedRun {
 
   /** @param replaces whether the elements replace the key, which then gets the expiry */
   public record OfElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, long expiresAtMillis)
-      implements Write {}
+      implements
+        Write {}
 
   private final long nowMillis;
   private final long nameSalt;

@@ -37,7 +37,9 @@ final class OrderedElements {
   /** As {@link Keyspace#inOrder}. The store skips most elements, so they are not read. */
   Stream<KeyElement> from(SortPosition from, boolean isDescending, long skipped) {
     var added = isDescending ? layer.added.headMap(from, false).descendingMap() : layer.added.tailMap(from, true);
-    long skippedInCopy = state.isCleared() ? 0 : layer.changes.isEmpty() ? skipped : Math.max(0, skipped - layer.added.size());
+    long skippedInCopy = state.isCleared()
+        ? 0
+        : layer.changes.isEmpty() ? skipped : Math.max(0, skipped - layer.added.size());
     var copied = new Copied(isDescending ? range(SortPosition.FIRST, from, true) : range(from, SortPosition.END, false),
         skippedInCopy);
     long left = skipped - skippedInCopy;
@@ -46,7 +48,9 @@ final class OrderedElements {
         return fromOtherEnd(from, isDescending, skipped);
       }
       var reached = copied.peek().position();
-      var hidden = isDescending ? layer.hidden.subSet(reached, false, from, false) : layer.hidden.subSet(from, true, reached, false);
+      var hidden = isDescending
+          ? layer.hidden.subSet(reached, false, from, false)
+          : layer.hidden.subSet(from, true, reached, false);
       left += hidden.size() - added.headMap(reached, false).size();
       added = added.tailMap(reached, true);
     }
@@ -56,7 +60,8 @@ final class OrderedElements {
   /** All elements of the copy are skipped, so few are left. */
   private Stream<KeyElement> fromOtherEnd(SortPosition from, boolean isDescending, long skipped) {
     long all = isDescending ? countBetween(SortPosition.FIRST, from) : countBetween(from, SortPosition.END);
-    return from(isDescending ? SortPosition.FIRST : SortPosition.END, !isDescending, 0).limit(Math.max(0, all - skipped))
+    return from(isDescending ? SortPosition.FIRST : SortPosition.END, !isDescending, 0)
+        .limit(Math.max(0, all - skipped))
         .toList().reversed().stream();
   }
 
@@ -67,7 +72,8 @@ final class OrderedElements {
         copied.take();
       }
       var mine = nextAdded[0];
-      if (mine == null || copied.peek() != null && copied.peek().position().compareTo(mine.position()) < 0 != isDescending) {
+      if (mine == null
+          || copied.peek() != null && copied.peek().position().compareTo(mine.position()) < 0 != isDescending) {
         return copied.take();
       }
       nextAdded[0] = added.hasNext() ? added.next() : null;
@@ -82,7 +88,8 @@ final class OrderedElements {
 
     private Copied(Optional<Selected.Range> range, long skipped) {
       int limit = state.copy.origin == KeyCopy.Origin.LOCAL ? FIRST_LOCAL_PAGE : FIRST_FETCHED_PAGE;
-      next = range.map(it -> new Selected.Range(it.type(), it.from(), it.to(), it.isReversed(), skipped, limit, List.of()));
+      next = range
+          .map(it -> new Selected.Range(it.type(), it.from(), it.to(), it.isReversed(), skipped, limit, List.of()));
     }
 
     /** Null after the last one. */
@@ -134,9 +141,7 @@ final class OrderedElements {
       rest = range;
     }
 
-    private boolean isDone() {
-      return rest.isEmpty();
-    }
+    private boolean isDone() { return rest.isEmpty(); }
 
     /** Counts about so many more. Returns whether all are counted. */
     private boolean goOn(long more) {
@@ -162,8 +167,9 @@ final class OrderedElements {
   private Optional<Selected.Range> range(SortPosition from, SortPosition to, boolean isReversed) {
     return state.isCleared() || from.compareTo(to) >= 0
         ? Optional.empty()
-        : Optional.of(new Selected.Range(state.copy.type, from.equals(SortPosition.FIRST) ? Optional.empty() : order(from),
-            to.equals(SortPosition.END) ? Optional.empty() : order(to), isReversed, 0, 0, List.of()));
+        : Optional
+            .of(new Selected.Range(state.copy.type, from.equals(SortPosition.FIRST) ? Optional.empty() : order(from),
+                to.equals(SortPosition.END) ? Optional.empty() : order(to), isReversed, 0, 0, List.of()));
   }
 
   /** A score with one more byte stands for the position behind all members with that score. */

@@ -48,7 +48,8 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     var state = keyspace.state(key);
     boolean isInTheWay = work.onlyIfAbsent() && state.record().isLive(nowMillis);
     boolean isWritten = !isInTheWay
-        && work.sources().stream().allMatch(source -> keyspace.state(source.key()).record().version().equals(source.version()));
+        && work.sources().stream()
+            .allMatch(source -> keyspace.state(source.key()).record().version().equals(source.version()));
     if (isWritten) {
       state.publish(work);
     }

@@ -45,7 +45,8 @@ public final class Round<J> {
    * @param isKept whether the reply is kept even if the request writes nothing
    * @param guesses whether further keys of other nodes count as absent, and are not fetched
    */
-  public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched, boolean guesses) {}
+  public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched,
+      boolean guesses) {}
 
   /** @param keys that it has touched */
   public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys) {}
@@ -143,7 +144,8 @@ public final class Round<J> {
   }
 
   private boolean isTainted(int number) {
-    return Stream.concat(needs.keySet().stream(), torn.keySet().stream()).anyMatch(other -> first(other) == first(number));
+    return Stream.concat(needs.keySet().stream(), torn.keySet().stream())
+        .anyMatch(other -> first(other) == first(number));
   }
 
   /** The groups, in the order of their first requests. */
@@ -208,7 +210,8 @@ public final class Round<J> {
     private void begin(Fetched next) {
       fetched = next;
       guesses = false;
-      next.takeIn(cache::find, (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary(), false))
+      next.takeIn(cache::find,
+          (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary(), false))
           .forEach(this::onTorn);
     }
 

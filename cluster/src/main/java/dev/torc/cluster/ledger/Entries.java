@@ -65,9 +65,7 @@ final class Entries {
       Arrays.setAll(requests, i -> replies.get(i).request());
     }
 
-    boolean isLocking() {
-      return open != null && open.isLocking();
-    }
+    boolean isLocking() { return open != null && open.isLocking(); }
 
     boolean hasReplies() {
       return requests.length > 0;
@@ -137,9 +135,7 @@ final class Entries {
     return byId.values();
   }
 
-  boolean isEmpty() {
-    return byId.size() == 0;
-  }
+  boolean isEmpty() { return byId.size() == 0; }
 
   Collection<Locking> locking() {
     return locking.values();
@@ -249,7 +245,8 @@ final class Entries {
 
   /** The voters start their recoveries one after the other, so that the first one is not preempted. */
   private long patienceMillis(BatchHeader header) {
-    return header.patienceMillis() + header.patienceMillis() / 4 * Math.clamp(header.voters().indexOf(store.self()), 0, 4);
+    return header.patienceMillis()
+        + header.patienceMillis() / 4 * Math.clamp(header.voters().indexOf(store.self()), 0, 4);
   }
 
   private static Bytes name(long id) {

@@ -34,13 +34,9 @@ record Entry(Batch batch, boolean hasVotedYes, long promised, Optional<Proposal>
     return batch.header();
   }
 
-  boolean isLocking() {
-    return hasVotedYes && verdict.isEmpty();
-  }
+  boolean isLocking() { return hasVotedYes && verdict.isEmpty(); }
 
-  boolean isCommitted() {
-    return verdict.isPresent() && verdict.get() == Verdict.COMMITTED;
-  }
+  boolean isCommitted() { return verdict.isPresent() && verdict.get() == Verdict.COMMITTED; }
 
   Entry promising(long ballot) {
     return new Entry(batch, hasVotedYes, ballot, accepted, verdict);

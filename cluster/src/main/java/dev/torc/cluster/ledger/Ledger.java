@@ -118,15 +118,16 @@ public final class Ledger<T> {
   }
 
   /**
-   * Performs the outcomes first and then the other steps in their order, with one write of rows. Each step is answered once. A step that waits for locks
-   * is answered by a later call.
+   * Performs the outcomes first and then the other steps in their order, with one write of rows. Each step is answered
+   * once. A step that waits for locks is answered by a later call.
    */
   public List<Answered<T>> perform(List<Asked<T>> steps, Moment now) {
     var answered = new ArrayList<Answered<T>>(steps.size());
     var unmerged = mergeWrites(steps);
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
-        answered.add(new Answered<>(asked.by(), unmerged.containsKey(end.id()) ? unmerged.get(end.id()) : end(end, now), false));
+        answered.add(
+            new Answered<>(asked.by(), unmerged.containsKey(end.id()) ? unmerged.get(end.id()) : end(end, now), false));
       }
     }
     for (var asked : steps) {
@@ -349,14 +350,18 @@ public final class Ledger<T> {
       }
       isReplica |= wasReplica;
       hasLost |= wasReplica && lacksRows;
-      hasRows |= wasReplica && !lacksRows && store.ring().preferenceList(place.slot(), place.replicas()).contains(store.self());
+      hasRows |= wasReplica && !lacksRows
+          && store.ring().preferenceList(place.slot(), place.replicas()).contains(store.self());
     }
-    // A lost disk concerns all slots. So a replica that has the rows of one of them only copies the others as their next
+    // A lost disk concerns all slots. So a replica that has the rows of one of them only copies the others as their
+    // next
     // owner. It must take part, or a recovery could commit without a majority of that slot.
     return isReplica && (hasRows || !hasLost) ? Optional.empty() : Optional.of(new BatchAnswer.Outside());
   }
 
-  /** Whether this node has copied the slot from sources that refuse the batch. It then has any outcome that they had. */
+  /**
+   * Whether this node has copied the slot from sources that refuse the batch. It then has any outcome that they had.
+   */
   private boolean hasCopiedSince(BatchHeader header, Place place, boolean wasReplica) {
     var ring = store.ring();
     return wasReplica
@@ -397,7 +402,9 @@ public final class Ledger<T> {
 
   private List<KeyPart> keys(BatchStep.End end) {
     var known = entries.find(end.id());
-    return known != null && known.isLocking() ? known.open.batch().keys() : end.batch().map(Batch::keys).orElse(List.of());
+    return known != null && known.isLocking()
+        ? known.open.batch().keys()
+        : end.batch().map(Batch::keys).orElse(List.of());
   }
 
   private StoreAnswer end(BatchStep.End end, Moment now) {
@@ -469,7 +476,8 @@ public final class Ledger<T> {
     for (var kept : entries.all()) {
       if (!kept.voters.equals(last)) {
         last = kept.voters;
-        before = last.stream().mapToLong(voter -> settledBeforeMillis(voter, forget)).reduce(own.beforeMillis(), Math::min);
+        before = last.stream().mapToLong(voter -> settledBeforeMillis(voter, forget)).reduce(own.beforeMillis(),
+            Math::min);
       }
       if (kept.keepMillis < before && !needed.contains(kept.id)) {
         entries.remove(kept.id, now);
@@ -487,7 +495,8 @@ public final class Ledger<T> {
 
   private StoreAnswer fence(Asked<T> asked, BatchStep.Fence fence, Moment now) {
     entries.raiseFence(fence.stampMillis());
-    var present = entries.locking().stream().map(it -> it.header().id()).filter(id -> entries.find(id).isIn(fence.slots()));
+    var present = entries.locking().stream().map(it -> it.header().id())
+        .filter(id -> entries.find(id).isIn(fence.slots()));
     return await(asked, present.toList(), FENCE_WAIT_MILLIS, now);
   }
 
@@ -527,7 +536,8 @@ public final class Ledger<T> {
     }
     for (var entry : copied) {
       var known = entries.find(entry.header().id());
-      if (known == null || !known.isLocking() && (known.verdict.isEmpty() || !known.hasReplies() && entry.isCommitted())) {
+      if (known == null
+          || !known.isLocking() && (known.verdict.isEmpty() || !known.hasReplies() && entry.isCommitted())) {
         entries.put(entry, now);
       }
     }

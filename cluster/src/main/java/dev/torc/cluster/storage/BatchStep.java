@@ -71,8 +71,8 @@ public sealed interface BatchStep extends StoreStep {
 
   /**
    * Comes before a replica copies slots of which it has no rows. The source refuses batches up to the stamp from now
-   * on, as it refuses those of an earlier epoch. It answers with {@link BatchAnswer.Ended} when its present locks in the
-   * slots have ended. The answer is marked {@link StoreAnswer.CatchingUp} if the source has lost rows itself.
+   * on, as it refuses those of an earlier epoch. It answers with {@link BatchAnswer.Ended} when its present locks in
+   * the slots have ended. The answer is marked {@link StoreAnswer.CatchingUp} if the source has lost rows itself.
    *
    * @param after empty for the first page, then {@link BatchAnswer.Ended#last}
    */

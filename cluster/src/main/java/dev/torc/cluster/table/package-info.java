@@ -1,2 +1,5 @@
-/** {@link dev.torc.cluster.table.LongTable}, the table by 64-bit ids that coordinators and ledgers use on their hot paths. */
+/**
+ * {@link dev.torc.cluster.table.LongTable}, the table by 64-bit ids that coordinators and ledgers use on their hot
+ * paths.
+ */
 package dev.torc.cluster.table;

@@ -155,7 +155,8 @@ public final class BatchCodec {
       }
     }
     out.all(lists, (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
-    out.all(header.places(), (place, to) -> to.u16(place.slot()).u8(place.replicas()).varint(lists.indexOf(place.nodes())));
+    out.all(header.places(),
+        (place, to) -> to.u16(place.slot()).u8(place.replicas()).varint(lists.indexOf(place.nodes())));
     return writeNodes(header.voters(), out);
   }
 

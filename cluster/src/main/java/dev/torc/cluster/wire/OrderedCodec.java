@@ -20,7 +20,8 @@ final class OrderedCodec {
       case Work.Program program -> out.u8(PROGRAM).bytes(program.encoded());
       case Work.Publish it -> CausalityCodec.writeDot(it.publication().mark(), out.u8(PUBLISH)).u8(it.type().ordinal())
           .varint(it.expiresAtMillis()).bool(it.onlyIfAbsent())
-          .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.key(source.key()))).bool(it.moves());
+          .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.key(source.key())))
+          .bool(it.moves());
       case Work.OnRecord it -> out.u8(ON_RECORD).optional(it.expected(), CausalityCodec::writeContext)
           .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
     }
@@ -41,8 +42,10 @@ final class OrderedCodec {
     int kind = in.u8();
     return switch (kind) {
       case PROGRAM -> new Work.Program(in.bytes());
-      case PUBLISH -> new Work.Publish(new Publication(CausalityCodec.readDot(in)), in.oneOf(ValueType.values()), in.varint(),
-          in.bool(), in.all(from -> new Work.Publish.Source(BatchCodec.readKey(from), RecordCodec.readVersion(from))), in.bool());
+      case PUBLISH ->
+        new Work.Publish(new Publication(CausalityCodec.readDot(in)), in.oneOf(ValueType.values()), in.varint(),
+            in.bool(), in.all(from -> new Work.Publish.Source(BatchCodec.readKey(from), RecordCodec.readVersion(from))),
+            in.bool());
       case ON_RECORD ->
         new Work.OnRecord(in.optional(CausalityCodec::readContext), in.optional(RecordCodec::readContent), in.bool());
       default -> throw new MalformedException("work of kind " + kind);
@@ -51,7 +54,8 @@ final class OrderedCodec {
 
   static void write(Outcome.Executed executed, ByteWriter out) {
     out.bytes(executed.reply())
-        .all(executed.versions(), (it, to) -> RecordCodec.writeVersion(it.version(), to.key(it.key()).bool(it.isWritten())))
+        .all(executed.versions(),
+            (it, to) -> RecordCodec.writeVersion(it.version(), to.key(it.key()).bool(it.isWritten())))
         .bool(executed.isWhole()).u8(executed.replicas());
   }
 

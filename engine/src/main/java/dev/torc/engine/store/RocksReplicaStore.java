@@ -103,8 +103,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   /**
-   * As {@link #perform}, also in slots that have moved. The ledger compares the epoch of a batch when it votes, and must
-   * merge the writes of a committed batch in any case.
+   * As {@link #perform}, also in slots that have moved. The ledger compares the epoch of a batch when it votes, and
+   * must merge the writes of a committed batch in any case.
    */
   public List<StoreAnswer> performInAnyEpoch(List<StoreStep> steps, Moment at) {
     return withStalled(steps, performUntilStalled(steps, false, at));

@@ -4,8 +4,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * What one connection of a rehearsal sends. It takes the usual branches of the plain and of the ordered path, because Java
- * compiles a method again when it meets a branch that its profile lacks.
+ * What one connection of a rehearsal sends. It takes the usual branches of the plain and of the ordered path, because
+ * Java compiles a method again when it meets a branch that its profile lacks.
  */
 final class RehearsedRequests {
   private static final int KEYS = 16;

@@ -26,7 +26,8 @@ final class ExecutorThread implements AutoCloseable {
   ExecutorThread(int number, RocksEngine engine, Interpreter interpreter) {
     this.engine = engine;
     this.interpreter = interpreter;
-    this.thread = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name("torc-executor-" + number).factory());
+    this.thread = Executors
+        .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("torc-executor-" + number).factory());
   }
 
   /** @param ended gets the fault that has ended the round, if any, on the executor's thread */

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongConsumer;
 
 /**
- * Carries messages between the coordinators of one node. A request goes to the event loop whose executor has its anchor,
- * and the outcome goes back. Such a message has a negative origin, which no connection has.
+ * Carries messages between the coordinators of one node. A request goes to the event loop whose executor has its
+ * anchor, and the outcome goes back. Such a message has a negative origin, which no connection has.
  */
 public final class LoopRelay {
   private final AtomicReferenceArray<CoordinatorShell> loops;

@@ -55,7 +55,9 @@ public final class LoopTurn {
     }
   }
 
-  /** Runs the task on the event loop, from any thread. A node that stops ends its loops first, and then drops the task. */
+  /**
+   * Runs the task on the event loop, from any thread. A node that stops ends its loops first, and then drops the task.
+   */
   static void later(Context loop, Runnable task) {
     try {
       loop.runOnContext(nothing -> task.run());

@@ -1,8 +1,8 @@
 package dev.torc.cluster.coordination.ordered;
 
 /**
- * Whether an executor takes the undeclared keys of other nodes for absent, without a fetch. The votes check that. Queues
- * make a new key for each job, so the guess saves them a round trip and a second run. A wrong one costs a batch.
+ * Whether an executor takes the undeclared keys of other nodes for absent, without a fetch. The votes check that.
+ * Queues make a new key for each job, so the guess saves them a round trip and a second run. A wrong one costs a batch.
  */
 final class AbsenceGuess {
   /** So many fetches in a row must have found nothing. */
@@ -11,9 +11,7 @@ final class AbsenceGuess {
 
   private int missing = ENOUGH;
 
-  boolean isWorthIt() {
-    return missing == 0;
-  }
+  boolean isWorthIt() { return missing == 0; }
 
   void onFetched(boolean isAbsent) {
     missing = isAbsent ? Math.max(0, missing - 1) : Math.max(ENOUGH, missing);

@@ -16,8 +16,9 @@ import dev.torc.cluster.version.StoredRecord;
  * in the way. Nothing is locked or stored.
  *
  * <p>
- * The keys are checked at different moments. A plain write may reach its majority only at the last of them, when another
- * key has changed already. So a request with several keys, of which a plain write has written one, is checked twice.
+ * The keys are checked at different moments. A plain write may reach its majority only at the last of them, when
+ * another key has changed already. So a request with several keys, of which a plain write has written one, is checked
+ * twice.
  */
 final class CheckCoordination extends Coordination {
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
@@ -34,7 +35,8 @@ final class CheckCoordination extends Coordination {
     this.draft = draft;
     this.isProbe = isProbe;
     this.executor = executor;
-    this.needsSecondRound = !isProbe && draft.replicas.size() > 1 && draft.jobs.stream().anyMatch(job -> job.keys().size() > 1)
+    this.needsSecondRound = !isProbe && draft.replicas.size() > 1
+        && draft.jobs.stream().anyMatch(job -> job.keys().size() > 1)
         && draft.keys.stream().anyMatch(KeyResult::hasPlainWrite);
   }
 
@@ -59,7 +61,9 @@ final class CheckCoordination extends Coordination {
     if (!votes.wasAsked(node) && context.isLive(node)) {
       votes.onAsked(node);
       var parts = draft.partsOf(node).stream()
-          .map(part -> part.isWritten() ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY) : part);
+          .map(part -> part.isWritten()
+              ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY)
+              : part);
       context.ask(this, node, new BatchStep.Check(epoch(), parts.toList()));
     }
   }

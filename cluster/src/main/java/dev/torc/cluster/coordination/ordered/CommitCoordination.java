@@ -26,8 +26,8 @@ import java.util.Optional;
  * <li><b>Prepare.</b> Each replica that is not down votes.
  * <li><b>Fast path.</b> If all replicas of all keys vote yes, the batch is committed. No recovery can abort it, because
  * a recovery aborts only if a replica has not voted yes, or if an abort was accepted.
- * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key has
- * voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
+ * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
+ * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
  * <li><b>End.</b> All voters get the outcome. A replica that has not voted yes gets the writes with it, and one that is
  * down or silent gets hints.
  * </ol>
@@ -84,9 +84,7 @@ final class CommitCoordination extends Coordination {
 
   /** Clients wait for the votes, although this operation has no outcome of its own. */
   @Override
-  public boolean isAwaited() {
-    return !isDecided;
-  }
+  public boolean isAwaited() { return !isDecided; }
 
   private Batch batchOf(NodeId replica) {
     return new Batch(header, draft.partsOf(replica), replies);
@@ -103,7 +101,8 @@ final class CommitCoordination extends Coordination {
     } else {
       // A failure does not say which step it answers. If it is taken for the wrong one, that step counts as refused.
       boolean isOfPaxos = answer instanceof BatchAnswer.Accepted || answer instanceof BatchAnswer.Preempted
-          || answer instanceof BatchAnswer.Outside || !(answer instanceof BatchAnswer) && !votes.awaited().contains(replica);
+          || answer instanceof BatchAnswer.Outside
+          || !(answer instanceof BatchAnswer) && !votes.awaited().contains(replica);
       (isOfPaxos && acceptances != null ? acceptances : votes).onAnswer(replica, answer);
       goOn(false, context);
     }
@@ -160,7 +159,8 @@ final class CommitCoordination extends Coordination {
 
   private void propose(Verdict verdict, EventContext context) {
     proposed = verdict;
-    // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort does
+    // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort
+    // does
     // not wait for next owners that still copy the slot.
     var home = verdict == Verdict.ABORTED
         ? new Place(header.home().slot(), header.home().replicas(), header.home().nodes().owned())

@@ -13,7 +13,9 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import java.util.List;
 
-/** One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most. */
+/**
+ * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
+ */
 final class Execution extends Coordination {
   /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
   private static final long BYTES_AFTER_LOSS = 4 << 20;

@@ -83,7 +83,9 @@ public final class Executor {
   private Deque<Execution> waiting = new ArrayDeque<>();
   private final Set<Key> held = new LinkedHashSet<>();
   private long openBytes;
-  /** Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one. */
+  /**
+   * Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one.
+   */
   private boolean isGathering;
 
   /** Whether a request may be able to run that could not at the last look. */
@@ -199,14 +201,17 @@ public final class Executor {
 
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
-    return hasNews && round == null && openBytes < MOST_OPEN_BYTES && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
+    return hasNews && round == null && openBytes < MOST_OPEN_BYTES
+        && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
   }
 
   public void onTick() {
     isGathering = false;
   }
 
-  /** Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve. */
+  /**
+   * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
+   */
   public Optional<Round<?>> beginRound(EventContext context) {
     if (!wantsRound()) {
       return Optional.empty();
@@ -276,7 +281,8 @@ public final class Executor {
     var ended = round;
     round = null;
     if (fault.isPresent()) {
-      ended.all().forEach(it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
+      ended.all().forEach(
+          it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
     } else {
       repeat(ended.left());
       var drafts = new ArrayList<Draft>();
@@ -422,7 +428,8 @@ public final class Executor {
     }
     long patience = Math.max(LEAST_PATIENCE_MILLIS, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
     patience <<= Math.clamp(draft.failures() - QUICK_FAILURES, 0, 2);
-    return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1), deadline,
+    return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1),
+        deadline,
         keep, patience, draft.places, draft.replicas.stream().filter(context::isLive).toList());
   }
 
@@ -469,7 +476,8 @@ public final class Executor {
   private void learn(Votes votes, EventContext context) {
     fenceMillis = Math.max(fenceMillis, votes.fenceMillis);
     for (var conflict : votes.conflicts) {
-      if (conflict.kind() == Conflict.Kind.DIFFERS && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
+      if (conflict.kind() == Conflict.Kind.DIFFERS && !repairs.containsKey(conflict.key())
+          && repairs.size() < MOST_REPAIRS) {
         repairs.put(conflict.key(), new ArrayList<>(0));
         context.open(new RepairCoordination(conflict.key(), this, context.config().maxTimeoutMillis()));
       }
@@ -511,8 +519,10 @@ public final class Executor {
     if (done.isPresent()) {
       int majority = Level.QUORUM.required(place(execution.request.key(), context).nodes().owners());
       execution.answer(done.get().reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
-          .orElse(new Outcome.Uncertain("the command was applied, but its reply was lost with its executor; replicas keep "
-              + KeptReply.MOST_BYTES + " bytes of a reply")), context);
+          .orElse(
+              new Outcome.Uncertain("the command was applied, but its reply was lost with its executor; replicas keep "
+                  + KeptReply.MOST_BYTES + " bytes of a reply")),
+          context);
     } else if (votes.lacksDisks() && execution.failures > 1) {
       execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
     }
@@ -526,13 +536,16 @@ public final class Executor {
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
     boolean isNearby = execution.request.sending() == Request.Sending.NEARBY;
     if (!own.isEmpty() && (least < anchor || isNearby) && !execution.mayBeApplied) {
-      execution.answer(new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)), context);
+      execution.answer(
+          new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
+          context);
       return true;
     }
     var trouble = own.isEmpty() && votes.failure.isPresent()
         ? new Outcome.Refused(execution.request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
             "no majority has voted for the command (" + votes.failure.get().reason() + ")")
-        : new Outcome.Refused(Outcome.Reason.CONTENTION, "no batch was committed, because other commands changed its keys");
+        : new Outcome.Refused(Outcome.Reason.CONTENTION,
+            "no batch was committed, because other commands changed its keys");
     execution.trouble = trouble;
     var repaired = own.stream().map(Conflict::key).filter(repairs::containsKey).findFirst();
     if (repaired.isPresent()) {

@@ -69,7 +69,8 @@ final class FetchCoordination extends Coordination {
       switch (asked.getLast()) {
         case Need.Look look -> context.open(new Look(look));
         case Need.Keys keys -> context.open(
-            new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE), target);
+            new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE),
+            target);
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
       }
     }
@@ -103,7 +104,8 @@ final class FetchCoordination extends Coordination {
     if (look.selected().equals(Selected.NONE) && seen.summary().count() > 0 && seen.summary().count() <= SMALL) {
       waiting.add(new Need.Look(look.key(), new Selected.Page(Summary.typeOf(seen.record()), 0, 2 * SMALL), 0));
     } else if (look.pagesAhead() > 0) {
-      Need.Look.after(look.selected(), seen).ifPresent(next -> waiting.add(new Need.Look(look.key(), next, look.pagesAhead() - 1)));
+      Need.Look.after(look.selected(), seen)
+          .ifPresent(next -> waiting.add(new Need.Look(look.key(), next, look.pagesAhead() - 1)));
     }
     start(context);
   }

@@ -111,7 +111,8 @@ public final class OrderedCoordination extends Coordination {
   }
 
   /** @param changed the outcome if a source has changed */
-  static Coordination of(Key to, Work.Publish work, Executor own, ReplyTarget target, Outcome changed, EventContext context) {
+  static Coordination of(Key to, Work.Publish work, Executor own, ReplyTarget target, Outcome changed,
+      EventContext context) {
     var keys = Stream.concat(Stream.of(to), work.sources().stream().map(Work.Publish.Source::key)).distinct().toList();
     var terms = new Terms(Level.STRONG, 0, context.config().maxTimeoutMillis());
     return new OrderedCoordination(keys, work, terms, false, false, outcome -> {
@@ -128,7 +129,9 @@ public final class OrderedCoordination extends Coordination {
   private static Coordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own, ReplyTarget target,
       BiFunction<RecordReply, Integer, Outcome> shaped) {
     return new OrderedCoordination(List.of(key), work, terms, work.content().isEmpty(), false,
-        outcome -> outcome instanceof Outcome.Executed it ? shaped.apply(RecordReply.decode(it.reply()), it.replicas()) : outcome,
+        outcome -> outcome instanceof Outcome.Executed it
+            ? shaped.apply(RecordReply.decode(it.reply()), it.replicas())
+            : outcome,
         own, target);
   }
 
@@ -221,7 +224,8 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
     boolean wasSent = failure == Failure.LOST || isProbing || openCalls() > 0;
-    passOver(!wasSent ? sending : failure == Failure.LOST ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN, context);
+    passOver(!wasSent ? sending : failure == Failure.LOST ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN,
+        context);
   }
 
   private void passOver(Request.Sending next, EventContext context) {
@@ -250,8 +254,10 @@ public final class OrderedCoordination extends Coordination {
           && !executor.equals(context.self()) && leftMillis(context) > timeoutMillis(context.config()) / 2 ->
         passOver(sending, context);
       case Outcome.Refused it when mayBeApplied() ->
-        finish(new Outcome.Uncertain("an executor gave no answer, and the command may be applied; the next one answered: "
-            + it.detail().replace(Executor.NOTHING_APPLIED, "")), context);
+        finish(
+            new Outcome.Uncertain("an executor gave no answer, and the command may be applied; the next one answered: "
+                + it.detail().replace(Executor.NOTHING_APPLIED, "")),
+            context);
       default -> finish(outcome, context);
     }
   }
@@ -299,12 +305,14 @@ public final class OrderedCoordination extends Coordination {
     }
     executed = outcome;
     context.dropCalls(this);
-    context.open(new Request.Confirm(lacking, required - 1, true, false, leftMillis(context)), new ReplyTarget.Part(this));
+    context.open(new Request.Confirm(lacking, required - 1, true, false, leftMillis(context)),
+        new ReplyTarget.Part(this));
   }
 
   private void onConfirmed(Outcome outcome, EventContext context) {
     if (outcome instanceof Outcome.Confirmed confirmed && confirmed.isAll()) {
-      finish(new Outcome.Executed(executed.reply(), executed.versions(), executed.isWhole(), confirmed.others() + 1), context);
+      finish(new Outcome.Executed(executed.reply(), executed.versions(), executed.isWhole(), confirmed.others() + 1),
+          context);
     } else {
       onTimeout(context);
     }
@@ -313,7 +321,8 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onTimeout(EventContext context) {
     finish(executed != null
-        ? new Outcome.Uncertain("the command is applied on a majority, but level " + terms.level() + " was not reached" + within(context))
+        ? new Outcome.Uncertain(
+            "the command is applied on a majority, but level " + terms.level() + " was not reached" + within(context))
         : onlyReads
             ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
             : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),

@@ -95,7 +95,8 @@ public final class PublicationCoordination extends Coordination {
   }
 
   private void read(Key key, Selected selected, int part, EventContext context) {
-    context.open(new Request.Read(key, terms(key, context), ReadBound.NONE, selected), new ReplyTarget.Part(this, part));
+    context.open(new Request.Read(key, terms(key, context), ReadBound.NONE, selected),
+        new ReplyTarget.Part(this, part));
   }
 
   private Terms terms(Key key, EventContext context) {
@@ -169,12 +170,14 @@ public final class PublicationCoordination extends Coordination {
     }
     if (nextPlace <= Key.LAST_PLACE) {
       isReading = true;
-      read(elements.sources().getFirst().key(), new Selected.Page(elements.type(), nextPlace, PAGE_ELEMENTS), PAGE, context);
+      read(elements.sources().getFirst().key(), new Selected.Page(elements.type(), nextPlace, PAGE_ELEMENTS), PAGE,
+          context);
     } else if (Arrays.stream(sent).allMatch(times -> times == 0)) {
       boolean moves = asked.source() instanceof Request.Publish.Copied copied && copied.moves();
       var work = new Work.Publish(publication, elements.type(), elements.expiresAtMillis(), asked.onlyIfAbsent(),
           elements.sources(), moves);
-      context.open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
+      context
+          .open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
     }
   }
 
@@ -202,7 +205,8 @@ public final class PublicationCoordination extends Coordination {
       }
       case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);
       case Outcome.Uncertain uncertain ->
-        finish(new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the copy was not confirmed: " + uncertain.detail()), context);
+        finish(new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the copy was not confirmed: " + uncertain.detail()),
+            context);
       default -> finish(outcome, context);
     }
   }

@@ -47,7 +47,8 @@ final class Votes {
         failure = failure.filter(StoreAnswer.Failed::isOfDisk).or(() -> Optional.of(it));
         fullDisks.addAll(it.cause() == StoreAnswer.Cause.DISK ? List.of(node) : List.of());
       }
-      default -> {}
+      default -> {
+      }
     }
   }
 
