@@ -107,11 +107,11 @@ public final class ExpiryWatch implements BackgroundTask {
   }
 
   private void onExpired(Expired value, TaskContext context) {
-    var owners = owners(value.key, context);
+    var owners = owners(value.key(), context);
     int place = owners.indexOf(context.self());
-    boolean isKnownToOthers = owners.size() > 1 && value.atMillis < upSinceWallMillis;
-    if (early.remove(value.key) == null && place >= 0 && !isKnownToOthers) {
-      take(value.key, (int) owners.subList(0, place).stream().filter(context::isLive).count(), context);
+    boolean isKnownToOthers = owners.size() > 1 && value.atMillis() < upSinceWallMillis;
+    if (early.remove(value.key()) == null && place >= 0 && !isKnownToOthers) {
+      take(value.key(), (int) owners.subList(0, place).stream().filter(context::isLive).count(), context);
     }
   }
 
