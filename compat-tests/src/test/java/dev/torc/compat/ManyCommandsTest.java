@@ -78,7 +78,7 @@ class ManyCommandsTest {
       }
       try (var transaction = jedis.multi()) {
         transaction.set("multi:a", "2");
-        transaction.sendCommand(Protocol.Command.FLUSHALL, new String[0]);
+        transaction.sendCommand(Protocol.Command.GET, new String[0]);
         assertThatThrownBy(transaction::exec).isInstanceOf(JedisDataException.class)
             .hasMessageStartingWith("EXECABORT");
       }
