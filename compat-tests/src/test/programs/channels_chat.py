@@ -30,15 +30,18 @@ async def chat(name, servers):
         return sorted([(await server.receive(channel))['text'] for _ in range(TEXTS * len(servers))])
 
     async def work(server):
-        return [(await server.receive(f'worker-{name}'))['number'] for _ in range(TEXTS)]
+        """The workers alternate. channels_redis puts a job back that another worker has in flight, also with Redis."""
+        number = (await server.receive(f'worker-{name}'))['number']
+        await asyncio.gather(*server.receive_cleaners)
+        return number
 
     expected = sorted(f'{sender} {number}' for sender in range(len(servers)) for number in range(TEXTS))
     read_texts = await asyncio.gather(*(read(*browser) for browser in browsers[1:]))
-    jobs = await asyncio.gather(*(work(server) for server in servers))
+    jobs = [await work(server) for _ in range(TEXTS) for server in servers]
     # A text to the browser that has left the room must be the first one that it receives.
     await servers[-1].send(left, {'type': 'text', 'text': 'alone'})
     return {
-        'complete': sum(texts == expected for texts in read_texts), 'jobs': sorted(sum(jobs, [])),
+        'complete': sum(texts == expected for texts in read_texts), 'jobs': sorted(jobs),
         'left': (await gone.receive(left))['text'],
     }
 
