@@ -58,6 +58,8 @@ final class Stretch {
   private boolean isCounted;
   private boolean isLost;
   private boolean isSynced;
+  /** Whether the open requests have no place in the window of the pace. */
+  private boolean isBesidePace;
   private long records;
 
   Stretch(CatchUpConfig config, SlotRange range, Wholeness wholeness, Sources sources, Trees trees,
@@ -195,7 +197,9 @@ final class Stretch {
     if (waiting++ == 0) {
       askedMillis = context.now().steadyMillis();
       isLost = false;
-      pace.onAsked();
+      if (!isBesidePace) {
+        pace.onAsked();
+      }
     }
     context.ask(node, step, config.timeoutMillis(), (answer, later) -> {
       isLost |= answer instanceof StoreAnswer.Failed failed && failed.cause() != StoreAnswer.Cause.DISK;
@@ -216,10 +220,15 @@ final class Stretch {
 
   /** The time of the next requests does not tell how busy the stores are. */
   void waitsForLocks() {
-    isSynced = true;
+    isSynced = config.pacesFences();
+    isBesidePace = !isSynced;
   }
 
   private void onAllAnswered(long now) {
+    if (isBesidePace) {
+      isBesidePace = false;
+      return;
+    }
     if (isSynced && !isLost) {
       isSynced = false;
       pace.onSynced(now);
