@@ -74,7 +74,8 @@ class FailoverTest {
   private void assertGoOn(Runnable fault, Runnable end) {
     var race = new Race(List.of(cluster.port(0), cluster.port(1)));
     Function<Client, List<Reply>> work = this::count;
-    var clients = CompletableFuture.supplyAsync(() -> race.run(Collections.nCopies(CLIENTS, work)));
+    var clients = CompletableFuture.supplyAsync(() -> race.run(Collections.nCopies(CLIENTS, work)),
+        Thread::startVirtualThread);
     long waitedMillis;
     try {
       awaitCommands(clients);
