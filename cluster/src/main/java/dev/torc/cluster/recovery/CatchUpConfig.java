@@ -12,8 +12,8 @@ package dev.torc.cluster.recovery;
  * @param maxSkewMillis how far clocks may differ
  * @param maxBytesPerSecond of the records that are copied
  * @param maxMovedBytesPerSecond the same for slots that this node is to own
- * @param pacesFences whether a step of a fence takes a place in the window of the pace. It mostly waits for a sync, which
- *   the fences of all open stretches share if it does not
+ * @param pacesFences whether a step of a fence takes a place in the window of the pace. It mostly waits for a sync,
+ *   which the fences of all open stretches share if it does not
  */
 public record CatchUpConfig(int atOnce, int pageBytes, int largestPageBytes, long timeoutMillis, long requestMillis,
     long maxSkewMillis, long maxBytesPerSecond, long maxMovedBytesPerSecond, boolean pacesFences) {
