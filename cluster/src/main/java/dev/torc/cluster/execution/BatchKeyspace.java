@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final int LEAST_PAGE = 16;
 
-  /** One command deletes no more expired fields. The next one goes on. */
+  /** One command deletes no more expired fields. The next one deletes the rest. */
   private static final int MOST_EXPIRED = 50_000;
 
   private record Savepoint(int undos, long bytes, long elements) {}

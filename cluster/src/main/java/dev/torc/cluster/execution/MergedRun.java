@@ -92,7 +92,7 @@ public final class MergedRun {
         : Need.Look.after(look.selected(), seen).map(next -> new Need.Look(look.key(), next, look.pagesAhead() - 1));
   }
 
-  /** No replica can count the collection. A write needs the number only for its reply, so it goes on with 0. */
+  /** No replica can count the collection. A write needs the number only for its reply, so it uses 0. */
   public void onUncounted(Need.Look look) {
     var copy = copies.get(look.key());
     copy.add(look.selected(), new StoreAnswer.Seen(copy.root, Summary.NONE));

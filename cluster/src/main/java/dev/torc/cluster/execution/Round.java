@@ -33,7 +33,7 @@ public final class Round<J> {
   /** After so many bytes of writes and replies, the other requests are left to the next round. */
   private static final long ENOUGH_BYTES = 1 << 20;
 
-  /** A run that lacks more ends. A wrong guess could keep it going for ever. */
+  /** A run that lacks more ends, because a wrong guess could cause an endless loop. */
   private static final int MOST_NEEDS = 20_000;
 
   /** A larger value of the own store is not kept while the round runs. */

@@ -289,7 +289,7 @@ public final class Ledger<T> {
           }
         }
       } else if (answers.get(i) instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
-        // The repair of the key goes on counting.
+        // The repair of the key completes the count.
         conflicts.add(new Conflict(part.key(), Conflict.Kind.DIFFERS, part.anchor()));
       } else {
         return Optional.of(answers.get(i) instanceof StoreAnswer.Failed failed ? failed : INCOMPLETE);

@@ -12,7 +12,7 @@ import java.util.Optional;
  * deletion of the whole key has removed. A visit waits in the {@link ExpiryIndex}, so it survives a restart. There it
  * has the key of an element that cannot exist.
  *
- * @param fromPlace where the search for deleted elements goes on
+ * @param fromPlace where the search for deleted elements continues
  */
 public record Visit(Key collection, ValueType type, int fromPlace) {
   private static final int ID_BYTES = 2 + Integer.BYTES;

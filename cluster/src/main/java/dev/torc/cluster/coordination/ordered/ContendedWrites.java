@@ -46,7 +46,7 @@ public final class ContendedWrites {
     }
   }
 
-  /** Whether the write is to be {@linkplain #add added}. While a slot moves, a batch may have to wait for its copy. */
+  /** Whether the write must be {@linkplain #add added}. While a slot moves, a batch may have to wait for its copy. */
   public boolean takes(Request.Write write, EventContext context) {
     while (!contended.isEmpty() && contended.firstEntry().getValue() <= context.now().steadyMillis()) {
       contended.pollFirstEntry();

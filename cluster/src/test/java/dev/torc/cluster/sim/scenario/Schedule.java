@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * A calm cluster in which a test holds back messages and steps, and lets them go in an order of its choice. With
- * {@code -Dsim.trace=true}, a test that waits in vain shows its trace.
+ * {@code -Dsim.trace=true}, a test whose wait times out shows its trace.
  */
 class Schedule extends Mutant {
   /** For a node that does not matter. */
