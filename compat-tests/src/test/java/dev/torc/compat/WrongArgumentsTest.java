@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.ExpiryListener;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReplicaStore;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
@@ -23,40 +23,40 @@ import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 
 /** Writes and reads collections in one store as batches do. Elements are named by numbers, in their order. */
-final class Batches {
+public final class Batches {
   private static final int AT_ONCE = 1_000;
 
   private final ReplicaStore store;
 
-  Batches(ReplicaStore store) {
+  public Batches(ReplicaStore store) {
     this.store = store;
   }
 
-  static Key key(String name) {
+  public static Key key(String name) {
     return Key.of(Bytes.of(name));
   }
 
-  static Bytes id(ValueType type, long number) {
+  public static Bytes id(ValueType type, long number) {
     return Element.id(type, BigEndian.of(number));
   }
 
-  static Selected.Range range(ValueType type, boolean isReversed, long skipped, int limit) {
+  public static Selected.Range range(ValueType type, boolean isReversed, long skipped, int limit) {
     return new Selected.Range(type, Optional.empty(), Optional.empty(), isReversed, skipped, limit, List.of());
   }
 
-  StoreAnswer.Seen look(Key key, Selected selected) {
+  public StoreAnswer.Seen look(Key key, Selected selected) {
     return (StoreAnswer.Seen) Scratch.one(store, new StoreStep.Look(key, selected)).content();
   }
 
-  void add(Key key, ValueType type, long from, long to) {
+  public void add(Key key, ValueType type, long from, long to) {
     write(key, type, from, to, number -> Content.of(StoredScore.of((double) number)));
   }
 
-  void remove(Key key, ValueType type, long from, long to) {
+  public void remove(Key key, ValueType type, long from, long to) {
     write(key, type, from, to, number -> Content.TOMBSTONE);
   }
 
-  void write(Key key, ValueType type, long from, long to, LongFunction<Content> contents) {
+  public void write(Key key, ValueType type, long from, long to, LongFunction<Content> contents) {
     for (long first = from; first < to; first += AT_ONCE) {
       var root = look(key, Selected.NONE).record();
       var dot = next(root);
@@ -68,13 +68,13 @@ final class Batches {
     }
   }
 
-  void delete(Key key) {
+  public void delete(Key key) {
     var root = look(key, Selected.NONE).record();
     commit(key, root.replacedBy(Content.TOMBSTONE, VersionVector.EMPTY, next(root)));
   }
 
   /** Sweeps until nothing is due. */
-  void sweep() {
+  public void sweep() {
     int looked = 1;
     while (looked > 0) {
       looked = store.sweepExpired(128, Scratch.NOW.plus(5_000));

@@ -1,8 +1,8 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.database.Database;
 import dev.torc.protocol.collection.ValueType;

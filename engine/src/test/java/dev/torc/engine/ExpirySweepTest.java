@@ -2,7 +2,7 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;

@@ -5,7 +5,7 @@ import static dev.torc.engine.Scratch.NOW;
 import static dev.torc.engine.Scratch.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.VersionVector;

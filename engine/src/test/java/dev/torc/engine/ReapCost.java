@@ -1,10 +1,10 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.reaping.ReapingConfig;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;

@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -77,7 +77,7 @@ public final class Rot {
   }
 
   /** Damages the first block of the table's largest file. */
-  static void damageFirst(Path directory, Table table) throws RocksDBException, IOException {
+  public static void damageFirst(Path directory, Table table) throws RocksDBException, IOException {
     damage(directory, table, Integer.MAX_VALUE);
   }
 

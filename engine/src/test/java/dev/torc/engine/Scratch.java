@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -81,7 +81,7 @@ public final class Scratch {
     return new RocksReplicaStore(database, 0, new SplittableRandom(seed), new StoreMeters());
   }
 
-  static boolean isEmpty(Database database, Table table) {
+  public static boolean isEmpty(Database database, Table table) {
     try (var entries = database.enter().iterate(table)) {
       entries.seekToFirst();
       return !entries.isValid();

@@ -3,8 +3,8 @@ package dev.torc.engine;
 import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.table.DiskKey;

@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;

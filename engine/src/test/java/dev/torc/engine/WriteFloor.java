@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
 import com.sun.management.OperatingSystemMXBean;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.files.DirectoryTree;

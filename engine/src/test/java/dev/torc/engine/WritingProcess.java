@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;

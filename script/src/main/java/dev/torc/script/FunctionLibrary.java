@@ -111,7 +111,7 @@ public final class FunctionLibrary {
 
   /** @param function one of {@link #functions} */
   public ScriptResult call(String function, ScriptInput input, ScriptHost host) {
-    return Execution.run(function, () -> Libraries.loader(host, input.memoryBytes(), input.seed()), machine -> {
+    return ScriptRun.run(function, () -> Libraries.loader(host, input.memoryBytes(), input.seed()), machine -> {
       var called = registered(code, machine).stream().filter(it -> it.name().equals(function)).findFirst();
       return machine.callForOne(called.orElseThrow().body(), Libraries.list(input.keys(), machine.memory()),
           Libraries.list(input.arguments(), machine.memory()));

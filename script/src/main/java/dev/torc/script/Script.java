@@ -63,7 +63,7 @@ public final class Script {
   }
 
   public ScriptResult run(ScriptInput input, ScriptHost host) {
-    return Execution.run(sha1,
+    return ScriptRun.run(sha1,
         () -> Libraries.machine(host, input.memoryBytes(), input.seed(), input.keys(), input.arguments()),
         machine -> machine.callForOne(new Closure(code, machine.memory())));
   }

@@ -1,16 +1,17 @@
 package dev.torc.verticles;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.OperatorChange;
-import dev.torc.cluster.wire.TopologyCodec;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.gossip.Keeping;
 import dev.torc.verticles.gossip.Topologies;
+import dev.torc.verticles.start.MembersFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +51,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
   }
 
   @Override
-  public void votes(Votes votes) {
+  public void votes(AcceptorState votes) {
     engine.save(VOTES, TopologyCodec.encode(votes));
   }
 

@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;

@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.wire.JoinRequest;
+import dev.torc.cluster.wire.gossip.JoinRequest;
 import java.util.List;
 import java.util.Optional;
 

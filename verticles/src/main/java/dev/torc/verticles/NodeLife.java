@@ -2,6 +2,8 @@ package dev.torc.verticles;
 
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.start.Removal;
+import dev.torc.verticles.start.StartException;
 import io.vertx.core.Future;
 import java.util.Optional;
 import org.slf4j.Logger;

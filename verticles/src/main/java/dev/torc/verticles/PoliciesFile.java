@@ -1,7 +1,7 @@
 package dev.torc.verticles;
 
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.wire.PolicyCodec;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 
 /** The file of policies that clients set at run time. The next start reads it. */
 final class PoliciesFile {
@@ -13,7 +13,7 @@ final class PoliciesFile {
     return PolicyCodec.encode(policies);
   }
 
-  /** @throws dev.torc.cluster.wire.MalformedException if the bytes are damaged */
+  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are damaged */
   static PolicyTable decode(byte[] bytes) {
     return PolicyCodec.decode(bytes);
   }

@@ -1,23 +1,23 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.membership.Founding;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.restore.Decisions;
 import dev.torc.cluster.restore.FormerCluster;
 import dev.torc.cluster.restore.KeyCopies;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.wire.TopologyCodec;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.BackupSet;
@@ -28,6 +28,7 @@ import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import dev.torc.verticles.security.Credential;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -214,7 +215,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     files.topology(plan.topology);
     files.policies(plan.policies);
     // Without votes, the node would have no seat in the council.
-    files.votes(Votes.none(Seat.ofFounder(node.member().id()).number()));
+    files.votes(AcceptorState.none(Seat.ofFounder(node.member().id()).number()));
     plan.place.keep(node.engine());
   }
 }

@@ -25,7 +25,7 @@ import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.client.connection.CommandMeters;
+import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.config.NodeConfig;
@@ -40,6 +40,15 @@ import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.loop.PendingHints;
 import dev.torc.verticles.loop.ReplicaRounds;
 import dev.torc.verticles.loop.UpkeepFigures;
+import dev.torc.verticles.metrics.LoopFigures;
+import dev.torc.verticles.metrics.NodeMetrics;
+import dev.torc.verticles.start.FormerIdentity;
+import dev.torc.verticles.start.Inquiry;
+import dev.torc.verticles.start.Joining;
+import dev.torc.verticles.start.KeyStart;
+import dev.torc.verticles.start.MembersFile;
+import dev.torc.verticles.start.OlderCopy;
+import dev.torc.verticles.start.Removal;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -113,8 +122,8 @@ public final class TorcNode {
 
   /**
    * Succeeds when the node accepts connections. It serves requests once the cluster has formed. If the start fails,
-   * everything is closed again. The failure is a {@link StartException} if the cluster refused the node and does not
-   * know a former identity of it.
+   * everything is closed again. The failure is a {@link dev.torc.verticles.start.StartException} if the cluster refused
+   * the node and does not know a former identity of it.
    */
   static Future<TorcNode> start(NodeConfig config, RestartCause cause, Listener listener) {
     var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);

@@ -1,6 +1,7 @@
 package dev.torc.verticles;
 
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.start.StartException;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;

@@ -38,21 +38,24 @@ record Architecture(String root) {
       "storage", "message", "migration",
       "paxos",
       "policy", "version",
-      "ring", "time");
+      "ring", "key", "time");
 
   /**
    * The packages of each module in their order, the lowest first. A package imports only from lines above its own, and
    * packages on one line do not import each other. The empty name is the package itself, without the packages below it.
    */
   private static final Map<String, List<List<String>>> ORDER = Map.of(
-      "protocol", List.of(List.of(""), List.of("resp"), List.of("value"), List.of("command"), List.of("command.parse"),
-          List.of("command.table"), List.of("acl")),
+      "protocol", List.of(List.of(""), List.of("resp"), List.of("value"), List.of("command.error"),
+          List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
+          List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl")),
       "commands", List.of(List.of("keyspace"), List.of("run"), List.of("type"), List.of(""),
           List.of("program")),
       "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
           List.of("")),
       "engine", List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
           List.of("scan"), List.of("store"), List.of("")),
+      "cluster.storage", List.of(List.of("element", "slot"), List.of("")),
+      "cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of("")),
       "cluster.membership", List.of(List.of("detection"), List.of("")),
       "cluster.coordination", List.of(List.of("operation"), List.of("read", "write", "keyspace", "element", "ordered"),
           List.of("")),
@@ -61,10 +64,13 @@ record Architecture(String root) {
           List.of("admission"), List.of("gossip"),
           List.of("loop"),
           List.of("peer"),
-          List.of("client.reply"), List.of("client.memory"), List.of("client.connection"), List.of("client.request"),
+          List.of("client.reply"), List.of("client.memory"),
+          List.of("client.session", "client.socket", "client.meter"), List.of("client.connection"),
+          List.of("client.request"),
           List.of("client.command"), List.of("client.script"),
-          List.of("http"),
-          List.of(""), List.of("cli.ring"), List.of("cli.local"), List.of("cli")));
+          List.of("http"), List.of("start", "metrics"),
+          List.of(""), List.of("cli.ring"), List.of("cli.local"), List.of("cli.remote"), List.of("cli.node"),
+          List.of("cli")));
 
   /** A growing array of bytes, the byte orders, a checksum and a hash. They are allowed, whatever their packages. */
   private static final List<String> PURE_CLASSES = List.of("java.io.ByteArrayOutputStream", "java.nio.ByteOrder",

@@ -2,8 +2,8 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Votes;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -65,7 +65,7 @@ class ClusterFilesTest {
 
   @Test
   void theNextStartContinuesWithTheTopologyAndTheVotes() {
-    var votes = Votes.none(7).on(3).accept(new Ballot(5, 6), SECOND.withMembers(SECOND.members()));
+    var votes = AcceptorState.none(7).on(3).accept(new Ballot(5, 6), SECOND.withMembers(SECOND.members()));
     files.topology(SECOND);
     files.votes(votes);
     close();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.JoinRequest;
+import dev.torc.cluster.wire.gossip.JoinRequest;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

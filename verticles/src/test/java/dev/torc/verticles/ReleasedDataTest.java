@@ -2,9 +2,9 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationAnswer;
@@ -25,6 +25,7 @@ import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.verticles.start.MembersFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

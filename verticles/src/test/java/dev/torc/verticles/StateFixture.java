@@ -14,7 +14,7 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.client.connection.CommandMeters;
+import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.EventCounts;

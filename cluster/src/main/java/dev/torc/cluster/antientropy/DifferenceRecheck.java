@@ -1,7 +1,7 @@
 package dev.torc.cluster.antientropy;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.RecordHash;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 
 /**

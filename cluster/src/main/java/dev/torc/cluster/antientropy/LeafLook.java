@@ -1,8 +1,8 @@
 package dev.torc.cluster.antientropy;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.RecordHash;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.cluster.version.RecordHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

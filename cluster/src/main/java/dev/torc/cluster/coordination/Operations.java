@@ -23,15 +23,15 @@ import dev.torc.cluster.coordination.write.ConfirmCoordination;
 import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.coordination.write.KeepExpiryCoordination;
 import dev.torc.cluster.coordination.write.WriteCoordination;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.protocol.command.Level;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.protocol.command.option.Level;
 
 /** Chooses the {@link Coordination} for a request, and the node that coordinates a write. */
 final class Operations {

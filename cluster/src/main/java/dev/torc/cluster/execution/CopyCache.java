@@ -1,6 +1,6 @@
 package dev.torc.cluster.execution;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.execution;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.execution;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Summary;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.execution;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.execution;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.storage.Selected;
-import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;

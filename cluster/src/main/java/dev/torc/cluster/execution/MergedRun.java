@@ -1,12 +1,12 @@
 package dev.torc.cluster.execution;
 
 import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Summary;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.StoredRecord;

@@ -1,8 +1,8 @@
 package dev.torc.cluster.execution;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

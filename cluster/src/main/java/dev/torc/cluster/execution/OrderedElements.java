@@ -1,7 +1,7 @@
 package dev.torc.cluster.execution;
 
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;

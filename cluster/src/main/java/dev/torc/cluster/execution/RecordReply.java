@@ -1,13 +1,13 @@
 package dev.torc.cluster.execution;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 

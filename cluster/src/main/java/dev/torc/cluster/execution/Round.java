@@ -1,11 +1,11 @@
 package dev.torc.cluster.execution;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Summary;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;

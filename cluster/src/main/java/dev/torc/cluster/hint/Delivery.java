@@ -1,7 +1,7 @@
 package dev.torc.cluster.hint;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintAnswer.Pending;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.hint;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;

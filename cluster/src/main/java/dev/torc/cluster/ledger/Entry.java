@@ -5,9 +5,9 @@ import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.wire.BatchCodec;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;
 

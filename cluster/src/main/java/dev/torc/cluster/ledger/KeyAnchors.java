@@ -2,7 +2,7 @@ package dev.torc.cluster.ledger;
 
 import dev.torc.cluster.batch.Conflict;
 import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.time.Moment;
 
 /**

@@ -1,7 +1,7 @@
 package dev.torc.cluster.ledger;
 
 import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;

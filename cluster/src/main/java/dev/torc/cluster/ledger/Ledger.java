@@ -12,12 +12,12 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -94,7 +94,7 @@ public final class Ledger<T> {
     locks.clear();
   }
 
-  /** @throws dev.torc.cluster.wire.MalformedException if the row is damaged */
+  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the row is damaged */
   public void load(Bytes name, Bytes value, Moment now) {
     entries.load(name, value, now);
   }

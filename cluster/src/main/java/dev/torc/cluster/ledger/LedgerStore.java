@@ -4,7 +4,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;

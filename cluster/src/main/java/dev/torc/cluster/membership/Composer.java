@@ -11,7 +11,7 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.message.Suspicion;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.GossipCodec;
+import dev.torc.cluster.wire.gossip.GossipCodec;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

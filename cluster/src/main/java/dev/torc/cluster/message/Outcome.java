@@ -1,9 +1,9 @@
 package dev.torc.cluster.message;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;

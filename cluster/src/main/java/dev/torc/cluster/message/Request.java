@@ -1,11 +1,11 @@
 package dev.torc.cluster.message;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -16,8 +16,8 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.ListCommand.Side;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.message;
 
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.Objects;
 
 /**

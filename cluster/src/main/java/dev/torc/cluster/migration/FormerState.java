@@ -1,16 +1,16 @@
 package dev.torc.cluster.migration;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.RecordCodec;
 import dev.torc.cluster.wire.RetiredForms;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;

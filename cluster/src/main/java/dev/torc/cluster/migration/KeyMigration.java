@@ -1,7 +1,7 @@
 package dev.torc.cluster.migration;
 
 import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.MigrationAnswer;
@@ -10,7 +10,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

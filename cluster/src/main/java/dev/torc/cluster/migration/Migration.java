@@ -1,7 +1,7 @@
 package dev.torc.cluster.migration;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.StoreAnswer;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.notification;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -8,7 +8,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

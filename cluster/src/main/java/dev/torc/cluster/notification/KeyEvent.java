@@ -1,12 +1,12 @@
 package dev.torc.cluster.notification;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.stream.Stream;

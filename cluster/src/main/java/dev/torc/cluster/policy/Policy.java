@@ -1,9 +1,9 @@
 package dev.torc.cluster.policy;
 
-import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.command.option.Level;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.StringJoiner;

@@ -2,7 +2,7 @@ package dev.torc.cluster.policy;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;

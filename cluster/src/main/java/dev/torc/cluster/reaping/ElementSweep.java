@@ -1,11 +1,11 @@
 package dev.torc.cluster.reaping;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;

@@ -1,9 +1,9 @@
 package dev.torc.cluster.reaping;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
-import dev.torc.cluster.storage.RecordHash;
-import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.version.RecordHash;
 
 /**
  * The deletions of some slots that all replicas held alike at the first look. After that look no replica sends an older

@@ -1,7 +1,7 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.ReapStep;

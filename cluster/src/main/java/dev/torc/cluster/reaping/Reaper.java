@@ -1,8 +1,8 @@
 package dev.torc.cluster.reaping;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.OptionalLong;

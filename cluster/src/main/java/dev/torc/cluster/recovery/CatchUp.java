@@ -1,13 +1,13 @@
 package dev.torc.cluster.recovery;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.recovery.Sources.Needed;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.SlotStates;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;

@@ -17,8 +17,8 @@ import java.util.TreeSet;
  *
  * <p>
  * This node's trees must come from records that were read since the disk was opened
- * ({@link dev.torc.cluster.storage.Trees#isRead}). Older trees may still contain the lost records. The same replicas
- * must compare as would have to send records. If too few of them can, all slots are copied.
+ * ({@link dev.torc.cluster.storage.slot.Trees#isRead}). Older trees may still contain the lost records. The same
+ * replicas must compare as would have to send records. If too few of them can, all slots are copied.
  */
 final class Comparing {
   private final Stretch stretch;

@@ -2,14 +2,14 @@ package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.upkeep.TaskContext;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;

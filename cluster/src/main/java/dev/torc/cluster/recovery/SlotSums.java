@@ -1,13 +1,13 @@
 package dev.torc.cluster.recovery;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;

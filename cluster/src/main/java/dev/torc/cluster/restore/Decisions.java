@@ -1,7 +1,7 @@
 package dev.torc.cluster.restore;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;

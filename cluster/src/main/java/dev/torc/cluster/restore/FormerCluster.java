@@ -1,10 +1,10 @@
 package dev.torc.cluster.restore;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.Holders;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package dev.torc.cluster.ring;
 
+import dev.torc.cluster.key.Token;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

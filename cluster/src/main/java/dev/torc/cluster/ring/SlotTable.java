@@ -1,5 +1,6 @@
 package dev.torc.cluster.ring;
 
+import dev.torc.cluster.key.Slot;
 import java.util.Arrays;
 import java.util.TreeMap;
 import java.util.function.IntFunction;

@@ -1,5 +1,6 @@
 package dev.torc.cluster.ring;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.protocol.acl.UserTable;
 import java.util.Comparator;

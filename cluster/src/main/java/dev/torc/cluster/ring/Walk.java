@@ -1,5 +1,7 @@
 package dev.torc.cluster.ring;
 
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.key.Token;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 /**
- * Which nodes hold which key. The ring is a pure function of the members, so nodes with the same members agree without
+ * Which nodes hold which slot. The ring is a pure function of the members, so nodes with the same members agree without
  * messages.
  *
  * <p>
- * Start with {@link dev.torc.cluster.ring.Ring} and {@link dev.torc.cluster.ring.Slot}.
- * {@link dev.torc.cluster.ring.PositionTable} says how the ring is divided evenly.
+ * Read first: {@link dev.torc.cluster.ring.Ring}, {@link dev.torc.cluster.ring.Topology},
+ * {@link dev.torc.cluster.ring.PositionTable}.
  */
 package dev.torc.cluster.ring;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.session;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import java.util.zip.CRC32C;
 
 /**

@@ -1,7 +1,7 @@
 package dev.torc.cluster.session;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import java.util.Arrays;

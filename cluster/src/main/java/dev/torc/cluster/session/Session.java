@@ -1,9 +1,9 @@
 package dev.torc.cluster.session;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.LinkedHashMap;
 import java.util.Map;
 

@@ -1,12 +1,12 @@
 package dev.torc.cluster.session;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Context;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,11 +1,11 @@
 package dev.torc.cluster.session;
 
 import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.CausalityCodec;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.SealedText;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.bytes.SealedText;
+import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 

@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

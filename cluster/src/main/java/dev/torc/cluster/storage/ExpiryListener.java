@@ -1,6 +1,6 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 
 /** Receives what the sweep of a store finds, each key with the time of its expiry. */
 public interface ExpiryListener {

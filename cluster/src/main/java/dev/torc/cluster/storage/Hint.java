@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;

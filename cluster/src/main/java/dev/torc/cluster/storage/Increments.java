@@ -1,7 +1,7 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.Decimal;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.protocol.Bytes;
 
 /** A step on the acceptors' states that a store has from formats 1 and 2. Any shard performs it. */

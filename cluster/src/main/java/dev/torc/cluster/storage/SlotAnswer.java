@@ -1,6 +1,7 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 

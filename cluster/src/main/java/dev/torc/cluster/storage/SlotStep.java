@@ -1,6 +1,8 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.Wholeness;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -8,9 +10,9 @@ import java.util.stream.IntStream;
 /** A step on one or several slots. By these steps a replica that may have lost data gets it back from the others. */
 public sealed interface SlotStep extends StoreStep {
   /**
-   * The answer while a damaged database may still contain data of the slot ({@link SlotStates#awaitsSalvage}). A
-   * replica that is catching up takes an answer for everything that this replica has. It would count as whole too
-   * early.
+   * The answer while a damaged database may still contain data of the slot
+   * ({@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}). A replica that is catching up takes an answer for
+   * everything that this replica has. It would count as whole too early.
    */
   StoreAnswer.Failed UNREAD = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "what the replica has of the slot is still being read from a damaged database");
@@ -84,7 +86,7 @@ public sealed interface SlotStep extends StoreStep {
   record IsReady(int slot, long since) implements OnSlot {
     /**
      * @param gainedIn the epoch of the last {@link Gain}; 0 if there was none since the store was opened
-     * @param lacking {@link SlotStates#lacking}
+     * @param lacking {@link dev.torc.cluster.storage.slot.SlotStates#lacking}
      */
     public StoreAnswer apply(long gainedIn, Wholeness lacking, long keys) {
       return gainedIn == since && lacking.isWhole()
@@ -100,7 +102,7 @@ public sealed interface SlotStep extends StoreStep {
    * <p>
    * If keys get fewer replicas, an owner that stays must take what the others hold, too. Meanwhile it answers as
    * before, because it still has all that it acknowledged. So this is not written to disk: a store that is opened again
-   * has no {@link SlotStates#gainedIn}, and begins again.
+   * has no {@link dev.torc.cluster.storage.slot.SlotStates#gainedIn}, and begins again.
    *
    * @param isNew whether the node is no owner yet
    * @param since the epoch in which the next owners were named

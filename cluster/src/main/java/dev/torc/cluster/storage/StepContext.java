@@ -1,6 +1,7 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 
@@ -22,7 +23,10 @@ public interface StepContext {
 
   Wholeness wholeness(int slot);
 
-  /** Whether a damaged database may still contain data of the slot ({@link SlotStates#awaitsSalvage}). */
+  /**
+   * Whether a damaged database may still contain data of the slot
+   * ({@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}).
+   */
   default boolean awaitsSalvage(int slot) {
     return false;
   }

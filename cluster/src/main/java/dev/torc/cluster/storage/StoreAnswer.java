@@ -1,6 +1,9 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -34,7 +37,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   /**
    * Answers a fetch of a page that has more elements than its limit: the record without them.
    *
-   * @param sum of the elements ({@link RecordHash#of(List)})
+   * @param sum of the elements ({@link dev.torc.cluster.version.RecordHash#of(List)})
    */
   record HeldPageSum(StoredRecord record, int lastPlace, long sum) implements StoreAnswer {}
 
@@ -97,7 +100,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * not count towards a quorum.
    *
    * @param awaitsSalvage whether a damaged database of the replica may still contain more
-   *   ({@link SlotStates#awaitsSalvage}); a node that needs everything must ask again
+   *   ({@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}); a node that needs everything must ask again
    */
   record CatchingUp(StoreAnswer content, boolean awaitsSalvage) implements StoreAnswer {
     public CatchingUp {

@@ -1,8 +1,10 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer.Before;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -11,12 +13,13 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -155,9 +158,9 @@ public sealed interface StoreStep
   record FetchRange(Key key, Selected.Range range) implements StoreStep {}
 
   /**
-   * Reads a record with its {@link Summary} and some of its elements, all of one state. Answered with
-   * {@link StoreAnswer.Seen}, or with {@link StoreAnswer.Cause#COUNTING} while the collection has no summary yet. Each
-   * further step then counts more of it.
+   * Reads a record with its {@link dev.torc.cluster.storage.element.Summary} and some of its elements, all of one
+   * state. Answered with {@link StoreAnswer.Seen}, or with {@link StoreAnswer.Cause#COUNTING} while the collection has
+   * no summary yet. Each further step then counts more of it.
    */
   record Look(Key key, Selected selected) implements StoreStep {}
 

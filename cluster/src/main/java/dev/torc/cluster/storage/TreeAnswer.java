@@ -1,6 +1,8 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import java.util.List;
 
 /** The answers to a {@link TreeStep}. */
@@ -24,6 +26,6 @@ public sealed interface TreeAnswer extends StoreAnswer {
   /** The keys of a leaf in order, and where the next page starts; {@link ScanPoint#END} after the last one. */
   record Digested(List<Digest> keys, ScanPoint next) implements TreeAnswer {}
 
-  /** @param hash a {@link RecordHash} */
+  /** @param hash a {@link dev.torc.cluster.version.RecordHash} */
   record Digest(Key key, long hash) {}
 }

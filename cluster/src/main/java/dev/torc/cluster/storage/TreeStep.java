@@ -1,10 +1,14 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.cluster.storage.slot.Wholeness;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,6 @@
  * code, so the RocksDB store and the simulated store run the same code.
  *
  * <p>
- * Start with {@link dev.torc.cluster.storage.StoreStep} and {@link dev.torc.cluster.storage.ReplicaStore}, then read
- * {@link dev.torc.cluster.storage.Wholeness}.
+ * Read first: {@link dev.torc.cluster.storage.StoreStep}, {@link dev.torc.cluster.storage.ReplicaStore}.
  */
 package dev.torc.cluster.storage;

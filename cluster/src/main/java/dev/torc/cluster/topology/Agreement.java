@@ -1,5 +1,6 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.message.TopologyMessage.Accepted;
 import dev.torc.cluster.message.TopologyMessage.Answer;
@@ -13,11 +14,10 @@ import dev.torc.cluster.message.TopologyMessage.Question;
 import dev.torc.cluster.message.TopologyMessage.Refused;
 import dev.torc.cluster.message.TopologyMessage.Seated;
 import dev.torc.cluster.message.TopologyMessage.Wanted;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Votes;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.time.Moment;
@@ -60,7 +60,7 @@ public final class Agreement {
   private final TreeSet<NodeId> live = new TreeSet<>();
   private final ArrayDeque<Wish> wishes = new ArrayDeque<>();
   private Topology topology;
-  private Votes votes;
+  private AcceptorState votes;
   private Ballot highest = Ballot.NONE;
   /** The members of the council that have lost their votes, as they have answered in this epoch. */
   private final TreeSet<NodeId> voteless = new TreeSet<>();
@@ -74,7 +74,7 @@ public final class Agreement {
    *
    * @param lost for a recovery, what is lost; otherwise empty
    */
-  private record Wish(long id, TopologyChange change, Optional<Recovery.Loss> lost, long endsAtMillis) {
+  private record Wish(long id, TopologyChange change, Optional<ForcedTopology.Loss> lost, long endsAtMillis) {
     private Wish(long id, TopologyChange change, long endsAtMillis) {
       this(id, change, Optional.empty(), endsAtMillis);
     }
@@ -112,8 +112,8 @@ public final class Agreement {
     }
   }
 
-  /** @param votes as persisted; {@link Votes#none} under a random seat if this node has lost its votes */
-  public Agreement(NodeId self, Topology topology, Votes votes, RandomGenerator random) {
+  /** @param votes as persisted; {@link AcceptorState#none} under a random seat if this node has lost its votes */
+  public Agreement(NodeId self, Topology topology, AcceptorState votes, RandomGenerator random) {
     this.self = self;
     this.topology = topology;
     this.votes = votes;
@@ -237,7 +237,7 @@ public final class Agreement {
     return new Accepted(propose.id());
   }
 
-  private void save(Votes changed, List<TopologyEffect> effects) {
+  private void save(AcceptorState changed, List<TopologyEffect> effects) {
     votes = changed;
     effects.add(new SaveVotes(changed));
   }
@@ -248,11 +248,11 @@ public final class Agreement {
    * asks first. If a majority answers, the recovery ends as a change that is done, and nothing has changed.
    */
   public List<TopologyEffect> recover(long id, List<NodeId> lost, long timeoutMillis, Moment now) {
-    return recover(id, new Recovery.Loss(lost, List.of(), List.of(0)), timeoutMillis, now);
+    return recover(id, new ForcedTopology.Loss(lost, List.of(), List.of(0)), timeoutMillis, now);
   }
 
   /** The same, with all that is known of the loss. */
-  public List<TopologyEffect> recover(long id, Recovery.Loss loss, long timeoutMillis, Moment now) {
+  public List<TopologyEffect> recover(long id, ForcedTopology.Loss loss, long timeoutMillis, Moment now) {
     wishes.add(new Wish(id, Optional::of, Optional.of(loss), now.steadyMillis() + timeoutMillis));
     return onTick(now);
   }
@@ -268,10 +268,10 @@ public final class Agreement {
   }
 
   /** All members get the topology that this node makes. */
-  private void decideAlone(long id, Recovery.Loss loss, List<TopologyEffect> effects) {
+  private void decideAlone(long id, ForcedTopology.Loss loss, List<TopologyEffect> effects) {
     var emptied = topology.council().stream().filter(seat -> seat.number() != Seat.UNKNOWN).map(Seat::node)
         .filter(voteless::contains).toList();
-    var recovery = Recovery.of(topology, loss.withEmptied(emptied), new Seat(self, votes.seat()));
+    var recovery = ForcedTopology.of(topology, loss.withEmptied(emptied), new Seat(self, votes.seat()));
     follow(recovery.topology(), effects);
     recovery.topology().members().stream().map(TopologyMember::id).filter(node -> !node.equals(self))
         .forEach(node -> effects.add(new Send(node, new Chosen(recovery.topology()))));

@@ -1,10 +1,10 @@
 package dev.torc.cluster.topology;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.Strays;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.Strays;
+import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;

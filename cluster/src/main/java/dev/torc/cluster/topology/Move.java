@@ -1,8 +1,8 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.storage.HintAnswer;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.SlotStates;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;

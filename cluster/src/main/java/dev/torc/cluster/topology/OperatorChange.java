@@ -1,9 +1,9 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Before;

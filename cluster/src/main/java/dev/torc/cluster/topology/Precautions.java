@@ -1,10 +1,10 @@
 package dev.torc.cluster.topology;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PositionTable;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.ring.TopologyMember.Standing;

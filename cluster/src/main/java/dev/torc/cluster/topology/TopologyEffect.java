@@ -1,7 +1,7 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 
@@ -12,7 +12,7 @@ public sealed interface TopologyEffect {
   record Send(NodeId to, TopologyMessage message) implements TopologyEffect {}
 
   /** Persist the votes. They must be synced before any later effect is performed. */
-  record SaveVotes(Votes votes) implements TopologyEffect {}
+  record SaveVotes(AcceptorState votes) implements TopologyEffect {}
 
   /** Persist the topology, synced before any later effect. This node follows it from now on. */
   record Follow(Topology topology) implements TopologyEffect {}

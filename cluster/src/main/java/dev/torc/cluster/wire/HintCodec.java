@@ -4,6 +4,10 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
 

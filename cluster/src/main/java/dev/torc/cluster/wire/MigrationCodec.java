@@ -2,6 +2,10 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 
 /** The binary form of {@link MigrationStep}s and their answers. */
 final class MigrationCodec {

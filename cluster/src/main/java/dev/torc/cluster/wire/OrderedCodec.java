@@ -4,6 +4,11 @@ import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.CausalityCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.collection.ValueType;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */

@@ -8,7 +8,13 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.Level;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
+import dev.torc.cluster.wire.record.CausalityCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import java.util.List;
 
 /**

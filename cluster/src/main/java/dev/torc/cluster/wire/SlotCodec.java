@@ -1,9 +1,12 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import java.util.ArrayList;
 
 /** The binary form of steps on whole slots and their answers. */

@@ -2,11 +2,14 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import java.util.ArrayList;
 
 /**

@@ -1,9 +1,8 @@
 /**
- * The binary forms of everything that nodes send and store. All of them have a version, and all reads check their
- * bounds. {@code FrameQueue} and {@code FrameAssembler} send many messages over one connection.
+ * The binary form of the messages between nodes, with the storage steps and requests that they carry. All forms have a
+ * version, and all reads check their bounds.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.wire.PeerCodec}, {@link dev.torc.cluster.wire.RecordCodec},
- * {@link dev.torc.cluster.wire.FrameQueue}.
+ * Read first: {@link dev.torc.cluster.wire.PeerCodec}, {@link dev.torc.cluster.wire.StepCodec}.
  */
 package dev.torc.cluster.wire;

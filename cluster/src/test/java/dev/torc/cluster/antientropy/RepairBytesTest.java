@@ -2,18 +2,18 @@ package dev.torc.cluster.antientropy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.RecordHash;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;

@@ -9,7 +9,7 @@ import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.Upkeep;

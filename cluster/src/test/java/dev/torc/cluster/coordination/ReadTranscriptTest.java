@@ -8,12 +8,12 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -26,7 +26,7 @@ import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -35,27 +35,27 @@ import java.util.stream.LongStream;
  * One coordinator: a test sends it events and compares all of its effects. Ids count from {@link #FIRST}. Each
  * operation takes one id, then each request to a replica or a store.
  */
-abstract class Transcript {
-  static final NodeId SELF = new NodeId(1);
-  static final NodeId B = new NodeId(2);
-  static final NodeId C = new NodeId(3);
-  static final NodeId D = new NodeId(4);
-  static final NodeId E = new NodeId(5);
-  static final long FIRST = 1_000;
+public abstract class Transcript {
+  public static final NodeId SELF = new NodeId(1);
+  public static final NodeId B = new NodeId(2);
+  public static final NodeId C = new NodeId(3);
+  public static final NodeId D = new NodeId(4);
+  public static final NodeId E = new NodeId(5);
+  public static final long FIRST = 1_000;
   static final long REQUEST = 77;
-  static final long TIMEOUT = 1_000;
-  static final long LATE = 50;
-  static final long SKEW = 5_000;
-  static final int LARGE = 16;
-  static final Ring THREE = ring(3, SELF, B, C);
+  public static final long TIMEOUT = 1_000;
+  public static final long LATE = 50;
+  public static final long SKEW = 5_000;
+  public static final int LARGE = 16;
+  public static final Ring THREE = ring(3, SELF, B, C);
   static final Ring FIVE = ring(5, SELF, B, C, D, E);
-  static final Key KEY = Key.of(Bytes.of("key"));
-  static final StoredRecord NOTHING = StoredRecord.EMPTY;
+  public static final Key KEY = Key.of(Bytes.of("key"));
+  public static final StoredRecord NOTHING = StoredRecord.EMPTY;
 
-  Moment now = new Moment(10_000, 1_000_000);
-  Coordinator coordinator = coordinator(THREE, 100, B, C);
+  public Moment now = new Moment(10_000, 1_000_000);
+  public Coordinator coordinator = coordinator(THREE, 100, B, C);
 
-  Coordinator coordinator(Ring ring, int maxOpen, NodeId... live) {
+  public static Coordinator coordinator(Ring ring, int maxOpen, NodeId... live) {
     var config = new CoordinatorConfig(TIMEOUT, LATE, LARGE, maxOpen, SKEW);
     var made = new Coordinator(SELF, config, new HybridClock(0, SKEW), ring, () -> FIRST);
     for (var peer : live) {
@@ -65,7 +65,7 @@ abstract class Transcript {
   }
 
   /** A coordinator that extends the timeout of large values up to this limit. */
-  Coordinator coordinator(Ring ring, long maxTimeoutMillis, NodeId... live) {
+  public Coordinator coordinator(Ring ring, long maxTimeoutMillis, NodeId... live) {
     var config = new CoordinatorConfig(TIMEOUT, LATE, LARGE, 100, SKEW, SiblingLimits.NONE, TIMEOUT / 2,
         maxTimeoutMillis);
     var made = new Coordinator(SELF, config, new HybridClock(0, SKEW), ring, () -> FIRST);
@@ -75,7 +75,7 @@ abstract class Transcript {
     return made;
   }
 
-  static Ring ring(int replicas, NodeId... nodes) {
+  public static Ring ring(int replicas, NodeId... nodes) {
     var members = List.of(nodes).stream().map(id -> new RingMember(id, (int) id.value() - 1, 1, "", "")).toList();
     return Ring.of(members, replicas);
   }
@@ -84,7 +84,7 @@ abstract class Transcript {
    * A ring of five nodes with three replicas. This node has the given place in the key's preference list; -1: it is no
    * replica.
    */
-  static Ring ringWhereSelfIs(int place) {
+  public static Ring ringWhereSelfIs(int place) {
     return IntStream.range(0, 200).mapToObj(start -> ringFrom(start))
         .filter(ring -> ring.preferenceList(KEY.slot()).indexOf(SELF) == place).findFirst().orElseThrow();
   }
@@ -96,11 +96,11 @@ abstract class Transcript {
   }
 
   /** Another replica of the key, by its place among them. */
-  static NodeId others(int place) {
+  public static NodeId others(int place) {
     return THREE.preferenceList(KEY.slot()).nodes().stream().filter(node -> !node.equals(SELF)).toList().get(place);
   }
 
-  static Request.Read read(Level level) {
+  public static Request.Read read(Level level) {
     return new Request.Read(KEY, level);
   }
 
@@ -114,41 +114,41 @@ abstract class Transcript {
     return new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true));
   }
 
-  static Request.Write write(String value, Level level) {
+  public static Request.Write write(String value, Level level) {
     return Request.Write.blind(KEY, Content.of(Bytes.of(value)), level);
   }
 
-  static StoreStep put(String value) {
+  public static StoreStep put(String value) {
     return new StoreStep.Put(KEY, Content.of(Bytes.of(value)), Causality.BLIND, 0);
   }
 
-  static StoreStep fetch() {
+  public static StoreStep fetch() {
     return new StoreStep.Fetch(KEY, StoreStep.Fetch.NO_LIMIT);
   }
 
-  static StoreStep fetchIfSmall() {
+  public static StoreStep fetchIfSmall() {
     return new StoreStep.Fetch(KEY, LARGE);
   }
 
-  static StoreStep merge(StoredRecord record) {
+  public static StoreStep merge(StoredRecord record) {
     return new StoreStep.Merge(KEY, record);
   }
 
-  static StoreStep keep(NodeId owner, StoredRecord record) {
+  public static StoreStep keep(NodeId owner, StoredRecord record) {
     return new HintStep.Keep(owner, KEY, record);
   }
 
   /** A record with one write. */
-  static StoredRecord record(String value, long actor, long hlc) {
+  public static StoredRecord record(String value, long actor, long hlc) {
     return then(NOTHING, value, actor, hlc);
   }
 
   /** The record after a write that has seen it. */
-  static StoredRecord then(StoredRecord record, String value, long actor, long hlc) {
+  public static StoredRecord then(StoredRecord record, String value, long actor, long hlc) {
     return record.update(record.version(), new Dot(actor, hlc), Content.of(Bytes.of(value)));
   }
 
-  static StoreAnswer held(StoredRecord record) {
+  public static StoreAnswer held(StoredRecord record) {
     return new StoreAnswer.Held(record);
   }
 
@@ -156,40 +156,40 @@ abstract class Transcript {
     return new StoreAnswer.HeldVersion(version, 1);
   }
 
-  static StoreAnswer stored(StoredRecord record) {
+  public static StoreAnswer stored(StoredRecord record) {
     return new StoreAnswer.Stored(record.latest().orElseThrow().dot(), record, StoreAnswer.Before.NOTHING);
   }
 
-  static StoreAnswer merged() {
+  public static StoreAnswer merged() {
     return new StoreAnswer.Merged(StoreAnswer.Before.NOTHING);
   }
 
-  static StoreAnswer failed(StoreAnswer.Cause cause, String reason) {
+  public static StoreAnswer failed(StoreAnswer.Cause cause, String reason) {
     return new StoreAnswer.Failed(cause, reason);
   }
 
-  static Effect store(long id, StoreStep step) {
+  public static Effect store(long id, StoreStep step) {
     return new Effect.Store(FIRST + id, step);
   }
 
   /** With the deadline of a request that is made now. The coordinator's clock has seen nothing. */
-  Effect send(NodeId to, long id, StoreStep step) {
+  public Effect send(NodeId to, long id, StoreStep step) {
     return send(to, id, 0, step);
   }
 
-  Effect send(NodeId to, long id, long seenHlc, StoreStep step) {
+  public Effect send(NodeId to, long id, long seenHlc, StoreStep step) {
     return new Effect.Send(to, new PeerMessage.Perform(FIRST + id, now.wallMillis() + TIMEOUT, seenHlc, step));
   }
 
-  static Effect announce(Effect.Event event) {
+  public static Effect announce(Effect.Event event) {
     return new Effect.Announce(event);
   }
 
-  static Effect reply(Outcome outcome) {
+  public static Effect reply(Outcome outcome) {
     return new Effect.Reply(REQUEST, outcome);
   }
 
-  static Outcome found(StoredRecord record) {
+  public static Outcome found(StoredRecord record) {
     return found(record, 2);
   }
 
@@ -197,56 +197,56 @@ abstract class Transcript {
     return new Outcome.Found(record, replicas, replicas > 1 ? 0 : Outcome.Found.UNKNOWN_AGE);
   }
 
-  static Outcome written(StoredRecord record) {
+  public static Outcome written(StoredRecord record) {
     return written(record, 2);
   }
 
-  static Outcome written(StoredRecord record, int replicas) {
+  public static Outcome written(StoredRecord record, int replicas) {
     return new Outcome.Written(record.latest().orElseThrow().dot(), false, Context.of(record.version()), replicas);
   }
 
-  List<Effect> ask(Request request) {
+  public List<Effect> ask(Request request) {
     return coordinator.onRequest(REQUEST, request, now);
   }
 
-  List<Effect> stores(long id, StoreAnswer answer) {
+  public List<Effect> stores(long id, StoreAnswer answer) {
     return coordinator.onStored(FIRST + id, answer, now);
   }
 
   /** A replica answers. The id says which one it is. */
-  List<Effect> answers(long id, StoreAnswer answer) {
+  public List<Effect> answers(long id, StoreAnswer answer) {
     return coordinator.onPeerMessage(0, new PeerMessage.Performed(FIRST + id, 0, answer), now);
   }
 
   /** A replica that got a whole request returns its outcome. */
-  List<Effect> forwarded(long id, Outcome outcome) {
+  public List<Effect> forwarded(long id, Outcome outcome) {
     return coordinator.onPeerMessage(0, new PeerMessage.Forwarded(FIRST + id, 0, outcome), now);
   }
 
   /** With the deadline of a request that is made now. */
-  Effect forward(NodeId to, long id, Request.ToReplica asked) {
+  public Effect forward(NodeId to, long id, Request.ToReplica asked) {
     return new Effect.Send(to, new PeerMessage.Forward(FIRST + id, now.wallMillis() + TIMEOUT, 0, asked));
   }
 
-  List<Effect> undelivered(long id) {
+  public List<Effect> undelivered(long id) {
     return coordinator.onUndelivered(FIRST + id, now);
   }
 
-  List<Effect> afterMillis(long millis) {
+  public List<Effect> afterMillis(long millis) {
     now = now.plus(millis);
     return coordinator.onTick(now);
   }
 
-  List<Effect> timeOut() {
+  public List<Effect> timeOut() {
     return afterMillis(TIMEOUT + 8);
   }
 
-  void nothingIsOpen() {
+  public void nothingIsOpen() {
     assertThat(coordinator.open()).isZero();
     assertThat(coordinator.openCalls()).isZero();
   }
 
-  void says(List<Effect> effects, Effect... expected) {
+  public void says(List<Effect> effects, Effect... expected) {
     assertThat(effects).containsExactly(expected);
   }
 }

@@ -11,7 +11,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

@@ -3,13 +3,13 @@ package dev.torc.cluster.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.workload.RandomCommands;
 import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.commands.keyspace.MemoryKeyspace;

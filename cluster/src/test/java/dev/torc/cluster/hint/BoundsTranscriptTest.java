@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.hint.HandoffNode.Sent;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Missed;
 import dev.torc.cluster.storage.HintAnswer.Tally;

@@ -17,7 +17,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.GossipCodec;
+import dev.torc.cluster.wire.gossip.GossipCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -10,7 +10,7 @@ import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.MemberAccess.KeyState;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.GossipCodec;
+import dev.torc.cluster.wire.gossip.GossipCodec;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;

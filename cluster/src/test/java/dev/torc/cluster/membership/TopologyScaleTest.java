@@ -2,19 +2,19 @@ package dev.torc.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.Agreement;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyEffect;
 import dev.torc.cluster.topology.TopologyExamples;
-import dev.torc.cluster.wire.TopologyCodec;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -50,7 +50,8 @@ class TopologyScaleTest {
     var founded = Topology.first(Ring.of(members, REPLICAS));
     net.nodes.forEach(node -> {
       node.follow(founded);
-      agreements.put(node.id, new Agreement(node.id, founded, Votes.none(Seat.ofFounder(node.id).number()), random));
+      agreements.put(node.id,
+          new Agreement(node.id, founded, AcceptorState.none(Seat.ofFounder(node.id).number()), random));
     });
     agreements.values().forEach(agreement -> agreements.keySet().forEach(agreement::onPeerUp));
 

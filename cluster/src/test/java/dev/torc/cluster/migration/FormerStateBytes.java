@@ -1,12 +1,12 @@
 package dev.torc.cluster.migration;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 
 /** Acceptors' states as formats 1 and 2 stored them, of one transaction. */

@@ -7,7 +7,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

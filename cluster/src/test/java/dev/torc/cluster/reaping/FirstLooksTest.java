@@ -2,9 +2,9 @@ package dev.torc.cluster.reaping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
-import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;

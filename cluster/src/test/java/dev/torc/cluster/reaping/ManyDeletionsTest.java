@@ -2,7 +2,7 @@ package dev.torc.cluster.reaping;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;

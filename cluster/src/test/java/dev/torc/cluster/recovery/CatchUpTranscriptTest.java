@@ -2,8 +2,8 @@ package dev.torc.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;

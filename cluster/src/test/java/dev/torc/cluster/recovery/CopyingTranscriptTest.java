@@ -3,14 +3,14 @@ package dev.torc.cluster.recovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;

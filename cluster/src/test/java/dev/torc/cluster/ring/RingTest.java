@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.key.Token;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,6 +3,7 @@ package dev.torc.cluster.ring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,6 +2,7 @@ package dev.torc.cluster.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies.OfCenter;
 import java.util.ArrayList;
 import java.util.List;

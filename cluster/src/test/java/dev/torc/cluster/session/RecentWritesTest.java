@@ -2,7 +2,7 @@ package dev.torc.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.session.RecentWrites.Figure;
 import dev.torc.cluster.version.Dot;
 import dev.torc.protocol.Bytes;

@@ -2,15 +2,15 @@ package dev.torc.cluster.session;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.SealedText;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.SealedText;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.random.RandomGeneratorFactory;

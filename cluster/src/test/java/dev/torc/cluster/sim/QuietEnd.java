@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -10,11 +10,11 @@ import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.cluster.SimTopology;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 
 /** The end of a run: all faults end, time passes, and the cluster must recover without loss. */

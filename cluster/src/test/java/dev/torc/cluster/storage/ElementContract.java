@@ -2,7 +2,7 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
@@ -11,12 +11,15 @@ import dev.torc.cluster.storage.StoreAnswer.HeldPage;
 import dev.torc.cluster.storage.StoreAnswer.Merged;
 import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;

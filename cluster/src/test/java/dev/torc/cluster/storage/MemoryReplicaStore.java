@@ -1,10 +1,19 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.element.Parts;
+import dev.torc.cluster.storage.element.RecentElements;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.Strays;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Element;

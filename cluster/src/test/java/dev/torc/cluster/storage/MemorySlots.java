@@ -1,11 +1,14 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,6 +1,8 @@
 package dev.torc.cluster.storage;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;

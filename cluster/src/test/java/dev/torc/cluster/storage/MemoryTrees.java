@@ -1,8 +1,12 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

@@ -15,6 +15,8 @@ import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Moved;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
 import java.util.TreeMap;

@@ -2,9 +2,11 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer.HeldRange;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;

@@ -2,7 +2,7 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.ReapAnswer.Reaped;
 import dev.torc.cluster.storage.ReapAnswer.Reviewed;
@@ -10,6 +10,7 @@ import dev.torc.cluster.storage.ReapAnswer.Settled;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Dot;

@@ -2,7 +2,8 @@ package dev.torc.cluster.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.RecentElements;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -3,13 +3,14 @@ package dev.torc.cluster.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer.Counted;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;

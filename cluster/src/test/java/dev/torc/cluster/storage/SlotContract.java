@@ -7,6 +7,8 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer.Held;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;

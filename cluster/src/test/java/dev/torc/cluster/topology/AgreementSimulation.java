@@ -5,8 +5,8 @@ import dev.torc.cluster.message.TopologyMessage.Accepted;
 import dev.torc.cluster.message.TopologyMessage.Prepare;
 import dev.torc.cluster.message.TopologyMessage.Promised;
 import dev.torc.cluster.message.TopologyMessage.Propose;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Votes;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -53,14 +53,14 @@ final class AgreementSimulation {
     private final NodeId id;
     private Topology stored;
     private Topology storedBefore;
-    private Votes votes;
+    private AcceptorState votes;
     private Agreement agreement;
 
     private Node(NodeId id, Topology topology, long seat) {
       this.id = id;
       this.stored = topology;
       this.storedBefore = topology;
-      this.votes = Votes.none(seat);
+      this.votes = AcceptorState.none(seat);
       start();
     }
 
@@ -72,14 +72,14 @@ final class AgreementSimulation {
 
     private void crash() {
       if (mutant == Mutant.FORGETS_VOTES) {
-        votes = Votes.none(votes.seat());
+        votes = AcceptorState.none(votes.seat());
       }
       stored = mutant == Mutant.FORGETS_EPOCH ? storedBefore : stored;
       start();
     }
 
     private void loseDisk() {
-      votes = Votes.none(random.nextLong() | 1);
+      votes = AcceptorState.none(random.nextLong() | 1);
       stored = founded;
       storedBefore = founded;
       start();

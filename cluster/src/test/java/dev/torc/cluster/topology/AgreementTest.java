@@ -2,13 +2,13 @@ package dev.torc.cluster.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.AgreementSimulation.Mutant;
@@ -136,7 +136,7 @@ class AgreementTest {
     for (var member : first.members()) {
       long id = member.id().value();
       long seat = withoutVotes.contains(id) ? 4711 + id : Seat.ofFounder(member.id()).number();
-      nodes.put(member.id(), new Agreement(member.id(), first, Votes.none(seat), new SplittableRandom(id)));
+      nodes.put(member.id(), new Agreement(member.id(), first, AcceptorState.none(seat), new SplittableRandom(id)));
     }
     nodes.values().forEach(node -> nodes.keySet().forEach(node::onPeerUp));
     return nodes;

@@ -7,7 +7,7 @@ import static dev.torc.cluster.topology.TopologyExamples.place;
 import static dev.torc.cluster.topology.TopologyExamples.settled;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Topology;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.storage.SlotStates;
 import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.Wholeness;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;

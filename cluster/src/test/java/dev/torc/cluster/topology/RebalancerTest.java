@@ -6,8 +6,8 @@ import static dev.torc.cluster.topology.TopologyExamples.node;
 import static dev.torc.cluster.topology.TopologyExamples.place;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import java.util.Optional;

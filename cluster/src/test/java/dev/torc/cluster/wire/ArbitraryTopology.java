@@ -1,15 +1,15 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Votes;
 import dev.torc.cluster.ring.ClusterUsers;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotEpochs;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
@@ -25,16 +25,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Random topologies, and the messages about them, like {@link ArbitraryMessage}. */
-final class ArbitraryTopology {
+public final class ArbitraryTopology {
   private final SplittableRandom random;
   private final ArbitraryMessage parts;
 
-  ArbitraryTopology(SplittableRandom random) {
+  public ArbitraryTopology(SplittableRandom random) {
     this.random = random;
     this.parts = new ArbitraryMessage(random);
   }
 
-  TopologyMessage message() {
+  public TopologyMessage message() {
     return switch (random.nextInt(5)) {
       case 0 -> new TopologyMessage.Propose(parts.number(), ballot(), topology());
       case 1 -> new TopologyMessage.Promised(parts.number(), ballot(), Optional.of(topology()));
@@ -57,13 +57,13 @@ final class ArbitraryTopology {
     };
   }
 
-  Votes votes() {
+  public AcceptorState votes() {
     return random.nextInt(4) == 0
-        ? Votes.none(parts.number())
-        : new Votes(parts.number(), parts.number(), ballot(), ballot(), Optional.of(topology()));
+        ? AcceptorState.none(parts.number())
+        : new AcceptorState(parts.number(), parts.number(), ballot(), ballot(), Optional.of(topology()));
   }
 
-  Topology topology() {
+  public Topology topology() {
     var ids = Stream.generate(random::nextLong).distinct().limit(1 + random.nextInt(20)).map(NodeId::new).toList();
     var terms = new Topology.Terms(copies(), random.nextLong() >>> 1 + random.nextInt(63));
     return new Topology(1 + (random.nextLong() >>> 1 + random.nextInt(62)), random.nextLong(),

@@ -1,12 +1,12 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;

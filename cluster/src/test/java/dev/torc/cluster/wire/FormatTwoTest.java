@@ -8,12 +8,17 @@ import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.migration.FormerState;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.paxos.Ballot;
-import dev.torc.cluster.paxos.Votes;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.wire.gossip.TopologyCodec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
@@ -49,7 +54,7 @@ class FormatTwoTest {
 
   @Test
   void aNodeThatReturnsToFormatTwoReadsItsVotes() {
-    var votes = new Votes(1, 2, Ballot.NONE, Ballot.NONE, Optional.empty());
+    var votes = new AcceptorState(1, 2, Ballot.NONE, Ballot.NONE, Optional.empty());
 
     assertThat(TopologyCodec.encode(votes)[0]).isEqualTo((byte) Format.SECOND);
   }

@@ -2,7 +2,7 @@ package dev.torc.commands.program;
 
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

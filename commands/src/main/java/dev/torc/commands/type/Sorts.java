@@ -8,7 +8,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Sorting;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.CollectionCommand;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package dev.torc.commands.type;
 
 import dev.torc.commands.run.CommandError;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.FloatText;
 import dev.torc.protocol.resp.Decimal;
 import java.math.BigDecimal;

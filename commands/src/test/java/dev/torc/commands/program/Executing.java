@@ -6,7 +6,7 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;

@@ -13,7 +13,7 @@ import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespVersion;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;

@@ -3,7 +3,7 @@ package dev.torc.engine.database;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.storage.Strays;
+import dev.torc.cluster.storage.slot.Strays;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.DiskState;
 import dev.torc.engine.config.EngineConfig;

@@ -1,16 +1,16 @@
 package dev.torc.engine.database;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.migration.FormerState;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;

@@ -1,12 +1,12 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.RecentElements;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.RecentElements;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Summarized;

@@ -1,14 +1,14 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreAnswer.Seen;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Summary;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.table.Tables;

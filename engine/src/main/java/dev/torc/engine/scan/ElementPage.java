@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;

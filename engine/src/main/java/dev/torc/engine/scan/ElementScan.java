@@ -1,10 +1,10 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

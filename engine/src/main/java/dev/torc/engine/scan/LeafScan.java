@@ -1,12 +1,12 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.storage.RecordHash;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.TreeAnswer;
-import dev.torc.cluster.storage.TreeNodes;
 import dev.torc.cluster.storage.TreeStep.Digests;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.version.RecordHash;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

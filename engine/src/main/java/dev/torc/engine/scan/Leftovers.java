@@ -1,6 +1,6 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.StoredRecord;

@@ -1,8 +1,8 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.Selected;
-import dev.torc.cluster.storage.Summary;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;

@@ -1,7 +1,7 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.ScanPoint;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

@@ -1,8 +1,8 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Tables;
 import org.rocksdb.RocksDBException;

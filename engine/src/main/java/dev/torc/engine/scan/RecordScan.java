@@ -1,11 +1,11 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreStep.Scan;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

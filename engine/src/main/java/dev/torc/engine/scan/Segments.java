@@ -1,6 +1,6 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.protocol.Bytes;
 import java.util.Map;
 import java.util.Objects;

@@ -1,9 +1,9 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.slot.SlotBook;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

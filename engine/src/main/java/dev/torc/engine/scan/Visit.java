@@ -1,6 +1,6 @@
 package dev.torc.engine.scan;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;

@@ -1,9 +1,9 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.storage.TreeNodes;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;

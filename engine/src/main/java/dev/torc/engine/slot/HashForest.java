@@ -1,11 +1,11 @@
 package dev.torc.engine.slot;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.TreeNodes;
-import dev.torc.cluster.storage.Trees;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.storage.slot.Trees;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicIntegerArray;

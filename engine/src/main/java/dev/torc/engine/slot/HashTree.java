@@ -1,8 +1,8 @@
 package dev.torc.engine.slot;
 
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotSet;
-import dev.torc.cluster.storage.TreeNodes;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import java.util.concurrent.atomic.AtomicLongArray;
 
 /**

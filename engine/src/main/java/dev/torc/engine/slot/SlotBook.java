@@ -1,12 +1,12 @@
 package dev.torc.engine.slot;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Ring;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.SlotStates;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;

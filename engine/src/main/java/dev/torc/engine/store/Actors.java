@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.version.Dot;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;

@@ -2,10 +2,10 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.Parts;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.version.Element;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;

@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.StoredRecord;

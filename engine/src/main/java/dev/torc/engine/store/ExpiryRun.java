@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;

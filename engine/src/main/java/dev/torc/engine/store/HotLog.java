@@ -1,7 +1,7 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.wire.ByteReader;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.protocol.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,16 +1,16 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.store.WorkingSet.Outline;
 import dev.torc.protocol.Bytes;

@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ExpiryListener;
@@ -19,10 +19,10 @@ import dev.torc.cluster.storage.StoreStep.OnKey;
 import dev.torc.cluster.storage.StoreStep.Scan;
 import dev.torc.cluster.storage.TreeStep.Compare;
 import dev.torc.cluster.storage.TreeStep.Digests;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.CollectionCounts;

@@ -1,13 +1,13 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.wire.HintCodec;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.Salvage;
 import dev.torc.engine.slot.SlotBook;

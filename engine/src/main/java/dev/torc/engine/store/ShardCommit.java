@@ -1,9 +1,9 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.scan.CollectionCounts;

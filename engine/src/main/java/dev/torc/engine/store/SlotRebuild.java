@@ -1,14 +1,14 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.ReplicaCounts;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.storage.RecordHash;
-import dev.torc.cluster.storage.ScanPoint;
-import dev.torc.cluster.storage.TreeNodes;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.MalformedException;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.slot.Expiries;
 import dev.torc.engine.slot.HashForest;
 import dev.torc.engine.slot.SlotCounts;

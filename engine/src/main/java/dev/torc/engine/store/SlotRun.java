@@ -7,8 +7,8 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Wholeness;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.slot.SlotBook;
@@ -107,7 +107,7 @@ final class SlotRun {
     return completed.getOrDefault(slot, database.book().wholeness(slot));
   }
 
-  /** The same for {@link dev.torc.cluster.storage.SlotStates#lacking}. */
+  /** The same for {@link dev.torc.cluster.storage.slot.SlotStates#lacking}. */
   private Wholeness lacking(int slot) {
     var wholeness = wholeness(slot);
     return wholeness.isWhole() ? wanted.getOrDefault(slot, database.book().wanted(slot)) : wholeness;

@@ -1,10 +1,9 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.Parts;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -12,9 +11,10 @@ import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.OnKey;
+import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;

@@ -1,6 +1,6 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;

@@ -1,13 +1,13 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.HintCodec;
-import dev.torc.cluster.wire.RecordCodec;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;

@@ -1,7 +1,7 @@
 package dev.torc.engine.table;
 
-import dev.torc.cluster.ring.Slot;
-import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayDeque;

@@ -2,7 +2,7 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.Tables;

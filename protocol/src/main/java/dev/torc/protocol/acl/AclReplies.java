@@ -2,9 +2,9 @@ package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Words;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;

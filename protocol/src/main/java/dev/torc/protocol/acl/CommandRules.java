@@ -1,7 +1,7 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import java.util.ArrayList;
 import java.util.BitSet;

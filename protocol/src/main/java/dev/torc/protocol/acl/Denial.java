@@ -1,8 +1,8 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Glob;
+import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.parse.Words;
-import dev.torc.protocol.command.table.KeyUse;
+import dev.torc.protocol.command.spec.KeyUse;
 
 /** Keys that a user may read, write, or both: {@code ~cart:*}, {@code %R~price:*}. */
 record KeyPattern(Glob glob, boolean isReadable, boolean isWritable) {

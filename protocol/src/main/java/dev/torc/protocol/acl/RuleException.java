@@ -1,7 +1,7 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 
 /** A rule that a user cannot have. It has no stack trace, because clients cause it. */
 public final class RuleException extends RuntimeException {

@@ -1,8 +1,8 @@
 package dev.torc.protocol.acl;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.table.CommandSpec;
-import dev.torc.protocol.command.table.KeyUse;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyUse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,6 +3,7 @@ package dev.torc.protocol.command;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Sorting;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Optional;

@@ -71,8 +71,8 @@ public sealed interface ConnectionCommand extends Command {
   /**
    * Closes the connections that match all given filters.
    *
-   * @param oldForm {@code CLIENT KILL addr:port}: the reply is OK or {@link Errors#NO_SUCH_CLIENT}. Otherwise it is the
-   *   number of closed connections
+   * @param oldForm {@code CLIENT KILL addr:port}: the reply is OK or
+   *   {@link dev.torc.protocol.command.error.Errors#NO_SUCH_CLIENT}. Otherwise it is the number of closed connections
    * @param skipMe whether to keep the connection that sent the command
    */
   record ClientKill(boolean oldForm, OptionalLong id, Optional<String> type, Optional<String> address,
@@ -90,7 +90,8 @@ public sealed interface ConnectionCommand extends Command {
   /**
    * CLIENT UNBLOCK: 1 if the client has waited for an element, otherwise 0.
    *
-   * @param withError whether its command ends with {@link Errors#UNBLOCKED}, and not as after its time
+   * @param withError whether its command ends with {@link dev.torc.protocol.command.error.Errors#UNBLOCKED}, and not as
+   *   after its time
    */
   record ClientUnblock(long id, boolean withError) implements ConnectionCommand {}
 

@@ -1,6 +1,9 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Expiry;
+import dev.torc.protocol.command.option.TtlForm;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.value.BitField;

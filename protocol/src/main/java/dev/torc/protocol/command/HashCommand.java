@@ -2,6 +2,11 @@ package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Draw;
+import dev.torc.protocol.command.option.ExpireRule;
+import dev.torc.protocol.command.option.Expiry;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
+import dev.torc.protocol.command.option.TtlForm;
 import dev.torc.protocol.resp.RespValue;
 import java.math.BigDecimal;
 import java.util.ArrayList;
@@ -226,13 +231,13 @@ public sealed interface HashCommand extends CollectionCommand {
 
   /**
    * HINCRBY: the sum. A field that does not exist counts as 0. Another value than an integer is
-   * {@link Errors#HASH_NOT_AN_INTEGER}. The field keeps its expiry.
+   * {@link dev.torc.protocol.command.error.Errors#HASH_NOT_AN_INTEGER}. The field keeps its expiry.
    */
   record IncrBy(Bytes key, Bytes field, long by) implements HashCommand {}
 
   /**
    * HINCRBYFLOAT: the sum, in the format of {@code FloatText}. A field that does not exist counts as 0. Another value
-   * than a number is {@link Errors#HASH_NOT_A_FLOAT}. The field keeps its expiry.
+   * than a number is {@link dev.torc.protocol.command.error.Errors#HASH_NOT_A_FLOAT}. The field keeps its expiry.
    */
   record IncrByFloat(Bytes key, Bytes field, BigDecimal by) implements HashCommand {}
 

@@ -1,5 +1,6 @@
 package dev.torc.protocol.command;
 
+import dev.torc.protocol.command.option.Glob;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,9 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Expiry;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.option.LevelChange;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -115,7 +115,8 @@ public sealed interface ListCommand extends CollectionCommand {
   }
 
   /**
-   * LSET: OK. {@link Errors#NO_SUCH_KEY} if the key does not exist, {@link Errors#INDEX} if there is no such element.
+   * LSET: OK. {@link dev.torc.protocol.command.error.Errors#NO_SUCH_KEY} if the key does not exist,
+   * {@link dev.torc.protocol.command.error.Errors#INDEX} if there is no such element.
    *
    * @param index a negative number counts from the end, so -1 is the last element
    */

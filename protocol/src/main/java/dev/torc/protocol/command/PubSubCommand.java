@@ -1,6 +1,7 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Glob;
 import java.util.List;
 import java.util.Optional;
 

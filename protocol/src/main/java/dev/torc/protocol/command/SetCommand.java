@@ -3,6 +3,8 @@ package dev.torc.protocol.command;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Draw;
 import dev.torc.protocol.collection.SetOperation;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;

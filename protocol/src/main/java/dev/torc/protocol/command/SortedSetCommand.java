@@ -7,6 +7,8 @@ import dev.torc.protocol.collection.ScoreRule;
 import dev.torc.protocol.collection.ScoredCombination;
 import dev.torc.protocol.collection.ScoredMember;
 import dev.torc.protocol.collection.Selection;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,7 +158,8 @@ public sealed interface SortedSetCommand extends CollectionCommand {
 
   /**
    * ZINCRBY, and ZADD with INCR: the new score; nil if the rule does not allow it. A member that does not exist counts
-   * as 0. Without a number as the result, the reply is {@link Errors#SCORE_NOT_A_NUMBER}.
+   * as 0. Without a number as the result, the reply is
+   * {@link dev.torc.protocol.command.error.Errors#SCORE_NOT_A_NUMBER}.
    */
   record IncrBy(Bytes key, Bytes member, double by, ScoreRule rule) implements OfOneKey, Update {
     public RespValue reply(OptionalDouble score) {

@@ -1,6 +1,9 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Condition;
+import dev.torc.protocol.command.option.ExpireRule;
+import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.value.BitField;
 import java.math.BigDecimal;
 import java.util.List;
@@ -84,7 +87,7 @@ public sealed interface StrongCommand extends Command {
   record SetBitFields(Bytes key, List<BitField.Step> steps, boolean isSetBit) implements OfOneKey {}
 
   /**
-   * RESTORE: OK, or {@link Errors#BUSY_KEY} if the key exists and must not be replaced.
+   * RESTORE: OK, or {@link dev.torc.protocol.command.error.Errors#BUSY_KEY} if the key exists and must not be replaced.
    *
    * @param payload in the format of DUMP
    */
@@ -109,7 +112,8 @@ public sealed interface StrongCommand extends Command {
   }
 
   /**
-   * RENAME returns OK. RENAMENX returns 1, or 0 if {@code to} exists. Both return {@link Errors#NO_SUCH_KEY} if {@code
+   * RENAME returns OK. RENAMENX returns 1, or 0 if {@code to} exists. Both return
+   * {@link dev.torc.protocol.command.error.Errors#NO_SUCH_KEY} if {@code
    * from} does not exist. The expiry time is kept.
    */
   record Rename(Bytes from, Bytes to, boolean onlyIfAbsent) implements StrongCommand {

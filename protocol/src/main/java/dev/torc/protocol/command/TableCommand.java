@@ -1,6 +1,7 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Glob;
 import java.util.List;
 
 /** The COMMAND family; {@code CommandReplies} answers it. */

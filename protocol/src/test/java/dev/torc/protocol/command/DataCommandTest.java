@@ -3,6 +3,7 @@ package dev.torc.protocol.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.TtlForm;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -3,7 +3,6 @@ package dev.torc.protocol.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Condition.Kind;
 import dev.torc.protocol.command.StrongCommand.Add;
 import dev.torc.protocol.command.StrongCommand.AddDecimal;
 import dev.torc.protocol.command.StrongCommand.Copy;
@@ -11,6 +10,10 @@ import dev.torc.protocol.command.StrongCommand.Expire;
 import dev.torc.protocol.command.StrongCommand.GetEx;
 import dev.torc.protocol.command.StrongCommand.Remove;
 import dev.torc.protocol.command.StrongCommand.SetIf;
+import dev.torc.protocol.command.option.Condition;
+import dev.torc.protocol.command.option.Condition.Kind;
+import dev.torc.protocol.command.option.ExpireRule;
+import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;

@@ -280,7 +280,7 @@ final class ExpressionCode {
   // ---- operators
 
   void unary(int token, Operand e) {
-    if (token == Token.NOT) {
+    if (token == TokenKind.NOT) {
       not(e);
     } else if (token == '-' && e.isPlainNumber()) {
       e.number = -e.number;
@@ -294,9 +294,9 @@ final class ExpressionCode {
   /** The left operand and the operator have been read. */
   void beforeRight(int operator, Operand left) {
     switch (operator) {
-      case Token.AND -> continueIfTrue(left);
-      case Token.OR -> continueIfFalse(left);
-      case Token.CONCAT -> loadNext(left);
+      case TokenKind.AND -> continueIfTrue(left);
+      case TokenKind.OR -> continueIfFalse(left);
+      case TokenKind.CONCAT -> loadNext(left);
       case '+', '-', '*', '/', '%', '^' -> {
         if (!left.isPlainNumber()) {
           registerOrConstant(left);
@@ -309,27 +309,27 @@ final class ExpressionCode {
   /** The result is in {@code left}. */
   void binary(int operator, Operand left, Operand right) {
     switch (operator) {
-      case Token.AND -> {
+      case TokenKind.AND -> {
         read(right);
         right.whenFalse = function.join(right.whenFalse, left.whenFalse);
         left.becomeCopyOf(right);
       }
-      case Token.OR -> {
+      case TokenKind.OR -> {
         read(right);
         right.whenTrue = function.join(right.whenTrue, left.whenTrue);
         left.becomeCopyOf(right);
       }
-      case Token.CONCAT -> concat(left, right);
+      case TokenKind.CONCAT -> concat(left, right);
       case '+' -> arithmetic(Opcode.ADD, left, right);
       case '-' -> arithmetic(Opcode.SUBTRACT, left, right);
       case '*' -> arithmetic(Opcode.MULTIPLY, left, right);
       case '/' -> arithmetic(Opcode.DIVIDE, left, right);
       case '%' -> arithmetic(Opcode.MODULO, left, right);
       case '^' -> arithmetic(Opcode.POWER, left, right);
-      case Token.EQUAL -> compare(Opcode.EQUAL, 1, left, right);
-      case Token.UNEQUAL -> compare(Opcode.EQUAL, 0, left, right);
+      case TokenKind.EQUAL -> compare(Opcode.EQUAL, 1, left, right);
+      case TokenKind.UNEQUAL -> compare(Opcode.EQUAL, 0, left, right);
       case '<' -> compare(Opcode.LESS, 1, left, right);
-      case Token.AT_MOST -> compare(Opcode.LESS_OR_EQUAL, 1, left, right);
+      case TokenKind.AT_MOST -> compare(Opcode.LESS_OR_EQUAL, 1, left, right);
       case '>' -> compareSwapped(Opcode.LESS, left, right);
       default -> compareSwapped(Opcode.LESS_OR_EQUAL, left, right);
     }

@@ -41,10 +41,10 @@ final class Expressions {
 
   private static int leftPriority(int operator) {
     return switch (operator) {
-      case Token.OR -> 1;
-      case Token.AND -> 2;
-      case '<', '>', Token.AT_LEAST, Token.AT_MOST, Token.UNEQUAL, Token.EQUAL -> 3;
-      case Token.CONCAT -> 5;
+      case TokenKind.OR -> 1;
+      case TokenKind.AND -> 2;
+      case '<', '>', TokenKind.AT_LEAST, TokenKind.AT_MOST, TokenKind.UNEQUAL, TokenKind.EQUAL -> 3;
+      case TokenKind.CONCAT -> 5;
       case '+', '-' -> 6;
       case '*', '/', '%' -> 7;
       case '^' -> 10;
@@ -55,7 +55,7 @@ final class Expressions {
   /** Lower than the left one if the operator groups from the right. */
   private static int rightPriority(int operator) {
     int left = leftPriority(operator);
-    return operator == Token.CONCAT || operator == '^' ? left - 1 : left;
+    return operator == TokenKind.CONCAT || operator == '^' ? left - 1 : left;
   }
 
   /** Reads operators of a higher priority than {@code limit} only. */
@@ -63,7 +63,7 @@ final class Expressions {
     parser.enterLevel();
     int first = lexer.token();
     Operand left;
-    if (first == Token.NOT || first == '-' || first == '#') {
+    if (first == TokenKind.NOT || first == '-' || first == '#') {
       lexer.next();
       left = read(UNARY_PRIORITY);
       code().unary(first, left);
@@ -84,12 +84,12 @@ final class Expressions {
   private Operand simple() {
     Operand e;
     switch (lexer.token()) {
-      case Token.NUMBER -> e = Operand.of(lexer.number());
-      case Token.STRING -> e = new Operand(Kind.CONSTANT, function().constant(lexer.string()));
-      case Token.NIL -> e = new Operand(Kind.NIL, 0);
-      case Token.TRUE -> e = new Operand(Kind.TRUE, 0);
-      case Token.FALSE -> e = new Operand(Kind.FALSE, 0);
-      case Token.DOTS -> {
+      case TokenKind.NUMBER -> e = Operand.of(lexer.number());
+      case TokenKind.STRING -> e = new Operand(Kind.CONSTANT, function().constant(lexer.string()));
+      case TokenKind.NIL -> e = new Operand(Kind.NIL, 0);
+      case TokenKind.TRUE -> e = new Operand(Kind.TRUE, 0);
+      case TokenKind.FALSE -> e = new Operand(Kind.FALSE, 0);
+      case TokenKind.DOTS -> {
         if (!function().isVararg) {
           throw lexer.error("cannot use '...' outside a vararg function");
         }
@@ -99,7 +99,7 @@ final class Expressions {
       case '{' -> {
         return table();
       }
-      case Token.FUNCTION -> {
+      case TokenKind.FUNCTION -> {
         lexer.next();
         return functionBody(false, lexer.line());
       }
@@ -112,7 +112,7 @@ final class Expressions {
   }
 
   private Operand prefix() {
-    if (lexer.token() == Token.NAME) {
+    if (lexer.token() == TokenKind.NAME) {
       return function().variable(parser.name());
     }
     if (lexer.token() != '(') {
@@ -141,7 +141,7 @@ final class Expressions {
           code().method(e, nameConstant());
           arguments(e);
         }
-        case '(', Token.STRING, '{' -> {
+        case '(', TokenKind.STRING, '{' -> {
           code().loadNext(e);
           arguments(e);
         }
@@ -192,7 +192,7 @@ final class Expressions {
         parser.skipEnd(')', '(', line);
       }
       case '{' -> last = table();
-      case Token.STRING -> {
+      case TokenKind.STRING -> {
         last = new Operand(Kind.CONSTANT, function().constant(lexer.string()));
         lexer.next();
       }
@@ -222,7 +222,7 @@ final class Expressions {
     parameters();
     parser.skip(')');
     parser.block();
-    parser.skipEnd(Token.END, Token.FUNCTION, line);
+    parser.skipEnd(TokenKind.END, TokenKind.FUNCTION, line);
     return parser.close();
   }
 
@@ -230,9 +230,9 @@ final class Expressions {
     int count = 0;
     if (lexer.token() != ')') {
       do {
-        if (lexer.token() == Token.NAME) {
+        if (lexer.token() == TokenKind.NAME) {
           function().declare(parser.name().text());
-        } else if (lexer.token() == Token.DOTS) {
+        } else if (lexer.token() == TokenKind.DOTS) {
           lexer.next();
           function().declare("arg");
           function().isVararg = true;
@@ -269,7 +269,7 @@ final class Expressions {
           stored = 0;
         }
       }
-      if (lexer.token() == '[' || lexer.token() == Token.NAME && lexer.peek() == '=') {
+      if (lexer.token() == '[' || lexer.token() == TokenKind.NAME && lexer.peek() == '=') {
         tableField(table);
         fields++;
       } else {
@@ -307,7 +307,7 @@ final class Expressions {
   /** {@code name = e} or {@code [e] = e}. */
   private void tableField(Operand table) {
     int free = function().free;
-    var key = lexer.token() == Token.NAME ? nameConstant() : key();
+    var key = lexer.token() == TokenKind.NAME ? nameConstant() : key();
     parser.skip('=');
     int keyPlace = code().registerOrConstant(key);
     var value = read();

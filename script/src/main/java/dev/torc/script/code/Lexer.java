@@ -21,7 +21,7 @@ final class Lexer {
   private int token;
   private LuaString string;
   private double number;
-  private int nextToken = Token.END_OF_TEXT;
+  private int nextToken = TokenKind.END_OF_TEXT;
   private LuaString nextString;
   private double nextNumber;
   private int line = 1;
@@ -62,11 +62,11 @@ final class Lexer {
 
   void next() {
     lastLine = line;
-    if (nextToken != Token.END_OF_TEXT) {
+    if (nextToken != TokenKind.END_OF_TEXT) {
       token = nextToken;
       string = nextString;
       number = nextNumber;
-      nextToken = Token.END_OF_TEXT;
+      nextToken = TokenKind.END_OF_TEXT;
     } else {
       token = read();
     }
@@ -97,9 +97,9 @@ final class Lexer {
   }
 
   private String shown(int near) {
-    return near == Token.NAME || near == Token.STRING || near == Token.NUMBER
+    return near == TokenKind.NAME || near == TokenKind.STRING || near == TokenKind.NUMBER
         ? LuaString.constant(buffer.toByteArray()).cText()
-        : Token.text(near);
+        : TokenKind.text(near);
   }
 
   // ---- chars
@@ -147,7 +147,7 @@ final class Lexer {
     buffer.reset();
     while (true) {
       if (current == END) {
-        return Token.END_OF_TEXT;
+        return TokenKind.END_OF_TEXT;
       } else if (isNewline()) {
         skipNewline();
       } else if (NumberScanner.isSpace(current)) {
@@ -171,28 +171,28 @@ final class Lexer {
         int level = bracket();
         if (level >= 0) {
           readLong(level, true);
-          return Token.STRING;
+          return TokenKind.STRING;
         }
         if (level == UNFINISHED) {
-          throw error("invalid long string delimiter", Token.STRING);
+          throw error("invalid long string delimiter", TokenKind.STRING);
         }
         return '[';
       }
       case '=' -> {
-        return pair('=', Token.EQUAL);
+        return pair('=', TokenKind.EQUAL);
       }
       case '<' -> {
-        return pair('<', Token.AT_MOST);
+        return pair('<', TokenKind.AT_MOST);
       }
       case '>' -> {
-        return pair('>', Token.AT_LEAST);
+        return pair('>', TokenKind.AT_LEAST);
       }
       case '~' -> {
-        return pair('~', Token.UNEQUAL);
+        return pair('~', TokenKind.UNEQUAL);
       }
       case '"', '\'' -> {
         readString(first);
-        return Token.STRING;
+        return TokenKind.STRING;
       }
       case '.' -> {
         return readDots();
@@ -215,19 +215,19 @@ final class Lexer {
   private int readDots() {
     save();
     if (saveIf('.', '.')) {
-      return saveIf('.', '.') ? Token.DOTS : Token.CONCAT;
+      return saveIf('.', '.') ? TokenKind.DOTS : TokenKind.CONCAT;
     }
     if (!isDigit(current)) {
       return '.';
     }
     readNumber();
-    return Token.NUMBER;
+    return TokenKind.NUMBER;
   }
 
   private int readOther(int first) {
     if (isDigit(first)) {
       readNumber();
-      return Token.NUMBER;
+      return TokenKind.NUMBER;
     }
     if (!isWordChar(first)) {
       skip();
@@ -237,7 +237,7 @@ final class Lexer {
       save();
     } while (isWordChar(current));
     string = LuaString.constant(buffer.toByteArray());
-    return Token.ofWord(string.text());
+    return TokenKind.ofWord(string.text());
   }
 
   private void readNumber() {
@@ -252,7 +252,7 @@ final class Lexer {
     }
     var value = NumberScanner.parse(LuaString.constant(buffer.toByteArray()));
     if (value == null) {
-      throw error("malformed number", Token.NUMBER);
+      throw error("malformed number", TokenKind.NUMBER);
     }
     number = value;
   }
@@ -299,7 +299,7 @@ final class Lexer {
     }
     while (true) {
       switch (current) {
-        case END -> throw error(isString ? "unfinished long string" : "unfinished long comment", Token.END_OF_TEXT);
+        case END -> throw error(isString ? "unfinished long string" : "unfinished long comment", TokenKind.END_OF_TEXT);
         case ']' -> {
           if (bracket() == level) {
             save();
@@ -332,8 +332,8 @@ final class Lexer {
     save();
     while (current != quote) {
       switch (current) {
-        case END -> throw error("unfinished string", Token.END_OF_TEXT);
-        case '\n', '\r' -> throw error("unfinished string", Token.STRING);
+        case END -> throw error("unfinished string", TokenKind.END_OF_TEXT);
+        case '\n', '\r' -> throw error("unfinished string", TokenKind.STRING);
         case '\\' -> {
           skip();
           readEscape();
@@ -361,7 +361,7 @@ final class Lexer {
         skip();
       }
       if (octet > MAX_OCTET) {
-        throw error("escape sequence too large", Token.STRING);
+        throw error("escape sequence too large", TokenKind.STRING);
       }
       buffer.write(octet);
     } else if (current != END) {

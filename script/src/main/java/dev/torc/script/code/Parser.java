@@ -29,7 +29,7 @@ public final class Parser {
     parser.function.isVararg = true;
     parser.lexer.next();
     parser.block();
-    parser.check(Token.END_OF_TEXT);
+    parser.check(TokenKind.END_OF_TEXT);
     return parser.function.build();
   }
 
@@ -69,7 +69,7 @@ public final class Parser {
 
   void check(int token) {
     if (lexer.token() != token) {
-      throw lexer.error("'" + Token.text(token) + "' expected");
+      throw lexer.error("'" + TokenKind.text(token) + "' expected");
     }
   }
 
@@ -81,14 +81,15 @@ public final class Parser {
   /** Skips the token that ends what {@code opening} began. */
   void skipEnd(int token, int opening, int line) {
     if (lexer.token() != token && line != lexer.line()) {
-      throw lexer.error("'" + Token.text(token) + "' expected (to close '" + Token.text(opening) + "' at line " + line
-          + ")");
+      throw lexer
+          .error("'" + TokenKind.text(token) + "' expected (to close '" + TokenKind.text(opening) + "' at line " + line
+              + ")");
     }
     skip(token);
   }
 
   LuaString name() {
-    check(Token.NAME);
+    check(TokenKind.NAME);
     var name = lexer.string();
     lexer.next();
     return name;
@@ -98,7 +99,7 @@ public final class Parser {
 
   private boolean isBlockEnd() {
     return switch (lexer.token()) {
-      case Token.ELSE, Token.ELSEIF, Token.END, Token.UNTIL, Token.END_OF_TEXT -> true;
+      case TokenKind.ELSE, TokenKind.ELSEIF, TokenKind.END, TokenKind.UNTIL, TokenKind.END_OF_TEXT -> true;
       default -> false;
     };
   }
@@ -124,29 +125,29 @@ public final class Parser {
   private boolean statement() {
     int line = lexer.line();
     switch (lexer.token()) {
-      case Token.IF -> ifStatement(line);
-      case Token.WHILE -> whileLoop(line);
-      case Token.DO -> {
+      case TokenKind.IF -> ifStatement(line);
+      case TokenKind.WHILE -> whileLoop(line);
+      case TokenKind.DO -> {
         lexer.next();
         scopedBlock();
-        skipEnd(Token.END, Token.DO, line);
+        skipEnd(TokenKind.END, TokenKind.DO, line);
       }
-      case Token.FOR -> forLoop(line);
-      case Token.REPEAT -> repeatLoop(line);
-      case Token.FUNCTION -> functionStatement(line);
-      case Token.LOCAL -> {
+      case TokenKind.FOR -> forLoop(line);
+      case TokenKind.REPEAT -> repeatLoop(line);
+      case TokenKind.FUNCTION -> functionStatement(line);
+      case TokenKind.LOCAL -> {
         lexer.next();
-        if (skipIf(Token.FUNCTION)) {
+        if (skipIf(TokenKind.FUNCTION)) {
           localFunction();
         } else {
           localVariables();
         }
       }
-      case Token.RETURN -> {
+      case TokenKind.RETURN -> {
         returnStatement();
         return true;
       }
-      case Token.BREAK -> {
+      case TokenKind.BREAK -> {
         lexer.next();
         function.breakLoop();
         return true;
@@ -169,7 +170,7 @@ public final class Parser {
   private int conditionAndBlock() {
     lexer.next();
     int whenFalse = condition();
-    skip(Token.THEN);
+    skip(TokenKind.THEN);
     scopedBlock();
     return whenFalse;
   }
@@ -177,12 +178,12 @@ public final class Parser {
   private void ifStatement(int line) {
     int toEnd = FunctionBuilder.NO_JUMP;
     int whenFalse = conditionAndBlock();
-    while (lexer.token() == Token.ELSEIF) {
+    while (lexer.token() == TokenKind.ELSEIF) {
       toEnd = function.join(toEnd, function.jump());
       function.patchToHere(whenFalse);
       whenFalse = conditionAndBlock();
     }
-    if (lexer.token() == Token.ELSE) {
+    if (lexer.token() == TokenKind.ELSE) {
       toEnd = function.join(toEnd, function.jump());
       function.patchToHere(whenFalse);
       lexer.next();
@@ -191,7 +192,7 @@ public final class Parser {
       toEnd = function.join(toEnd, whenFalse);
     }
     function.patchToHere(toEnd);
-    skipEnd(Token.END, Token.IF, line);
+    skipEnd(TokenKind.END, TokenKind.IF, line);
   }
 
   private void whileLoop(int line) {
@@ -199,10 +200,10 @@ public final class Parser {
     int start = function.label();
     int whenFalse = condition();
     function.enter(true);
-    skip(Token.DO);
+    skip(TokenKind.DO);
     scopedBlock();
     function.patchTo(function.jump(), start);
-    skipEnd(Token.END, Token.WHILE, line);
+    skipEnd(TokenKind.END, TokenKind.WHILE, line);
     function.leave();
     function.patchToHere(whenFalse);
   }
@@ -213,7 +214,7 @@ public final class Parser {
     var inner = function.enter(false);
     lexer.next();
     block();
-    skipEnd(Token.UNTIL, Token.REPEAT, line);
+    skipEnd(TokenKind.UNTIL, TokenKind.REPEAT, line);
     int whenFalse = condition();
     if (inner.hasUpvalues()) {
       function.breakLoop();
@@ -233,10 +234,10 @@ public final class Parser {
     var first = name();
     switch (lexer.token()) {
       case '=' -> countingLoop(first, line);
-      case ',', Token.IN -> iteratingLoop(first);
+      case ',', TokenKind.IN -> iteratingLoop(first);
       default -> throw lexer.error("'=' or 'in' expected");
     }
-    skipEnd(Token.END, Token.FOR, line);
+    skipEnd(TokenKind.END, TokenKind.FOR, line);
     function.leave();
   }
 
@@ -269,7 +270,7 @@ public final class Parser {
       function.declare(name().text());
       variables++;
     }
-    skip(Token.IN);
+    skip(TokenKind.IN);
     int line = lexer.line();
     assignValues(3, true);
     function.checkRegisters(3);
@@ -278,7 +279,7 @@ public final class Parser {
 
   private void loopBody(int base, int line, int variables, boolean isCounting) {
     function.beginVariables(3);
-    skip(Token.DO);
+    skip(TokenKind.DO);
     int prepare = isCounting ? function.emitOpenJump(Opcode.FOR_PREPARE, base) : function.jump();
     function.enter(false);
     function.beginVariables(variables);

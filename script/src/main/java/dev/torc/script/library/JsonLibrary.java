@@ -30,7 +30,7 @@ final class JsonLibrary {
 
   static LuaTable table() {
     var table = new LibraryTable("cjson", 0);
-    functions(in -> Session.of(in).json).forEach(table::add);
+    functions(in -> RunState.of(in).json).forEach(table::add);
     constants().forEach(table::set);
     return table.build();
   }

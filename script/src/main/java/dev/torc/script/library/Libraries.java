@@ -79,7 +79,7 @@ public final class Libraries {
   }
 
   private static Machine machine(ScriptHost host, long memoryBytes, int seed) {
-    return new Machine(host, new Session(seed), memoryBytes, OF_STRINGS, BaseLibrary.NEXT, BaseLibrary.NEXT_INDEX);
+    return new Machine(host, new RunState(seed), memoryBytes, OF_STRINGS, BaseLibrary.NEXT, BaseLibrary.NEXT_INDEX);
   }
 
   /** A machine for code that only registers functions. */
@@ -94,7 +94,7 @@ public final class Libraries {
     var globals = GLOBALS_OF_FUNCTIONS.copy(machine.memory());
     globals.put(ALL, globals);
     machine.setGlobals(globals.makeReadOnly());
-    var session = (Session) machine.state();
+    var session = (RunState) machine.state();
     session.isLoaded = true;
     return session.functions;
   }
@@ -109,7 +109,7 @@ public final class Libraries {
 
   /** The reply for a value that a script has returned. */
   public static RespValue reply(Object value, Machine machine) {
-    return Replies.fromLua(value, ((Session) machine.state()).replies, machine.memory().limit() / 2);
+    return Replies.fromLua(value, ((RunState) machine.state()).replies, machine.memory().limit() / 2);
   }
 
   /** The text of an error that a script has not caught, without the place where it was raised. */

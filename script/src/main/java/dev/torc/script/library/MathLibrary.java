@@ -37,7 +37,7 @@ final class MathLibrary {
         .add("rad", in -> in.number(1) * DEGREE)
         .add("random", MathLibrary::random)
         .add("randomseed", in -> {
-          Session.of(in).random.seed(in.int32(1));
+          RunState.of(in).random.seed(in.int32(1));
           return Arguments.results();
         })
         .add("sinh", in -> StrictMath.sinh(in.number(1)))
@@ -92,7 +92,7 @@ final class MathLibrary {
   }
 
   private static Object random(Arguments in) {
-    double number = Session.of(in).random.next();
+    double number = RunState.of(in).random.next();
     switch (in.size()) {
       case 0 -> {
         return number;

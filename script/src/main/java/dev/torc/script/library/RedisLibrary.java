@@ -75,7 +75,7 @@ final class RedisLibrary {
     if (words == null) {
       result = noCommand(in);
     } else {
-      var version = Session.of(in).replies;
+      var version = RunState.of(in).replies;
       // A command may take longer than any number of steps of Lua. So the time is checked before each one.
       in.machine().spendOnBytes(Long.MAX_VALUE);
       var reply = in.machine().host().call(words, version);
@@ -148,7 +148,7 @@ final class RedisLibrary {
     if (number != 2 && number != 3) {
       throw raised(in, "RESP version must be 2 or 3.");
     }
-    Session.of(in).replies = number == 2 ? RespVersion.RESP2 : RespVersion.RESP3;
+    RunState.of(in).replies = number == 2 ? RespVersion.RESP2 : RespVersion.RESP3;
     return Arguments.results();
   }
 

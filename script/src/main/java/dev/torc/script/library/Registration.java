@@ -25,7 +25,7 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
 
   /** The body of {@code redis.register_function}. */
   static Object register(Arguments in) {
-    if (Session.of(in).isLoaded) {
+    if (RunState.of(in).isLoaded) {
       throw error(in, "redis.register_function can only be called on FUNCTION LOAD command");
     }
     if (in.size() < 1 || in.size() > 2) {
@@ -35,7 +35,7 @@ public record Registration(String name, Optional<Bytes> description, Set<ScriptF
     if (!isName(made.name)) {
       throw error(in, WRONG_NAME);
     }
-    var all = Session.of(in).functions;
+    var all = RunState.of(in).functions;
     if (all.stream().anyMatch(other -> other.name.equals(made.name))) {
       throw error(in, "Function already exists in the library");
     }

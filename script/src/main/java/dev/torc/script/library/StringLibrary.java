@@ -22,7 +22,7 @@ final class StringLibrary {
         .add("char", StringLibrary::ofOctets)
         .add("dump", StringLibrary::dump)
         .add("find", in -> find(in, true))
-        .add("format", Format::apply)
+        .add("format", StringFormat::apply)
         .set("gfind", iterate)
         .set("gmatch", iterate)
         .add("gsub", StringLibrary::replace)

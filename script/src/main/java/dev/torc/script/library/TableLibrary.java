@@ -26,7 +26,7 @@ final class TableLibrary {
           in.table(1);
           throw in.error("'setn' is obsolete");
         })
-        .add("sort", Sorting::apply)
+        .add("sort", TableSort::apply)
         .build();
   }
 

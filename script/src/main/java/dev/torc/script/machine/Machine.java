@@ -11,8 +11,8 @@ import dev.torc.script.value.Memory;
 
 /**
  * One run of a script. A call from the script to a function of the script adds a {@link Frame}, and
- * {@link Interpreter#execute} continues there. Only library functions, metatables and iterators that call the script
- * need Java's stack. Their number is limited, as in Lua.
+ * {@link InstructionLoop#execute} continues there. Only library functions, metatables and iterators that call the
+ * script need Java's stack. Their number is limited, as in Lua.
  */
 public final class Machine {
   private static final int STEPS_BETWEEN_CHECKS = 4000;
@@ -26,7 +26,7 @@ public final class Machine {
   private final Memory memory;
   private final Operators operators;
   private final Faults faults = new Faults(this);
-  private final Interpreter interpreter;
+  private final InstructionLoop interpreter;
   private final LibraryState state;
   private LuaTable globals;
   private int steps = STEPS_BETWEEN_CHECKS;
@@ -40,7 +40,7 @@ public final class Machine {
   private Coroutine coroutine;
   /** The number of calls that wait for the coroutine. */
   private int levelOfCoroutine;
-  /** What {@code coroutine.yield} hands over, until {@link Interpreter#execute} has returned. */
+  /** What {@code coroutine.yield} hands over, until {@link InstructionLoop#execute} has returned. */
   private Object[] yielded;
 
   /**
@@ -56,7 +56,7 @@ public final class Machine {
     this.state = state;
     this.memory = new Memory(memoryBytes, this::roots);
     this.operators = new Operators(this, ofStrings);
-    this.interpreter = new Interpreter(this, next, nextIndex);
+    this.interpreter = new InstructionLoop(this, next, nextIndex);
   }
 
   public void setGlobals(LuaTable table) { globals = table; }

@@ -5,7 +5,7 @@ import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.membership.KeySpread.Step;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.security.ClusterKey;

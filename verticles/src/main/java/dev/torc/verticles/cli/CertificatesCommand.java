@@ -1,9 +1,9 @@
 package dev.torc.verticles.cli;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.security.Authority;
 import dev.torc.verticles.security.Authority.Issued;
 import dev.torc.verticles.security.Authority.Use;
+import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;

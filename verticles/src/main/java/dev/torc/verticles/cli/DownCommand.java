@@ -1,11 +1,11 @@
 package dev.torc.verticles.cli;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.cli.local.ClusterLayout;
 import dev.torc.verticles.cli.local.LocalCluster;
 import dev.torc.verticles.cli.local.NodeHome;
 import dev.torc.verticles.cli.local.Partition;
 import dev.torc.verticles.cli.local.ProgramName;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,11 +1,24 @@
 package dev.torc.verticles.cli;
 
 import dev.torc.verticles.NodeLife;
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.cli.local.NodeLauncher;
 import dev.torc.verticles.cli.local.ProgramName;
+import dev.torc.verticles.cli.node.JoinCommand;
+import dev.torc.verticles.cli.node.NodeCommand;
+import dev.torc.verticles.cli.node.NodeStarter;
+import dev.torc.verticles.cli.node.RehearseCommand;
+import dev.torc.verticles.cli.node.ReplaceCommand;
 import dev.torc.verticles.cli.profile.ProfileCommand;
+import dev.torc.verticles.cli.remote.BackupCommand;
+import dev.torc.verticles.cli.remote.HotCommand;
+import dev.torc.verticles.cli.remote.LeaveCommand;
+import dev.torc.verticles.cli.remote.RemoveCommand;
+import dev.torc.verticles.cli.remote.ReplicasCommand;
+import dev.torc.verticles.cli.remote.StatusCommand;
+import dev.torc.verticles.cli.remote.TopologyCommand;
+import dev.torc.verticles.cli.remote.WeightCommand;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
 import java.security.Security;
 import java.util.Map;
 import java.util.stream.Collectors;

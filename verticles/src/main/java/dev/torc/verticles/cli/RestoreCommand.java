@@ -1,11 +1,11 @@
 package dev.torc.verticles.cli;
 
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.verticles.Restore;
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

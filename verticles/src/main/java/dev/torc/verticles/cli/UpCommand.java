@@ -1,6 +1,5 @@
 package dev.torc.verticles.cli;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.cli.local.ClusterLayout;
 import dev.torc.verticles.cli.local.LocalCluster;
 import dev.torc.verticles.cli.local.NodeLauncher;
@@ -8,6 +7,8 @@ import dev.torc.verticles.cli.local.Partition;
 import dev.torc.verticles.cli.local.Patience;
 import dev.torc.verticles.cli.local.ProgramName;
 import dev.torc.verticles.cli.local.Recovering;
+import dev.torc.verticles.cli.node.SetFlags;
+import dev.torc.verticles.cli.remote.LoginOptions;
 import dev.torc.verticles.cli.ring.Login;
 import dev.torc.verticles.cli.ring.RingTable;
 import dev.torc.verticles.cli.ring.RingView;
@@ -16,6 +17,7 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.MemorySettings;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,8 @@
 /**
- * The command line of Torc: one class for each command, and the entry point of the process. The command {@code server}
- * runs one node in the foreground. The others start, stop and show the nodes of a cluster.
+ * The command line of Torc: the entry point of the process, and the commands that work on files and on a cluster on
+ * this machine. Each command is one class.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.cli.Main}, {@link dev.torc.verticles.cli.NodeCommand},
- * {@link dev.torc.verticles.cli.UpCommand}.
+ * Read first: {@link dev.torc.verticles.cli.Main}, {@link dev.torc.verticles.cli.UpCommand}.
  */
 package dev.torc.verticles.cli;

@@ -2,7 +2,7 @@ package dev.torc.verticles.config;
 
 import dev.torc.cluster.policy.Policy;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
 import java.util.List;

@@ -109,7 +109,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
 
   /** The configuration that results from the sources. */
   public static NodeConfig from(ConfigSources sources) {
-    return from(sources, Machine.here());
+    return from(sources, Hardware.here());
   }
 
   /** The defaults with some keys replaced, such as {@code torc.client.port} by {@code 7002}. */
@@ -117,7 +117,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     return from(new ConfigSources(flags, Map.of(), Optional.empty()));
   }
 
-  static NodeConfig from(ConfigSources sources, Machine machine) {
+  static NodeConfig from(ConfigSources sources, Hardware machine) {
     Settings settings = sources.settings();
     try {
       return read(settings, machine);
@@ -126,7 +126,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     }
   }
 
-  private static NodeConfig read(Settings settings, Machine machine) {
+  private static NodeConfig read(Settings settings, Hardware machine) {
     var memory = machine.memory(settings);
     var client = ClientSettings.from(settings, memory.heap());
     var request = RequestSettings.from(settings);

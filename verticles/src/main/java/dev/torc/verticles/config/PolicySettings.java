@@ -8,7 +8,7 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.torc.cluster.membership.GossipEffect;
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.wire.GossipCodec;
+import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.List;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  */
 final class EffectsInOrder {
   private final Gossiper gossiper;
-  private final Publication publication;
+  private final ViewBuilder publication;
   private final Datagrams datagrams;
   private final StateFetch states;
   private final GossipVerticle.Surroundings around;
@@ -25,7 +25,7 @@ final class EffectsInOrder {
   private Context context;
   private Consumer<Topology> chosen;
 
-  EffectsInOrder(Gossiper gossiper, Publication publication, Datagrams datagrams, StateFetch states,
+  EffectsInOrder(Gossiper gossiper, ViewBuilder publication, Datagrams datagrams, StateFetch states,
       GossipVerticle.Surroundings around) {
     this.gossiper = gossiper;
     this.publication = publication;

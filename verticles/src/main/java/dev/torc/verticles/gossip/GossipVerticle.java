@@ -6,8 +6,8 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.wire.GossipCodec;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.time.SystemClock;
@@ -41,7 +41,7 @@ public final class GossipVerticle extends VerticleBase {
   private final DatagramSocket socket;
   private final Datagrams datagrams;
   private final Surroundings around;
-  private final Publication publication;
+  private final ViewBuilder publication;
   private final EffectsInOrder doing;
   private final Topologies topologies;
   private long nextLoadMillis;
@@ -63,7 +63,7 @@ public final class GossipVerticle extends VerticleBase {
     this.socket = socket;
     this.datagrams = new Datagrams(socket, around.tls(), shared.key());
     this.around = around;
-    this.publication = new Publication(gossiper, shared, around.replicas(), around.keeping(), keys,
+    this.publication = new ViewBuilder(gossiper, shared, around.replicas(), around.keeping(), keys,
         around.saved().topology().isPresent());
     this.doing = new EffectsInOrder(gossiper, publication, datagrams, states, around);
     this.topologies = new Topologies(gossiper, publication, around.keeping(), around.saved(), doing::perform,

@@ -1,7 +1,7 @@
 package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -19,7 +19,7 @@ public interface Keeping {
 
   void topology(Topology topology);
 
-  void votes(Votes votes);
+  void votes(AcceptorState votes);
 
   /** The changes that follow from this node's configuration are made. The next start compares with these settings. */
   void configured();

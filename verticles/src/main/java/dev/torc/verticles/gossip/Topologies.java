@@ -6,18 +6,18 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Agreement;
+import dev.torc.cluster.topology.ForcedTopology;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Precautions;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.topology.Rebalancer;
-import dev.torc.cluster.topology.Recovery;
 import dev.torc.cluster.topology.RollCall;
 import dev.torc.cluster.topology.TopologyEffect;
 import dev.torc.engine.config.EngineException;
@@ -42,7 +42,7 @@ public final class Topologies {
   private static final long BY_ITSELF = 0;
 
   private final Gossiper gossiper;
-  private final Publication publication;
+  private final ViewBuilder publication;
   private final Keeping keeping;
   private final Consumer<List<GossipEffect>> gossip;
   private final BiConsumer<NodeId, PeerMessage> post;
@@ -67,7 +67,7 @@ public final class Topologies {
    * @param hasLostVotes whether an earlier run may have voted, and the disk has lost that
    * @param configured the changes in this node's configuration since its last start
    */
-  public record Saved(Optional<Topology> topology, Optional<Votes> votes, boolean hasLostVotes,
+  public record Saved(Optional<Topology> topology, Optional<AcceptorState> votes, boolean hasLostVotes,
       List<OperatorChange> configured) {
     /** Who may use the node before it has heard from others. */
     public UserTable users() {
@@ -82,7 +82,7 @@ public final class Topologies {
    * @param onRemoved called if this node is no member any more
    * @param onCurrent called once, when this node knows the users that the cluster had at its start
    */
-  Topologies(Gossiper gossiper, Publication publication, Keeping keeping, Saved saved,
+  Topologies(Gossiper gossiper, ViewBuilder publication, Keeping keeping, Saved saved,
       Consumer<List<GossipEffect>> gossip, BiConsumer<NodeId, PeerMessage> post, Runnable onRemoved,
       Runnable onCurrent) {
     this.onRemoved = onRemoved;
@@ -163,10 +163,10 @@ public final class Topologies {
   }
 
   /** The number of a founder is known to all. A node that has lost its votes, or joined later, has a random one. */
-  private Votes firstVotes(Topology topology, NodeId self, SecureRandom random) {
+  private AcceptorState firstVotes(Topology topology, NodeId self, SecureRandom random) {
     boolean isFounder = topology.epoch() == Topology.FIRST_EPOCH && saved.topology().isEmpty()
         && (!saved.hasLostVotes() || topology.members().size() == 1);
-    return Votes.none(isFounder ? Seat.ofFounder(self).number() : random.nextLong() | 1);
+    return AcceptorState.none(isFounder ? Seat.ofFounder(self).number() : random.nextLong() | 1);
   }
 
   private void followPeers() {
@@ -257,7 +257,7 @@ public final class Topologies {
       case TopologyRequest.Result.Refused refused -> made;
     }));
     followPeers();
-    var loss = new Recovery.Loss(lost, rollCall.emptied(), ReplicaCounts.of(gossiper.policies().whole()).inUse());
+    var loss = new ForcedTopology.Loss(lost, rollCall.emptied(), ReplicaCounts.of(gossiper.policies().whole()).inUse());
     perform(agreement.recover(id, loss, CHANGE_MILLIS, SystemClock.now()));
   }
 

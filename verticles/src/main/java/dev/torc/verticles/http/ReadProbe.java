@@ -1,11 +1,11 @@
 package dev.torc.verticles.http;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

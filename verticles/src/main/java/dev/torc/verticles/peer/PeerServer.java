@@ -1,12 +1,12 @@
 package dev.torc.verticles.peer;
 
 import dev.torc.cluster.membership.KeySpread;
-import dev.torc.cluster.wire.GossipCodec;
-import dev.torc.cluster.wire.JoinRequest;
-import dev.torc.cluster.wire.MalformedException;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.StateRequest;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.wire.gossip.StateRequest;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;

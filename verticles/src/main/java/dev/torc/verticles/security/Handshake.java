@@ -1,8 +1,8 @@
 package dev.torc.verticles.security;
 
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
-import dev.torc.cluster.wire.MalformedException;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;

@@ -1,8 +1,9 @@
 package dev.torc.verticles.cli;
 
-import dev.torc.verticles.cli.local.NodeLauncher;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.verticles.cli.local.NodeLauncher;
+import dev.torc.verticles.cli.node.SetFlags;
 import dev.torc.verticles.config.NodeConfig;
 import io.vertx.core.Future;
 import java.io.PrintWriter;

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.engine.Backup;
 import dev.torc.verticles.OneNode;
+import dev.torc.verticles.cli.remote.BackupCommand;
+import dev.torc.verticles.cli.remote.StatusCommand;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;

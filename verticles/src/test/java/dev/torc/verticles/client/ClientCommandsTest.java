@@ -2,7 +2,7 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.client.connection.ClientSession;

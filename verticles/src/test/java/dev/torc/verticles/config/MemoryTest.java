@@ -20,7 +20,7 @@ class MemoryTest {
   private static NodeConfig node(int cores, long memoryBytes, Map<String, String> flags) {
     long heap = new MemoryPlan(memoryBytes).heapBytes();
     return NodeConfig.from(new ConfigSources(flags, Map.of(), Optional.empty()),
-        new Machine(cores, memoryBytes, heap - Math.min(16 * MIB, heap / 32)));
+        new Hardware(cores, memoryBytes, heap - Math.min(16 * MIB, heap / 32)));
   }
 
   @ParameterizedTest

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.engine.config.WriteSync;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.config.memory.HeapPlan;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigTest {
 
-  private static final Machine MACHINE = new Machine(2, 4L << 30, 384L << 20);
+  private static final Hardware MACHINE = new Hardware(2, 4L << 30, 384L << 20);
 
   @TempDir
   Path directory;

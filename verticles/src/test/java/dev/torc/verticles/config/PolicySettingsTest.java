@@ -7,7 +7,7 @@ import dev.torc.cluster.policy.Policy;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
 import java.nio.file.Files;

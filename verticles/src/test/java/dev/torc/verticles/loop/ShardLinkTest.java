@@ -2,9 +2,9 @@ package dev.torc.verticles.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StepBatch;

@@ -2,12 +2,12 @@ package dev.torc.verticles.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -15,11 +15,11 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.GossipCodec;
-import dev.torc.cluster.wire.JoinRequest;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.StateRequest;
+import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.wire.gossip.StateRequest;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.time.SystemClock;

@@ -3,21 +3,21 @@ package dev.torc.cluster.coordination.element;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * Looks whether a collection has any element left. If not, its key no longer exists, and a write says so.

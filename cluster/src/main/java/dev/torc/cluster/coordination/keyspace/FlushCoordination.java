@@ -7,10 +7,10 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a quorum write of a

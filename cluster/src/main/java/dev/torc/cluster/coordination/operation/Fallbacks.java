@@ -1,6 +1,6 @@
 package dev.torc.cluster.coordination.operation;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.Optional;
 
 /** The outcomes and texts of refused requests: what the request needed, and what was available. */

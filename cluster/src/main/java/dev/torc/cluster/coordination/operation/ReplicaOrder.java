@@ -3,7 +3,7 @@ package dev.torc.cluster.coordination.operation;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

@@ -9,7 +9,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * A read with a bound on the age of its answer. An answer of a quorum has the age 0, and {@link StalenessBounds} keeps

@@ -8,7 +8,7 @@ import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.SplitMix64;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Context;
 import java.util.List;
 

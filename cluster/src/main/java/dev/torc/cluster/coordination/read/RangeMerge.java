@@ -1,7 +1,7 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.storage.Selected;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;

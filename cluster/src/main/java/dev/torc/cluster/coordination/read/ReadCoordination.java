@@ -9,23 +9,23 @@ import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ public final class ReadCoordination extends Coordination {
   private final ReplicaOrder order;
   private final int majority;
   private final long startedAt;
-  private final Sources sources;
+  private final ReadSources sources;
   /** How many nodes of {@link #order} have been asked. */
   private int asked;
   private Fallbacks fallbacks;
@@ -109,7 +109,7 @@ public final class ReadCoordination extends Coordination {
     this.startedAt = context.now().steadyMillis();
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
-    this.sources = new Sources(order.nodes());
+    this.sources = new ReadSources(order.nodes());
     this.needsLocks = context.format() > Format.SECOND && !read.level().isLocal()
         && read.level().required(replicas.owners()) >= majority;
   }

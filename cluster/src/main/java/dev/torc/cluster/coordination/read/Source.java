@@ -1,12 +1,12 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.RecordHash;
-import dev.torc.cluster.storage.Selected;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;

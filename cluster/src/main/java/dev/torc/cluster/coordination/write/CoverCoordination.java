@@ -10,7 +10,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * Makes a plain {@code SET} or {@code DEL} again, because a replica held a collection that this node's store had not

@@ -1,15 +1,15 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 
 /**
  * {@code SET … KEEPTTL}: reads the expiry at a quorum and then writes. This node's own replica could be behind, so it

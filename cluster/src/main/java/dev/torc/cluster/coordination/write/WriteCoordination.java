@@ -24,7 +24,7 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.Decimal;
 import java.util.Optional;
 

@@ -4,14 +4,14 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Fallbacks;
 import dev.torc.cluster.coordination.operation.Quorum;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 

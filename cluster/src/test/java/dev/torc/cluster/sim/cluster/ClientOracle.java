@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.history.KeyHistory;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
@@ -10,7 +10,7 @@ import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.BitSet;
 import java.util.TreeMap;
 import java.util.TreeSet;

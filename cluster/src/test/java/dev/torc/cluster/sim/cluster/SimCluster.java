@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.Copies;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -13,7 +13,7 @@ import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;

@@ -11,7 +11,7 @@ import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Wholeness;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;

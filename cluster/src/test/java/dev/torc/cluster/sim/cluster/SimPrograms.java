@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.execution.Interpreter;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramHost;
@@ -16,8 +16,8 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
-import dev.torc.protocol.command.EventClasses;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.Votes;
+import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
@@ -34,7 +34,7 @@ public final class SimTopology {
   private final SimNode node;
   private final RandomGenerator random;
   private Topology topology;
-  private Votes votes;
+  private AcceptorState votes;
   private Agreement agreement;
   private Rebalancer rebalancer;
   private Progress progress;
@@ -47,7 +47,7 @@ public final class SimTopology {
     this.node = node;
     this.random = cluster.kernel().stream("topology", node.index());
     this.topology = cluster.founded();
-    this.votes = Votes.none(Seat.ofFounder(node.id()).number());
+    this.votes = AcceptorState.none(Seat.ofFounder(node.id()).number());
   }
 
   /** A process starts with what is on the disk. Returns the topology that it follows. */
@@ -83,7 +83,7 @@ public final class SimTopology {
 
   void loseDisk() {
     topology = cluster.anyTopology(node);
-    votes = Votes.none(random.nextLong() | 1);
+    votes = AcceptorState.none(random.nextLong() | 1);
   }
 
   public Topology latest() {

@@ -1,11 +1,11 @@
 package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.MemoryReplicaStore;

@@ -1,18 +1,18 @@
 package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.RecordHash;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.Survey;
+import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;

@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReapAnswer;

@@ -2,11 +2,11 @@ package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
 

@@ -2,11 +2,11 @@ package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
 

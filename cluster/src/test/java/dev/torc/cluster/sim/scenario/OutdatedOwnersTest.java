@@ -2,9 +2,9 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.sim.Simulation;
@@ -21,7 +21,7 @@ import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;

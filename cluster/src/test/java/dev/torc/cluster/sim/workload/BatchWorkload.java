@@ -1,13 +1,13 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

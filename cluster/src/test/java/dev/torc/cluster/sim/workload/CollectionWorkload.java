@@ -1,17 +1,17 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
-import dev.torc.cluster.storage.Selected;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 

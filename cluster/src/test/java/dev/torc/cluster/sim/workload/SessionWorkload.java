@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.session.SessionToken;
@@ -16,7 +16,7 @@ import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 
 /** From time to time, one node gets more reads at once than it accepts. */

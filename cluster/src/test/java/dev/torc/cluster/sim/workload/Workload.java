@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
@@ -16,7 +16,7 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

@@ -5,7 +5,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
@@ -28,7 +28,7 @@ public final class Words {
   }
 
   /** In the range of a C {@code int}. */
-  static int integer32(Bytes word) {
+  public static int integer32(Bytes word) {
     long number = integer(word);
     if (number != (int) number) {
       throw new RefusedException(Errors.INT_RANGE);
@@ -42,7 +42,7 @@ public final class Words {
    *
    * @param absent the reply if the key, the first argument, does not exist
    */
-  static Command forExisting(List<Bytes> words, RespValue absent, Supplier<Command> parsing) {
+  public static Command forExisting(List<Bytes> words, RespValue absent, Supplier<Command> parsing) {
     try {
       return parsing.get();
     } catch (RefusedException refused) {
@@ -55,7 +55,7 @@ public final class Words {
    *
    * @param type of the command. A key of another type has its own error
    */
-  static Command forExisting(List<Bytes> words, ValueType type, RespValue absent, Supplier<Command> parsing) {
+  public static Command forExisting(List<Bytes> words, ValueType type, RespValue absent, Supplier<Command> parsing) {
     try {
       return parsing.get();
     } catch (RefusedException refused) {
@@ -65,7 +65,7 @@ public final class Words {
   }
 
   /** For arguments that Redis parses after it has compared the type of the key, the first argument. */
-  static Command forType(List<Bytes> words, ValueType type, Supplier<Command> parsing) {
+  public static Command forType(List<Bytes> words, ValueType type, Supplier<Command> parsing) {
     try {
       return parsing.get();
     } catch (RefusedException refused) {
@@ -75,7 +75,7 @@ public final class Words {
   }
 
   /** @param name of the option, for the error */
-  static long between(String name, Bytes word, long least, long most) {
+  public static long between(String name, Bytes word, long least, long most) {
     long number = integer(word);
     if (number < least || number > most) {
       throw new RefusedException(Errors.notAllowed(name, word, least + " to " + most));
@@ -92,7 +92,7 @@ public final class Words {
   }
 
   /** Whether the word is {@code option}, and another word follows. */
-  static boolean isOption(List<Bytes> words, int at, String option) {
+  public static boolean isOption(List<Bytes> words, int at, String option) {
     return at + 1 < words.size() && words.get(at).isWord(option);
   }
 
@@ -101,7 +101,7 @@ public final class Words {
   }
 
   /** True for the first word, false for the second. */
-  static boolean either(Bytes word, String first, String second) {
+  public static boolean either(Bytes word, String first, String second) {
     if (word.isWord(first)) {
       return true;
     }
@@ -121,7 +121,7 @@ public final class Words {
   }
 
   /** The word must be empty, or consist of visible ASCII characters. */
-  static Bytes visible(Bytes word, String error) {
+  public static Bytes visible(Bytes word, String error) {
     for (int i = 0; i < word.size(); i++) {
       if (word.at(i) < '!' || word.at(i) > '~') {
         throw new RefusedException(error);

@@ -2,8 +2,10 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.parse.AclParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.server.AclParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.KeyRange;
 import dev.torc.protocol.resp.RespValue;
 
 /** ACL, a part of the table's group {@code server}. */

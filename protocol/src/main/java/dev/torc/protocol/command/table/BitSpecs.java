@@ -1,6 +1,9 @@
 package dev.torc.protocol.command.table;
 
-import dev.torc.protocol.command.parse.BitParsing;
+import dev.torc.protocol.command.parse.data.BitParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code bitmap}: strings as arrays of bits. */

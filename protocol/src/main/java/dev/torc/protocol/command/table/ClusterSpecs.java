@@ -1,7 +1,10 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.ServerCommand;
-import dev.torc.protocol.command.parse.ServerParsing;
+import dev.torc.protocol.command.parse.server.ServerParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code cluster}. */

@@ -2,9 +2,12 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
+import dev.torc.protocol.command.spec.NameTable;
 import java.util.List;
 
 /**

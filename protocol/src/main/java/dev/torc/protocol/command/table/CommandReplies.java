@@ -1,12 +1,16 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.ErrorCode;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TableCommand.NameFilter;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.spec.ArgumentGrammar;
+import dev.torc.protocol.command.spec.ArgumentSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeySpec;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,9 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.NameTable;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -12,9 +12,12 @@ import dev.torc.protocol.command.ConnectionCommand.Quit;
 import dev.torc.protocol.command.ConnectionCommand.ReadOnly;
 import dev.torc.protocol.command.ConnectionCommand.ReadWrite;
 import dev.torc.protocol.command.ConnectionCommand.Reset;
-import dev.torc.protocol.command.parse.ClientParsing;
-import dev.torc.protocol.command.parse.ConnectionParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.server.ClientParsing;
+import dev.torc.protocol.command.parse.server.ConnectionParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code connection}. */

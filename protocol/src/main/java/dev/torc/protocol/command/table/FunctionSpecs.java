@@ -1,7 +1,10 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.FunctionCommand;
-import dev.torc.protocol.command.parse.FunctionParsing;
+import dev.torc.protocol.command.parse.server.FunctionParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The functions of the table's group {@code scripting}. */

@@ -1,10 +1,13 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.HashCommand;
-import dev.torc.protocol.command.TtlForm;
-import dev.torc.protocol.command.parse.FieldExpiryParsing;
-import dev.torc.protocol.command.parse.HashParsing;
+import dev.torc.protocol.command.option.TtlForm;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.FieldExpiryParsing;
+import dev.torc.protocol.command.parse.data.HashParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code hash}. */

@@ -2,12 +2,15 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
-import dev.torc.protocol.command.parse.BackupParsing;
-import dev.torc.protocol.command.parse.KeyParsing;
-import dev.torc.protocol.command.parse.KvParsing;
-import dev.torc.protocol.command.parse.PolicyParsing;
-import dev.torc.protocol.command.parse.SetParsing;
-import dev.torc.protocol.command.parse.TopologyParsing;
+import dev.torc.protocol.command.parse.data.KeyParsing;
+import dev.torc.protocol.command.parse.data.KvParsing;
+import dev.torc.protocol.command.parse.data.SetParsing;
+import dev.torc.protocol.command.parse.server.BackupParsing;
+import dev.torc.protocol.command.parse.server.PolicyParsing;
+import dev.torc.protocol.command.parse.server.TopologyParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code torc}: its own commands. */

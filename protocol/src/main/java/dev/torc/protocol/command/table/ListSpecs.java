@@ -2,7 +2,10 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.ListCommand.Side;
-import dev.torc.protocol.command.parse.ListParsing;
+import dev.torc.protocol.command.parse.data.ListParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code list}. */

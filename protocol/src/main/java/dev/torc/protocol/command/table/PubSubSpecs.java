@@ -2,7 +2,10 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
-import dev.torc.protocol.command.parse.PubSubParsing;
+import dev.torc.protocol.command.parse.server.PubSubParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code pubsub}. */

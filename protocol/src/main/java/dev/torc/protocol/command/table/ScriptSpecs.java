@@ -1,8 +1,11 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.ScriptCommand;
-import dev.torc.protocol.command.parse.ScriptParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.server.ScriptParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The scripts of the table's group {@code scripting}. */

@@ -1,13 +1,16 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.Command.Refused;
-import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TableCommand;
-import dev.torc.protocol.command.parse.KeyParsing;
-import dev.torc.protocol.command.parse.ServerParsing;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.KeyParsing;
+import dev.torc.protocol.command.parse.server.ServerParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code server}. */

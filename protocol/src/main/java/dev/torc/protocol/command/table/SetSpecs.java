@@ -2,8 +2,11 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.collection.SetOperation;
 import dev.torc.protocol.command.SetCommand;
-import dev.torc.protocol.command.parse.SetMemberParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.SetMemberParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code set}. */

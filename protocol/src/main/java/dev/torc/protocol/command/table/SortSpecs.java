@@ -1,6 +1,9 @@
 package dev.torc.protocol.command.table;
 
-import dev.torc.protocol.command.parse.SortParsing;
+import dev.torc.protocol.command.parse.data.SortParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** SORT for lists, sets and sorted sets, a part of the table's group {@code generic}. */

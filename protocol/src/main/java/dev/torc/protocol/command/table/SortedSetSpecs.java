@@ -3,11 +3,14 @@ package dev.torc.protocol.command.table;
 import dev.torc.protocol.collection.SetOperation;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.SortedSetCommand.End;
-import dev.torc.protocol.command.parse.MemberRangeParsing;
-import dev.torc.protocol.command.parse.MemberRangeParsing.Bounds;
-import dev.torc.protocol.command.parse.ScoreParsing;
-import dev.torc.protocol.command.parse.SortedSetParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.MemberRangeParsing;
+import dev.torc.protocol.command.parse.data.MemberRangeParsing.Bounds;
+import dev.torc.protocol.command.parse.data.ScoreParsing;
+import dev.torc.protocol.command.parse.data.SortedSetParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code sorted-set}. */

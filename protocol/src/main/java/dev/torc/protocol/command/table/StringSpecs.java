@@ -6,11 +6,14 @@ import dev.torc.protocol.command.DataCommand.MGet;
 import dev.torc.protocol.command.DataCommand.StrLen;
 import dev.torc.protocol.command.StrongCommand.Add;
 import dev.torc.protocol.command.StrongCommand.Append;
-import dev.torc.protocol.command.parse.BitParsing;
-import dev.torc.protocol.command.parse.KeyParsing;
-import dev.torc.protocol.command.parse.SetParsing;
-import dev.torc.protocol.command.parse.StrongParsing;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.BitParsing;
+import dev.torc.protocol.command.parse.data.KeyParsing;
+import dev.torc.protocol.command.parse.data.SetParsing;
+import dev.torc.protocol.command.parse.data.StrongParsing;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code string}. */

@@ -1,6 +1,9 @@
 package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.Command.Answered;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 

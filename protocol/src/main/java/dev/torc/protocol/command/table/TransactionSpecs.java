@@ -2,6 +2,9 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.spec.CommandGroup;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
 
 /** The table's group {@code transactions}. */

@@ -6,6 +6,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.TableCommand;
+import dev.torc.protocol.command.spec.ArgumentGrammar;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;

@@ -2,6 +2,8 @@ package dev.torc.protocol.command.table;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.NameTable;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;

@@ -2,8 +2,8 @@ package dev.torc.verticles.cli.local;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.cli.local;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.cli.ring.Login;
 import dev.torc.verticles.cli.ring.NodeQuery;
 import dev.torc.verticles.cli.ring.RingView;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.cli.local;
 
-import dev.torc.verticles.StartException;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;

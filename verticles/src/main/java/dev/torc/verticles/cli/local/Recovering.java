@@ -1,7 +1,7 @@
 package dev.torc.verticles.cli.local;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
 import java.util.ArrayList;
 import java.util.List;
 

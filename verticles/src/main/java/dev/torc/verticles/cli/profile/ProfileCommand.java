@@ -1,11 +1,11 @@
 package dev.torc.verticles.cli.profile;
 
-import dev.torc.verticles.StartException;
 import dev.torc.verticles.cli.local.ClusterLayout;
 import dev.torc.verticles.cli.local.NodeHome;
 import dev.torc.verticles.cli.local.Patience;
 import dev.torc.verticles.cli.local.ProgramName;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import com.sun.tools.attach.AgentInitializationException;
 import com.sun.tools.attach.AgentLoadException;
 import com.sun.tools.attach.AttachNotSupportedException;
 import com.sun.tools.attach.VirtualMachine;
-import dev.torc.verticles.StartException;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.cli.ring;
 
-import dev.torc.verticles.StartException;
+import dev.torc.verticles.start.StartException;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

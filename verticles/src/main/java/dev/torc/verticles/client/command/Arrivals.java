@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.ByteReader;
-import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.gossip.SharedView;

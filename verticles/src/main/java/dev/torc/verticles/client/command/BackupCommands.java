@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.wire.PolicyCodec;
+import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
-import dev.torc.protocol.command.ErrorCode;
 import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;

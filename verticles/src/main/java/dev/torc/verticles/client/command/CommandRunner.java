@@ -20,7 +20,7 @@ import dev.torc.protocol.command.table.CommandReplies;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Vertx;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Owed;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.connection.AclLog;
+import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.EventCounts;

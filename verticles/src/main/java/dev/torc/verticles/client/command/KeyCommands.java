@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
@@ -10,20 +10,20 @@ import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ConnectionTerms;
-import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Line;
 import dev.torc.verticles.client.request.Lines;
 import dev.torc.verticles.client.request.Paths;
-import dev.torc.verticles.client.request.Work;
+import dev.torc.verticles.client.request.ProgramWork;
+import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -194,13 +194,13 @@ public final class KeyCommands {
 
   // ---- keys
 
-  private Work work(List<Bytes> words, Command command, ConnectionTerms by) {
+  private ProgramWork work(List<Bytes> words, Command command, ConnectionTerms by) {
     return work(new Program.Words(words), keys(command, by.database()), Map.of(), command.onlyReads(), by);
   }
 
-  public Work work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
+  public ProgramWork work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
       ConnectionTerms by) {
-    return new Work(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
+    return new ProgramWork(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
   }
 
   /** The keys that a command names while this database is selected. */

@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.execution.MergedRun;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.ring.Key;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
@@ -13,17 +13,17 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.Level;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Line;
-import dev.torc.verticles.client.request.Work;
+import dev.torc.verticles.client.request.ProgramWork;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -42,7 +42,7 @@ import java.util.function.Consumer;
  * </ul>
  */
 final class LargeCommands {
-  record Call(List<Bytes> words, Command command, Work work, ConnectionTerms by, Line.Place place) {}
+  record Call(List<Bytes> words, Command command, ProgramWork work, ConnectionTerms by, Line.Place place) {}
 
   private static final int START = 2;
   private static final int STOP = 3;
@@ -100,7 +100,7 @@ final class LargeCommands {
 
   private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
       Consumer<Outcome> onError) {
-    call.place.send(new Work(program, call.work.keys(), Map.of(), false, call.work.level()), onResult, onError);
+    call.place.send(new ProgramWork(program, call.work.keys(), Map.of(), false, call.work.level()), onResult, onError);
   }
 
   // ---- by a publication

@@ -3,7 +3,7 @@ package dev.torc.verticles.client.command;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.client.connection.CommandMeters;
+import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Levels;
 import dev.torc.verticles.config.NodeConfig;

@@ -1,15 +1,15 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.ring.Key;
-import dev.torc.cluster.wire.ByteWriter;
+import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.gossip.SharedView;

@@ -1,19 +1,19 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ScanPoint;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.ErrorCode;
-import dev.torc.protocol.command.EventClasses;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.KvCommand.Mode;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;

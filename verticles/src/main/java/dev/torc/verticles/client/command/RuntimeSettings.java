@@ -1,15 +1,15 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.EventClasses;
-import dev.torc.protocol.command.Glob;
-import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientRegistry;
+import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.gossip.ClusterView;

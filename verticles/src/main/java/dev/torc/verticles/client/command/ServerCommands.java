@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.ring.Slot;
+import dev.torc.cluster.key.Slot;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.ClusterReplies;

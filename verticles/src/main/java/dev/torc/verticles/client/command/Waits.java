@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
@@ -12,11 +12,11 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
-import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.Lines;
-import dev.torc.verticles.client.request.Work;
+import dev.torc.verticles.client.request.ProgramWork;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
@@ -52,9 +52,9 @@ final class Waits {
   }
 
   /** @param first the program of the first attempt */
-  void begin(List<Bytes> words, Command command, Work first, ClientConnection connection, ConnectionTerms by,
+  void begin(List<Bytes> words, Command command, ProgramWork first, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    var again = new Work(new Program.Retry(words), first.keys(), first.texts(), false, first.level());
+    var again = new ProgramWork(new Program.Retry(words), first.keys(), first.texts(), false, first.level());
     var wait = new Wait(command, again, connection, by, reply);
     wait.resume(() -> wait.begin(first));
   }
@@ -63,7 +63,7 @@ final class Waits {
   private final class Wait extends CommandScope implements BlockedClients.Command {
     private final CommandScope scope = CommandScope.current();
     private final Command command;
-    private final Work again;
+    private final ProgramWork again;
     private final ClientConnection connection;
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
@@ -76,7 +76,7 @@ final class Waits {
     /** The reply if the present attempt finds nothing; null if the command then waits on. */
     private RespValue last;
 
-    private Wait(Command command, Work again, ClientConnection connection, ConnectionTerms by,
+    private Wait(Command command, ProgramWork again, ClientConnection connection, ConnectionTerms by,
         Consumer<RespValue> reply) {
       this.command = command;
       this.again = again;
@@ -96,7 +96,7 @@ final class Waits {
       scope.onFault(fault);
     }
 
-    private void begin(Work first) {
+    private void begin(ProgramWork first) {
       var keys = command instanceof ListCommand.Move
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
@@ -105,7 +105,7 @@ final class Waits {
       attempt(first);
     }
 
-    private void attempt(Work work) {
+    private void attempt(ProgramWork work) {
       isTrying = true;
       lines.enter(connection, by, answer -> finish(Optional.empty(), answer), inLine -> inLine.send(work,
           result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));

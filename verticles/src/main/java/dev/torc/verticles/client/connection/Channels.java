@@ -1,10 +1,10 @@
 package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Glob;
-import dev.torc.protocol.command.GlobMatcher;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.PubSubCommand.Publish;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.memory.SharedMessage;
 import java.util.ArrayList;

@@ -2,10 +2,13 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespLimits;
+import dev.torc.verticles.client.meter.CommandMeters;
+import dev.torc.verticles.client.meter.HotKeys;
+import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.loop.LoopTurn;

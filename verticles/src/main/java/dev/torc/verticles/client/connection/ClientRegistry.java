@@ -2,8 +2,10 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
-import dev.torc.protocol.command.table.CommandSpec;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.verticles.client.memory.StrangerHold;
+import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.socket.AcceptGate;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ConcurrentSkipListMap;

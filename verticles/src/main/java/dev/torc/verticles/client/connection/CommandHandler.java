@@ -11,6 +11,7 @@ import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.List;
 import java.util.function.Consumer;
 

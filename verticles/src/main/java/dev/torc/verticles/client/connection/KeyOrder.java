@@ -4,7 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.Expiry;
+import dev.torc.protocol.command.option.Expiry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

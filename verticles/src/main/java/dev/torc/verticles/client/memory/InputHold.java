@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.memory;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.ErrorCode;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.ProtocolException;
 import dev.torc.protocol.resp.RespDecoder;
 import dev.torc.verticles.loop.ByteBudget;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.memory;
 
-import dev.torc.protocol.command.ErrorCode;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.NodeMemory;
 

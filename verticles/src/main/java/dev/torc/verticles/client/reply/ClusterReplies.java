@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.reply;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.membership.detection.PeerHealth;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Slot;
 import dev.torc.cluster.ring.SlotMap;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.protocol.resp.RespValue;

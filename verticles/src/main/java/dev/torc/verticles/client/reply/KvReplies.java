@@ -1,17 +1,17 @@
 package dev.torc.verticles.client.reply;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.ContextText;
+import dev.torc.cluster.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.reply;
 
 import dev.torc.cluster.message.Outcome;
-import dev.torc.protocol.command.ErrorCode;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;
 import java.util.stream.Stream;

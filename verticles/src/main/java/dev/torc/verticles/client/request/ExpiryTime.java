@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.request;
 
 import dev.torc.cluster.version.Content;
-import dev.torc.protocol.command.Expiry;
+import dev.torc.protocol.command.option.Expiry;
 import dev.torc.verticles.time.SystemClock;
 
 /** Converts the expiry of a command to wall time. */

@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.request;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;

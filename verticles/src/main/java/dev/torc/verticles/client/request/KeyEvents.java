@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.request;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.notification.KeyEvent;
-import dev.torc.cluster.ring.Key;
 import dev.torc.commands.run.KeyspaceEvent;
 
 /** Receives what commands do to keys. */

@@ -6,8 +6,8 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand.Conflict;
 import dev.torc.protocol.command.KvCommand.Mode;
-import dev.torc.protocol.command.Level;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.Optional;
 import java.util.function.Supplier;
 

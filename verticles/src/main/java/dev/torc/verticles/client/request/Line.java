@@ -1,19 +1,19 @@
 package dev.torc.verticles.client.request;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ConnectionTerms;
 import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.time.SystemClock;
@@ -63,7 +63,7 @@ public final class Line extends CommandScope {
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
     /** Null unless it waits to be sent. */
-    private Work work;
+    private ProgramWork work;
     private Consumer<ProgramResult> onResult;
     private Consumer<Outcome> onError;
     private boolean isSent;
@@ -81,7 +81,7 @@ public final class Line extends CommandScope {
      * @param result follows after the events of the program were sent
      * @param error gets a refusal of this program alone, or an uncertain outcome
      */
-    public void send(Work next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
+    public void send(ProgramWork next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
       work = next;
       onResult = result;
       onError = error;
@@ -244,7 +244,7 @@ public final class Line extends CommandScope {
    * A read changes nothing, whatever became of the other commands of its request. A write lacks replicas also if the
    * read before its request has failed.
    */
-  private static Outcome errorOf(Work work, Outcome error) {
+  private static Outcome errorOf(ProgramWork work, Outcome error) {
     var ofLevel = work.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
     return switch (error) {
       case Outcome.Uncertain uncertain when work.onlyReads() -> new Outcome.Refused(ofLevel, uncertain.detail());

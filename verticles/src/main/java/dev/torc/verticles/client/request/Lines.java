@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.request;
 
-import dev.torc.protocol.command.EventClasses;
+import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.LoopTurn;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.request;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.Level;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.List;
 
 /** What the levels of a command's keys say about its path: plain, merged or ordered. */

@@ -1,7 +1,7 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.execution.Interpreter;
-import dev.torc.cluster.ring.Key;
+import dev.torc.cluster.key.Key;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.ProgramHost;
@@ -11,7 +11,7 @@ import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
-import dev.torc.protocol.command.Errors;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;

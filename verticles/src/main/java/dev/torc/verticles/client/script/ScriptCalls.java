@@ -4,14 +4,14 @@ import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.Errors;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptFlag;
-import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.function.Consumer;
 
 /** Finds the code that EVAL, EVALSHA and FCALL run, wherever the cluster has it. */

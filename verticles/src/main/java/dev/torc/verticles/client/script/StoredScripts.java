@@ -1,14 +1,14 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.ErrorCode;
-import dev.torc.protocol.command.Errors;
-import dev.torc.protocol.command.Level;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptException;
 import dev.torc.script.value.Sha1;

@@ -7,7 +7,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.command.ErrorCode;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

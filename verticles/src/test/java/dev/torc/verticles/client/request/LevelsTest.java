@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.Level;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

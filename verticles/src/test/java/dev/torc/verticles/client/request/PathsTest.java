@@ -2,6 +2,7 @@ package dev.torc.verticles.client.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -9,7 +10,6 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -22,9 +22,9 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
-import dev.torc.protocol.command.Level;
-import dev.torc.verticles.client.connection.ConnectionTerms;
+import dev.torc.protocol.command.option.Level;
 import dev.torc.verticles.client.connection.KeyOrderTest;
+import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Requests;

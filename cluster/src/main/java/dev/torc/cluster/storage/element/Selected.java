@@ -1,0 +1,142 @@
+package dev.torc.cluster.storage.element;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Element;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.List;
+import java.util.Optional;
+
+/** Which elements of a collection a read returns with the record of the key. */
+public sealed interface Selected {
+  Selected NONE = new Ids(List.of());
+
+  /**
+   * The elements with these ids.
+   *
+   * @param ids ascending, none twice
+   */
+  record Ids(List<Bytes> ids) implements Selected {
+    public Ids {
+      ids = List.copyOf(ids);
+      for (int i = 1; i < ids.size(); i++) {
+        if (ids.get(i - 1).compareTo(ids.get(i)) >= 0) {
+          throw new IllegalArgumentException("an id is out of order");
+        }
+      }
+    }
+  }
+
+  /**
+   * The elements of a type in the order of their places ({@link Key#place}), about {@code limit} of them, or fewer if
+   * they are large. Elements with the same place are always on one page. Deleted elements are on it as well, so that
+   * the pages of two replicas can be merged, up to where the first of them ends. Only those are left out that the
+   * record of the key covers, because it says itself that they are deleted.
+   */
+  record Page(ValueType type, int fromPlace, int limit) implements Selected {
+    /** A store ends a page before the next element if its elements have more bytes. */
+    public static final long MAX_BYTES = 4 << 20;
+
+    public Page {
+      if (type == ValueType.STRING || fromPlace < 0 || fromPlace > Key.LAST_PLACE || limit < 1) {
+        throw new IllegalArgumentException(limit + " elements of " + type + " from place " + fromPlace);
+      }
+    }
+
+    public boolean includes(Bytes id) {
+      return id.array()[0] == type.ordinal() && Key.place(id) >= fromPlace;
+    }
+  }
+
+  /**
+   * Some of the elements in the order of their collection ({@link Element#order}), and how many there are. The answer
+   * contains a {@link Survey}. It leaves out the elements in {@code apart}, whose records the answer contains instead.
+   * For a hash, a {@link dev.torc.cluster.storage.StoreStep.Look} lists the fields that expire, in the order of
+   * {@link #orderOfField}.
+   *
+   * @param from the order of the first element, included; empty for the begin of the collection
+   * @param to the order behind the last element; empty for the end of the collection
+   * @param isReversed whether the first elements are those at the end
+   * @param skipped how many elements are passed before the first one of the answer
+   * @param limit the greatest number of elements; 0 to count them
+   * @param apart ids, ascending, none twice
+   */
+  record Range(ValueType type, Optional<Bytes> from, Optional<Bytes> to, boolean isReversed, long skipped, int limit,
+      List<Bytes> apart) implements Selected {
+    public Range {
+      apart = new Ids(apart).ids();
+      if (type == ValueType.STRING || skipped < 0 || limit < 0) {
+        throw new IllegalArgumentException(limit + " elements of " + type + " behind " + skipped);
+      }
+      if (type == ValueType.SET && (from.isPresent() || to.isPresent() || skipped > 0 || limit > 0)) {
+        throw new IllegalArgumentException("a " + type.word() + " has no order");
+      }
+    }
+
+    /** How many elements a collection has. */
+    public static Range count(ValueType type) {
+      return new Range(type, Optional.empty(), Optional.empty(), false, 0, 0, List.of());
+    }
+
+    /** Where a field that expires is in a range of its hash. */
+    public static Bytes orderOfField(long expiresAtMillis, Bytes name) {
+      var order = new byte[Long.BYTES + name.size()];
+      BigEndian.put(expiresAtMillis, order, 0);
+      System.arraycopy(name.array(), 0, order, Long.BYTES, name.size());
+      return Bytes.of(order);
+    }
+
+    /** Where an element with this value is; empty for a field that does not expire. */
+    public Optional<Bytes> order(Bytes name, Content value) {
+      if (type != ValueType.HASH) {
+        return Optional.of(Element.order(type, name, value.value()));
+      }
+      return value.expiresAtMillis() == Content.NEVER
+          ? Optional.empty()
+          : Optional.of(orderOfField(value.expiresAtMillis(), name));
+    }
+
+    public static boolean isOrdered(ValueType type) {
+      return type == ValueType.SORTED_SET || type == ValueType.LIST;
+    }
+
+    /** Whether it counts all elements of the collection. */
+    public boolean isWhole() {
+      return limit == 0 && from.isEmpty() && to.isEmpty();
+    }
+
+    /** Whether a list alone is no answer, because it depends on all elements before it. */
+    public boolean needsSum() {
+      return limit == 0 || skipped > 0;
+    }
+
+    /** Whether an element with this order is in the range. */
+    public boolean includes(Bytes order) {
+      return (from.isEmpty() || from.get().compareTo(order) <= 0) && (to.isEmpty() || to.get().compareTo(order) > 0);
+    }
+
+    /** The same with another limit. */
+    public Range atMost(int elements) {
+      return new Range(type, from, to, isReversed, skipped, elements, apart);
+    }
+
+    /** The rest of the range behind a page that has more behind it. */
+    public Range behind(Survey page) {
+      return new Range(type, isReversed ? from : page.next(), isReversed ? page.next() : to, isReversed,
+          Math.max(0, skipped - page.count()), limit, apart);
+    }
+
+    public Range apartFrom(List<Bytes> ids) {
+      return new Range(type, from, to, isReversed, skipped, limit, ids);
+    }
+  }
+
+  /** The elements up to a place. */
+  static List<Element> upTo(int lastPlace, List<Element> elements) {
+    return lastPlace == Key.LAST_PLACE
+        ? elements
+        : elements.stream().filter(element -> Key.place(element.id()) <= lastPlace).toList();
+  }
+}

@@ -1,0 +1,41 @@
+package dev.torc.cluster.storage.slot;
+
+/**
+ * The state of a store's slots. Any thread may ask. The answer may be out of date: a slot that was whole a moment ago
+ * may have lost data since.
+ */
+public interface SlotStates {
+  Wholeness wholeness(int slot);
+
+  /**
+   * Whether the store still looks for data of the slot in a damaged database of its own. Until that ends, the slot is
+   * not whole, and there is no use in catching up.
+   */
+  default boolean awaitsSalvage(int slot) {
+    return false;
+  }
+
+  /**
+   * What catching up must bring. An owner that stays has a whole slot, and may still have to take what the other owners
+   * hold before the slot is handed over ({@link dev.torc.cluster.storage.SlotStep.Gain}).
+   */
+  default Wholeness lacking(int slot) {
+    return wholeness(slot);
+  }
+
+  /**
+   * The epoch of the slot's last {@link dev.torc.cluster.storage.SlotStep.Gain}; 0 if there was none since the store
+   * was opened.
+   */
+  default long gainedIn(int slot) {
+    return 0;
+  }
+
+  /** Whether the slot may lack acknowledged writes. */
+  default boolean isCatchingUp(int slot) {
+    return isCatchingUp() && wholeness(slot).isCatchingUp();
+  }
+
+  /** Whether any slot lacks something. */
+  boolean isCatchingUp();
+}

@@ -1,0 +1,80 @@
+package dev.torc.cluster.topology;
+
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.Holders;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PositionTable;
+import dev.torc.cluster.ring.Seat;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.ring.TopologyMember.Standing;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * A topology that no council chose, because a majority of it is lost for good. One surviving node makes it. The lost
+ * nodes must be off. The surviving owners of each slot keep it, and the slots then move as usual.
+ *
+ * @param topology the new one
+ * @param slotsInDoubt how many slots have lost the data of a majority of their owners, for some N, so that acknowledged
+ *   writes may be gone
+ */
+public record ForcedTopology(Topology topology, int slotsInDoubt) {
+  /** No epoch that the lost council may have chosen is as late. */
+  private static final long AHEAD = 1_000;
+
+  /**
+   * What the cluster has lost.
+   *
+   * @param lost members that do not return
+   * @param emptied members that have returned without their data
+   * @param counts each N that keys may have; 0 for that of the cluster
+   */
+  public record Loss(List<NodeId> lost, List<NodeId> emptied, List<Integer> counts) {
+    Loss withEmptied(List<NodeId> more) {
+      return new Loss(lost, Stream.concat(emptied.stream(), more.stream()).toList(), counts);
+    }
+
+    private boolean hasMajorityOf(Holders owners) {
+      return counts.stream().map(owners::first).anyMatch(
+          nodes -> 2 * nodes.stream().filter(node -> lost.contains(node) || emptied.contains(node)).count() > nodes
+              .size());
+    }
+  }
+
+  /** For a cluster that has lost these members, and whose keys all have its N. */
+  public static ForcedTopology of(Topology present, List<NodeId> lost, Seat seat) {
+    return of(present, new Loss(lost, List.of(), List.of(0)), seat);
+  }
+
+  /** @param seat of the node that makes the topology; it alone is the next council */
+  public static ForcedTopology of(Topology present, Loss loss, Seat seat) {
+    var lost = loss.lost();
+    var members = present.members().stream()
+        .map(member -> lost.contains(member.id()) ? new TopologyMember(member.place(), Standing.DEAD) : member)
+        .toList();
+    var next = present.withMembers(members);
+    var target = next.target(PositionTable.EMPTY).holders();
+    var owners = new TreeMap<Integer, Holders>();
+    var moving = new TreeMap<Integer, Holders>();
+    int inDoubt = 0;
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      var before = present.owners().of(slot);
+      // The later nodes of the list have no records of the slot, so they must not count yet.
+      var left = new Holders(before.first(0).stream().filter(node -> !lost.contains(node)).toList(), before.replicas());
+      inDoubt += loss.hasMajorityOf(before) ? 1 : 0;
+      owners.put(slot, left.isNone() ? target.of(slot) : left);
+      if (!present.moving().of(slot).isNone()) {
+        moving.put(slot, Holders.NONE);
+      }
+    }
+    var changed = new TreeSet<Integer>();
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      changed.add(slot);
+    }
+    var jumped = next.without(members, present.epoch() + AHEAD);
+    return new ForcedTopology(jumped.withSlots(owners, moving, changed).withCouncil(List.of(seat)), inDoubt);
+  }
+}

@@ -1,0 +1,170 @@
+package dev.torc.cluster.wire.bytes;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.protocol.Bytes;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Writes binary data into a growing buffer: big-endian numbers, variable-length numbers (LEB128, unsigned), and bytes
+ * with their length.
+ */
+public final class ByteWriter {
+  private static final int LARGE_BYTES = 1 << 20;
+  /** Room after a large value, so that what follows does not copy it again. */
+  private static final int AFTER_LARGE_BYTES = 1024;
+
+  private byte[] buffer;
+  private int size;
+  private int format = Format.FIRST;
+
+  public ByteWriter(int expectedBytes) {
+    buffer = new byte[Math.max(16, expectedBytes)];
+  }
+
+  /** Takes data that is complete, without a copy. A further write allocates a new buffer. */
+  public ByteWriter(byte[] written) {
+    buffer = written;
+    size = written.length;
+  }
+
+  /** Sets the format to write. The default is the first format. */
+  public ByteWriter inFormat(int readersFormat) {
+    format = readersFormat;
+    return this;
+  }
+
+  /**
+   * The {@link Format} that both nodes can read. The reader must use the same one. Stored bytes do not name their
+   * format, so it is the first one for them: see "Formats" in ARCHITECTURE.md.
+   */
+  public int format() {
+    return format;
+  }
+
+  public int size() {
+    return size;
+  }
+
+  public ByteWriter u8(int value) {
+    reserve(1);
+    buffer[size++] = (byte) value;
+    return this;
+  }
+
+  public ByteWriter u16(int value) {
+    return u8(value >>> 8).u8(value);
+  }
+
+  public ByteWriter i32(int value) {
+    reserve(4);
+    for (int shift = 24; shift >= 0; shift -= 8) {
+      buffer[size++] = (byte) (value >>> shift);
+    }
+    return this;
+  }
+
+  public ByteWriter i64(long value) {
+    reserve(8);
+    for (int shift = 56; shift >= 0; shift -= 8) {
+      buffer[size++] = (byte) (value >>> shift);
+    }
+    return this;
+  }
+
+  /** An unsigned number: one byte for 0 … 127, and up to ten for higher ones. */
+  public ByteWriter varint(long value) {
+    reserve(10);
+    long rest = value;
+    while ((rest & ~0x7fL) != 0) {
+      buffer[size++] = (byte) (rest | 0x80);
+      rest >>>= 7;
+    }
+    buffer[size++] = (byte) rest;
+    return this;
+  }
+
+  public ByteWriter bytes(Bytes value) {
+    varint(value.size());
+    return raw(value.array(), 0, value.size());
+  }
+
+  /**
+   * A key: its length with the number of its database above the first 31 bits, then its bytes. In database 0 this is
+   * the same as {@link #bytes}.
+   */
+  public ByteWriter key(Key key) {
+    varint((long) key.database() << Integer.SIZE - 1 | key.bytes().size());
+    return raw(key.bytes().array(), 0, key.bytes().size());
+  }
+
+  public ByteWriter text(String value) {
+    return bytes(Bytes.of(value.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  public ByteWriter bool(boolean value) {
+    return u8(value ? 1 : 0);
+  }
+
+  /** Only the bytes, without their length. */
+  public ByteWriter raw(byte[] source, int from, int length) {
+    reserve(length);
+    System.arraycopy(source, from, buffer, size, length);
+    size += length;
+    return this;
+  }
+
+  /** Overwrites the four bytes at {@code position} with a length that is known only now. */
+  public void patchI32(int position, int value) {
+    for (int i = 0; i < 4; i++) {
+      buffer[position + i] = (byte) (value >>> (24 - 8 * i));
+    }
+  }
+
+  public byte[] toArray() {
+    return Arrays.copyOf(buffer, size);
+  }
+
+  /** The buffer itself. The first {@link #size()} bytes are valid until the next write. */
+  public byte[] buffer() {
+    return buffer;
+  }
+
+  /** Empties the writer. It keeps its buffer, unless a large value has made it too large. */
+  public void clear() {
+    size = 0;
+    if (buffer.length > LARGE_BYTES) {
+      buffer = new byte[AFTER_LARGE_BYTES];
+    }
+  }
+
+  private void reserve(int more) {
+    if (buffer.length - size < more) {
+      int roomy = buffer.length + (buffer.length < LARGE_BYTES ? buffer.length : buffer.length / 4);
+      int enough = Math.addExact(size, more) + (more < LARGE_BYTES ? 0 : AFTER_LARGE_BYTES);
+      buffer = Arrays.copyOf(buffer, Math.max(roomy, enough));
+    }
+  }
+
+  /** A count, then each element. */
+  public <T> ByteWriter all(List<T> elements, BiConsumer<T, ByteWriter> each) {
+    varint(elements.size());
+    for (int i = 0; i < elements.size(); i++) {
+      each.accept(elements.get(i), this);
+    }
+    return this;
+  }
+
+  /** A flag, then the value if there is one. */
+  public <T> ByteWriter optional(Optional<T> value, BiConsumer<T, ByteWriter> present) {
+    bool(value.isPresent());
+    if (value.isPresent()) {
+      present.accept(value.get(), this);
+    }
+    return this;
+  }
+}

@@ -1,0 +1,137 @@
+package dev.torc.cluster.wire.bytes;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+
+/**
+ * The messages to one peer, and the order of their bytes. Small messages leave first, in their order, and as many as
+ * possible together. A large message is cut into chunks, and small messages pass between two chunks. So a value of 10
+ * MB does not delay other requests. The queue is limited: a message over the limit is refused, and the caller reports
+ * it.
+ *
+ * <p>
+ * Large messages take turns. The receiver limits its unfinished messages, and closes the connection beyond that. So a
+ * large message begins only when it fits into that limit beside those that have begun.
+ *
+ * <pre>
+ * frame = length of the rest (4) kind (1) [stream (4)] bytes
+ *         kind: 0 a whole message, 1 a chunk, 2 the last chunk
+ * </pre>
+ */
+public final class FrameQueue {
+  public static final int WHOLE = 0;
+  static final int CHUNK = 1;
+  static final int LAST_CHUNK = 2;
+
+  private final int chunkBytes;
+  private final long limitBytes;
+  private final long unfinishedLimitBytes;
+  private final ByteWriter small = new ByteWriter(4096);
+  private final Deque<Stream> begun = new ArrayDeque<>();
+  private final Deque<Stream> notBegun = new ArrayDeque<>();
+  private long begunBytes;
+  private long largeBytes;
+  private long smallBytes;
+  private int nextStream;
+
+  /** @param limitBytes for all waiting messages together */
+  public FrameQueue(int chunkBytes, long limitBytes) {
+    this(chunkBytes, limitBytes, limitBytes);
+  }
+
+  /** @param unfinishedLimitBytes the limit of the receiver's {@link FrameAssembler} */
+  public FrameQueue(int chunkBytes, long limitBytes, long unfinishedLimitBytes) {
+    this.unfinishedLimitBytes = unfinishedLimitBytes;
+    this.chunkBytes = chunkBytes;
+    this.limitBytes = limitBytes;
+  }
+
+  /** Takes the bytes that leave. It must use them at once, because the array is reused. It must not call the queue. */
+  public interface Outlet {
+    void take(byte[] bytes, int length);
+  }
+
+  /** False if the message was refused. */
+  public boolean offer(byte[] message) {
+    return offer(new ByteWriter(message));
+  }
+
+  /** The same. A small message is copied directly from the writer's buffer. */
+  public boolean offer(ByteWriter message) {
+    int length = message.size();
+    if (!hasRoomFor(length)) {
+      return false;
+    }
+    if (length <= chunkBytes) {
+      smallBytes += length;
+      small.i32(length + 1).u8(WHOLE).raw(message.buffer(), 0, length);
+    } else {
+      largeBytes += length;
+      notBegun.add(new Stream(nextStream++, message.toArray()));
+    }
+    return true;
+  }
+
+  public boolean hasRoomFor(int messageBytes) {
+    return waitingBytes() + messageBytes <= limitBytes;
+  }
+
+  public boolean isEmpty() { return small.size() == 0 && largeBytes == 0; }
+
+  public long waitingBytes() {
+    return smallBytes + largeBytes;
+  }
+
+  /** The part of {@link #waitingBytes} in messages of several chunks. */
+  public long largeBytes() {
+    return largeBytes;
+  }
+
+  /** The bytes to send next: all small messages, and one chunk of the next large one. Empty if there is no message. */
+  public byte[] next() {
+    var next = new byte[1][];
+    next((bytes, length) -> next[0] = Arrays.copyOf(bytes, length));
+    return next[0];
+  }
+
+  /** The same without a copy. */
+  public void next(Outlet outlet) {
+    beginWhatFits();
+    if (!begun.isEmpty()) {
+      var stream = begun.poll();
+      int length = Math.min(chunkBytes, stream.message.length - stream.sent);
+      boolean last = stream.sent + length == stream.message.length;
+      small.i32(length + 5).u8(last ? LAST_CHUNK : CHUNK).i32(stream.id).raw(stream.message, stream.sent, length);
+      stream.sent += length;
+      if (last) {
+        begunBytes -= stream.message.length;
+        largeBytes -= stream.message.length;
+      } else {
+        begun.add(stream);
+      }
+    }
+    smallBytes = 0;
+    outlet.take(small.buffer(), small.size());
+    small.clear();
+  }
+
+  private void beginWhatFits() {
+    while (!notBegun.isEmpty() && begun.size() < FrameAssembler.MAX_STREAMS
+        && (begun.isEmpty() || begunBytes + notBegun.peek().message.length <= unfinishedLimitBytes)) {
+      begunBytes += notBegun.peek().message.length;
+      begun.add(notBegun.poll());
+    }
+  }
+
+  private static final class Stream {
+    private final int id;
+    private final byte[] message;
+    private int sent;
+
+    private Stream(int id, byte[] message) {
+      this.id = id;
+      this.message = message;
+    }
+  }
+}

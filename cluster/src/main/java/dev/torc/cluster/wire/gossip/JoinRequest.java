@@ -1,0 +1,95 @@
+package dev.torc.cluster.wire.gossip;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.GossipMessage;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The first frame of a connection by which a new node asks a member to take it in. The answer is one frame
+ * ({@link Answer}). From format 2 on.
+ *
+ * @param cluster the cluster's name
+ * @param newcomer its entry, without a position
+ * @param replaced the name of the member whose place it takes; empty for a place of its own
+ * @param isForced whether the change is made although it may risk data
+ */
+public record JoinRequest(String cluster, Member newcomer, String replaced, boolean isForced) {
+  private static final int MAGIC = 0x544f524a;
+
+  /**
+   * What the member answered.
+   *
+   * @param refusal why the newcomer is no member; empty if it is one
+   * @param state all members and the topology, if it is one
+   */
+  public record Answer(Optional<String> refusal, Optional<GossipMessage.State> state) {
+    public static Answer refused(String why) {
+      return new Answer(Optional.of(why), Optional.empty());
+    }
+
+    public static Answer joined(GossipMessage.State state) {
+      return new Answer(Optional.empty(), Optional.of(state));
+    }
+
+    /** For a new node of this release. */
+    public byte[] encode() {
+      return encode(Format.CURRENT);
+    }
+
+    /** @param format the new node's format */
+    public byte[] encode(int format) {
+      var out = new ByteWriter(256).text(refusal.orElse(""));
+      state.ifPresent(it -> out.bytes(Bytes.of(GossipCodec.encode(it, Math.min(format, Format.CURRENT)))));
+      return out.toArray();
+    }
+
+    /** @throws MalformedException if the bytes are no such answer */
+    public static Answer decode(byte[] bytes) {
+      var in = new ByteReader(bytes);
+      var refusal = in.text();
+      var answer = refusal.isEmpty() ? joined(state(in)) : refused(refusal);
+      in.end();
+      return answer;
+    }
+
+    private static GossipMessage.State state(ByteReader in) {
+      if (GossipCodec.decode(in.bytes().array()) instanceof GossipMessage.State state) {
+        return state;
+      }
+      throw new MalformedException("not the answer to a new node");
+    }
+  }
+
+  /** The member's format is not known yet, so the entry has the first format that knows this request. */
+  public byte[] encode() {
+    var entry = GossipCodec.encode(new GossipMessage.Ack2(cluster, List.of(newcomer)), Format.SECOND);
+    return new ByteWriter(256).i32(MAGIC).text(cluster).bytes(Bytes.of(entry)).text(replaced)
+        .bool(isForced).toArray();
+  }
+
+  /** Whether the bytes begin like such a request. The rest may be malformed. */
+  public static boolean begins(byte[] bytes) {
+    return bytes.length >= Integer.BYTES && new ByteReader(bytes).i32() == MAGIC;
+  }
+
+  /** @throws MalformedException if the bytes are no such request */
+  public static JoinRequest decode(byte[] bytes) {
+    var in = new ByteReader(bytes);
+    if (in.i32() != MAGIC) {
+      throw new MalformedException("not a request of a new node");
+    }
+    var cluster = in.text();
+    if (!(GossipCodec.decode(in.bytes().array()) instanceof GossipMessage.Ack2 entry) || entry.entries().size() != 1) {
+      throw new MalformedException("a new node without its entry");
+    }
+    var request = new JoinRequest(cluster, entry.entries().getFirst(), in.text(), in.bool());
+    in.end();
+    return request;
+  }
+}

@@ -1,0 +1,54 @@
+package dev.torc.cluster.wire.record;
+
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import java.util.Optional;
+
+/**
+ * The binary form of dots, of contexts (the vector, then the single dot if there is one), and of the causality of a
+ * write.
+ */
+public final class CausalityCodec {
+  private CausalityCodec() {}
+
+  public static void write(Causality causality, ByteWriter out) {
+    out.bool(causality.context().isPresent());
+    causality.context().ifPresent(context -> writeContext(context, out));
+    writeContext(causality.seen(), out);
+    out.bool(causality.latestOnly());
+  }
+
+  public static Causality read(ByteReader in) {
+    var context = in.bool() ? Optional.of(readContext(in)) : Optional.<Context>empty();
+    var seen = readContext(in);
+    return new Causality(context, seen, in.bool());
+  }
+
+  public static void writeContext(Context context, ByteWriter out) {
+    RecordCodec.writeVersion(context.version(), out);
+    out.bool(context.dot().isPresent());
+    context.dot().ifPresent(dot -> writeDot(dot, out));
+  }
+
+  public static Context readContext(ByteReader in) {
+    var version = RecordCodec.readVersion(in);
+    var dot = in.bool() ? Optional.of(readDot(in)) : Optional.<Dot>empty();
+    try {
+      return dot.isEmpty() ? Context.of(version) : new Context(version, dot);
+    } catch (IllegalArgumentException covered) {
+      throw new MalformedException(covered.getMessage());
+    }
+  }
+
+  public static ByteWriter writeDot(Dot dot, ByteWriter out) {
+    return out.i64(dot.actor()).i64(dot.hlc());
+  }
+
+  public static Dot readDot(ByteReader in) {
+    return new Dot(in.i64(), in.i64());
+  }
+}

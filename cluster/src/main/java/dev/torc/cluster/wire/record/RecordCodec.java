@@ -1,0 +1,316 @@
+package dev.torc.cluster.wire.record;
+
+import dev.torc.cluster.version.CollectionState;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Counter;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Past;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The binary form of a record and of a version vector, on disk and between nodes.
+ *
+ * <pre>
+ * record  = 1 vector count(siblings) sibling…              the first byte is the form
+ *
+ *         | 2 record count(elements) { id, length first, record } …   with elements; only between nodes
+ *
+ * vector  = count { actor (8) hlc (8) } …            actors ascending
+ *
+ * sibling = flags (1) index of the actor in the vector [hlc (8)] [expiry ms] [state] [counter] [value, length first]
+ *           [rank]
+ *           flags: 1 tombstone, 2 has an expiry, 4 the hlc is not the vector's own, 8 (from format 2 on) the vector has
+ *           no entry for the actor, which stands in place of its index, 16 (from format 2 on) has a state, 32 (from
+ *           format 2 on) has a counter, 64 (from format 3 on) has a rank that is not its hlc
+ *
+ * rank    = the hlc minus the rank, zigzag
+ *
+ * state   = type (1) vector vector ms               what the value says of the elements of its key
+ * counter = see {@link CounterCodec}                 a count has no value of its own
+ * </pre>
+ *
+ * Counts, lengths and the expiry are variable-length. A record of one actor takes 22 bytes in addition to its key and
+ * value, or 28 with an expiry.
+ */
+public final class RecordCodec {
+  private static final int FORMAT = 1;
+  private static final int WITH_ELEMENTS = 2;
+  private static final int TOMBSTONE = 1;
+  private static final int EXPIRES = 2;
+  private static final int OLDER = 4;
+  private static final int UNLISTED = 8;
+  private static final int HAS_STATE = 16;
+  private static final int HAS_COUNTER = 32;
+  private static final int HAS_RANK = 64;
+  /** A flag beside the type of a collection. */
+  private static final int HAS_ORIGIN = 64;
+  private static final ValueType[] TYPES = ValueType.values();
+
+  private RecordCodec() {}
+
+  public static byte[] encode(StoredRecord record) {
+    var out = new ByteWriter((int) Math.min(1 << 30, 40 + 24L * record.version().size() + record.valueBytes()));
+    write(record, out);
+    return out.toArray();
+  }
+
+  /** @throws MalformedException if the bytes are not exactly one record */
+  public static StoredRecord decode(byte[] bytes) {
+    var in = new ByteReader(bytes);
+    var record = read(in);
+    in.end();
+    return record;
+  }
+
+  public static void write(StoredRecord record, ByteWriter out) {
+    if (!record.elements().isEmpty()) {
+      write(record.withElements(List.of()), out.u8(WITH_ELEMENTS));
+      writeElements(record.elements(), out);
+      return;
+    }
+    out.u8(FORMAT);
+    writeVersion(record.version(), out);
+    out.varint(record.siblings().size());
+    for (var sibling : record.siblings()) {
+      writeSibling(sibling, record.version(), out);
+    }
+  }
+
+  public static StoredRecord read(ByteReader in) {
+    return in.peek() == WITH_ELEMENTS ? readWithElements(in) : readOne(in);
+  }
+
+  private static StoredRecord readWithElements(ByteReader in) {
+    in.u8();
+    var record = readOne(in);
+    var elements = readElements(in);
+    try {
+      return record.withElements(elements);
+    } catch (IllegalArgumentException broken) {
+      throw new MalformedException(broken.getMessage());
+    }
+  }
+
+  public static void writeElements(List<Element> elements, ByteWriter out) {
+    out.varint(elements.size());
+    for (var element : elements) {
+      write(element.record(), out.bytes(element.id()));
+    }
+  }
+
+  public static List<Element> readElements(ByteReader in) {
+    int count = in.count(3);
+    var elements = new ArrayList<Element>(count);
+    for (int i = 0; i < count; i++) {
+      elements.add(new Element(in.bytes(), readOne(in)));
+    }
+    return elements;
+  }
+
+  private static StoredRecord readOne(ByteReader in) {
+    int format = in.u8();
+    if (format != FORMAT) {
+      throw new MalformedException("a record of format " + format);
+    }
+    var version = readVersion(in);
+    int count = in.count(2);
+    var siblings = new ArrayList<Sibling>(count);
+    for (int i = 0; i < count; i++) {
+      siblings.add(readSibling(version, in));
+    }
+    try {
+      return version.size() == 0 && count == 0 ? StoredRecord.EMPTY : new StoredRecord(version, siblings);
+    } catch (IllegalArgumentException broken) {
+      throw new MalformedException(broken.getMessage());
+    }
+  }
+
+  public static void writeVersion(VersionVector version, ByteWriter out) {
+    out.varint(version.size());
+    for (int i = 0; i < version.size(); i++) {
+      out.i64(version.actorAt(i)).i64(version.hlcAt(i));
+    }
+  }
+
+  public static VersionVector readVersion(ByteReader in) {
+    int count = in.count(16);
+    var actors = new long[count];
+    var hlcs = new long[count];
+    for (int i = 0; i < count; i++) {
+      actors[i] = in.i64();
+      hlcs[i] = in.i64();
+    }
+    try {
+      return VersionVector.ofSorted(actors, hlcs);
+    } catch (IllegalArgumentException broken) {
+      throw new MalformedException(broken.getMessage());
+    }
+  }
+
+  public static void writeContent(Content content, ByteWriter out) {
+    out.u8(flags(content));
+    writeBody(content, out);
+  }
+
+  public static Content readContent(ByteReader in) {
+    return readBody(flags(in, TOMBSTONE | EXPIRES | HAS_STATE | HAS_COUNTER), in);
+  }
+
+  private static void writeSibling(Sibling sibling, VersionVector version, ByteWriter out) {
+    var dot = sibling.dot();
+    int index = version.indexOf(dot.actor());
+    long below = dot.hlc() - sibling.rank();
+    int flags = flags(sibling.content()) | (below != 0 ? HAS_RANK : 0);
+    if (index < 0) {
+      out.u8(flags | UNLISTED).i64(dot.actor()).i64(dot.hlc());
+    } else if (version.hlcAt(index) != dot.hlc()) {
+      out.u8(flags | OLDER).varint(index).i64(dot.hlc());
+    } else {
+      out.u8(flags).varint(index);
+    }
+    writeBody(sibling.content(), out);
+    if (below != 0) {
+      out.varint(below << 1 ^ below >> 63);
+    }
+  }
+
+  private static Sibling readSibling(VersionVector version, ByteReader in) {
+    int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK);
+    var dot = (flags & UNLISTED) != 0 ? readUnlisted(flags, version, in) : readListed(flags, version, in);
+    var content = readBody(flags, in);
+    long zigzag = (flags & HAS_RANK) != 0 ? in.varint() : 0;
+    if ((flags & HAS_RANK) != 0 && zigzag == 0) {
+      throw new MalformedException("a rank that is the sibling's hlc");
+    }
+    return new Sibling(dot, content, dot.hlc() - (zigzag >>> 1 ^ -(zigzag & 1)));
+  }
+
+  private static Dot readListed(int flags, VersionVector version, ByteReader in) {
+    long index = in.varint();
+    if (index < 0 || index >= version.size()) {
+      throw new MalformedException("a sibling of an actor outside the version vector");
+    }
+    long own = version.hlcAt((int) index);
+    long hlc = (flags & OLDER) != 0 ? in.i64() : own;
+    if (hlc <= 0 || hlc == own && (flags & OLDER) != 0) {
+      throw new MalformedException("a sibling's hlc of " + hlc);
+    }
+    return new Dot(version.actorAt((int) index), hlc);
+  }
+
+  /** The dot of a sibling that only the baseline covers. */
+  private static Dot readUnlisted(int flags, VersionVector version, ByteReader in) {
+    long actor = in.i64();
+    long hlc = in.i64();
+    if ((flags & OLDER) != 0 || hlc <= 0 || version.indexOf(actor) >= 0) {
+      throw new MalformedException("a sibling of an actor that the version vector lists");
+    }
+    return new Dot(actor, hlc);
+  }
+
+  public static void write(Past past, ByteWriter out) {
+    writeVersion(past.version(), out);
+    out.varint(past.siblings().size());
+    past.siblings().forEach(dot -> out.i64(dot.actor()).i64(dot.hlc()));
+  }
+
+  public static Past readPast(ByteReader in) {
+    var version = readVersion(in);
+    int count = in.count(16);
+    var siblings = new ArrayList<Dot>(count);
+    for (int i = 0; i < count; i++) {
+      long actor = in.i64();
+      long hlc = in.i64();
+      if (hlc <= 0) {
+        throw new MalformedException("a dot with the hlc " + hlc);
+      }
+      siblings.add(new Dot(actor, hlc));
+    }
+    return new Past(version, siblings);
+  }
+
+  private static int flags(Content content) {
+    return (content.isTombstone() ? TOMBSTONE : 0) | (content.expiresAtMillis() != Content.NEVER ? EXPIRES : 0)
+        | (content.collection() != CollectionState.NOTHING ? HAS_STATE : 0)
+        | (content.counter() != Counter.NONE ? HAS_COUNTER : 0);
+  }
+
+  private static int flags(ByteReader in, int allowed) {
+    int flags = in.u8();
+    if ((flags & ~allowed) != 0) {
+      throw new MalformedException("flags of " + flags);
+    }
+    return flags;
+  }
+
+  private static void writeBody(Content content, ByteWriter out) {
+    if (content.expiresAtMillis() != Content.NEVER) {
+      out.varint(content.expiresAtMillis());
+    }
+    if (content.collection() != CollectionState.NOTHING) {
+      writeState(content.collection(), out);
+    }
+    if (content.counter() != Counter.NONE) {
+      CounterCodec.write(content.counter(), out);
+    }
+    if (!content.isTombstone() && !content.isCount()) {
+      out.bytes(content.value());
+    }
+  }
+
+  private static Content readBody(int flags, ByteReader in) {
+    long expiresAtMillis = (flags & EXPIRES) != 0 ? in.varint() : Content.NEVER;
+    if (expiresAtMillis < 0 || (flags & EXPIRES) != 0 && expiresAtMillis == Content.NEVER) {
+      throw new MalformedException("an expiry of " + expiresAtMillis);
+    }
+    var state = (flags & HAS_STATE) != 0 ? readState(in) : CollectionState.NOTHING;
+    var counter = (flags & HAS_COUNTER) != 0 ? CounterCodec.read(in) : Counter.NONE;
+    boolean tombstone = (flags & TOMBSTONE) != 0;
+    try {
+      return new Content(tombstone, tombstone || counter.isCount() ? Bytes.EMPTY : in.bytes(), expiresAtMillis, state,
+          counter);
+    } catch (IllegalArgumentException broken) {
+      throw new MalformedException(broken.getMessage());
+    }
+  }
+
+  private static void writeState(CollectionState state, ByteWriter out) {
+    boolean hasOrigin = !state.origin().equals(CollectionState.NO_ORIGIN);
+    out.u8(state.type().ordinal() | (hasOrigin ? HAS_ORIGIN : 0));
+    writeVersion(state.deleted(), out);
+    writeVersion(state.strong(), out);
+    out.varint(state.expirySetMillis());
+    if (hasOrigin) {
+      out.i64(state.origin().actor()).i64(state.origin().hlc());
+    }
+  }
+
+  private static CollectionState readState(ByteReader in) {
+    int kind = in.u8();
+    int type = kind & ~HAS_ORIGIN;
+    if (type >= TYPES.length) {
+      throw new MalformedException("a collection of type " + type);
+    }
+    var deleted = readVersion(in);
+    var strong = readVersion(in);
+    long expirySetMillis = in.varint();
+    if (expirySetMillis < 0) {
+      throw new MalformedException("an expiry that was set at " + expirySetMillis);
+    }
+    var origin = (kind & HAS_ORIGIN) != 0 ? new Dot(in.i64(), in.i64()) : CollectionState.NO_ORIGIN;
+    if ((kind & HAS_ORIGIN) != 0 && origin.hlc() <= 0) {
+      throw new MalformedException("a collection that was replaced by " + origin);
+    }
+    return new CollectionState(TYPES[type], deleted, strong, expirySetMillis, origin);
+  }
+}

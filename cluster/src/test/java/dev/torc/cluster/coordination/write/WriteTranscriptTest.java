@@ -1,0 +1,304 @@
+package dev.torc.cluster.coordination.write;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.coordination.Transcript;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Outcome.Reason;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreAnswer.Before;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Level;
+import org.junit.jupiter.api.Test;
+
+class WriteTranscriptTest extends Transcript {
+  private static final long HLC = 5 << 16;
+  private static final StoredRecord MINE = record("v", 9, HLC);
+
+  @Test
+  void theOwnReplicaStampsTheOthersMergeAndTheQuorumAnswers() {
+    says(ask(write("v", Level.QUORUM)), store(1, put("v")));
+    says(stores(1, stored(MINE)), send(others(0), 2, HLC, merge(MINE)), send(others(1), 3, HLC, merge(MINE)));
+    says(answers(2, merged()), reply(written(MINE)));
+    says(answers(3, merged()));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aCopyIsAwaitedOnlyUntilTheWriteIsAnswered() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    assertThat(coordinator.isAwaited(FIRST + 3)).isTrue();
+    answers(2, merged());
+    assertThat(coordinator.isAwaited(FIRST + 3)).isFalse();
+    assertThat(coordinator.open()).isOne();
+  }
+
+  @Test
+  void aSecondAckFromOneReplicaDoesNotCount() {
+    ask(write("v", Level.ALL));
+    stores(1, stored(MINE));
+    says(answers(2, merged()));
+    says(answers(2, merged()));
+    says(answers(3, merged()), reply(written(MINE, 3)));
+  }
+
+  @Test
+  void oneIsAnsweredByTheOwnReplicaAloneButSentToAll() {
+    ask(write("v", Level.ONE));
+    says(stores(1, stored(MINE)), send(others(0), 2, HLC, merge(MINE)), send(others(1), 3, HLC, merge(MINE)),
+        reply(written(MINE, 1)));
+    says(answers(2, merged()));
+    says(answers(3, merged()));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aWriteBelowAnOlderValuesTimeIsMadeAgainOnce() {
+    var above = record("v", 9, HLC + 8);
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    says(answers(2, merged(HLC + 7)), announce(Effect.Event.WRITTEN_ABOVE), store(4, putAbove(HLC + 7)));
+    says(answers(3, merged(HLC + 9)));
+    says(stores(4, stored(above)), send(others(0), 5, HLC + 8, merge(above)),
+        send(others(1), 6, HLC + 8, merge(above)));
+    says(answers(6, merged(HLC + 9)), reply(new Outcome.Written(new Dot(9, HLC + 8), true,
+        Context.of(above.version()), 2)));
+    answers(5, merged());
+    nothingIsOpen();
+  }
+
+  /** The older value is hidden only when a quorum has the later write. */
+  @Test
+  void aReplacedWriteIsNotMadeAgainButTheLaterOneGoesToAll() {
+    var later = then(MINE, "w", 9, HLC + 8);
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(stores(4, held(later)), send(others(0), 5, HLC, merge(later)), send(others(1), 6, HLC, merge(later)));
+    says(answers(6, merged(HLC + 9)),
+        reply(new Outcome.Written(new Dot(9, HLC), true, Context.of(MINE.version()), 2)));
+    answers(5, merged());
+    nothingIsOpen();
+  }
+
+  @Test
+  void aWriteWaitsUntilTheOneThatReplacedItIsAboveTheOlderValue() {
+    var hidden = then(MINE, "w", 9, HLC + 1);
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(stores(4, held(hidden)));
+    says(afterMillis(LATE + 8), store(5, putAbove(HLC + 7)));
+    says(stores(5, held(hidden)));
+    assertThat(timeOut()).contains(reply(new Outcome.Uncertain(
+        "an older value with a later time hides the write, and the write was not repeated in 1000 ms")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aWriteThatStaysHiddenIsUncertain() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    answers(2, merged(HLC + 7));
+    says(stores(4, failed(StoreAnswer.Cause.DISK, "full")),
+        reply(new Outcome.Uncertain(
+            "an older value with a later time hides the write, and the write was not repeated: full")),
+        send(others(0), 5, HLC, merge(MINE)), send(others(1), 6, HLC, merge(MINE)));
+    answers(5, merged());
+    answers(6, merged());
+    nothingIsOpen();
+    ask(write("v", Level.QUORUM));
+    stores(8, stored(MINE));
+    answers(9, merged(HLC + 7));
+    assertThat(timeOut()).contains(reply(new Outcome.Uncertain(
+        "an older value with a later time hides the write, and the write was not repeated in 1000 ms")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void belowAQuorumAWriteIsNeverMadeAgain() {
+    ask(write("v", Level.ONE));
+    stores(1, stored(MINE));
+    says(answers(2, merged(HLC + 7)));
+    says(answers(3, merged(HLC + 7)));
+    nothingIsOpen();
+  }
+
+  private static StoreAnswer merged(long hlcBefore) {
+    return new StoreAnswer.Merged(new Before(hlcBefore, 8, true));
+  }
+
+  private static StoreStep putAbove(long behindHlc) {
+    return new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC)
+        .above(new StoreStep.Hidden(new Dot(9, HLC), behindHlc));
+  }
+
+  @Test
+  void aLevelAboveTheLiveReplicasIsRefusedBeforeAnythingIsSent() {
+    coordinator = coordinator(THREE, 100, B);
+    says(ask(write("v", Level.ALL)), reply(new Outcome.Refused(Reason.WRITE_LEVEL,
+        "write level all needs 3 of the key's 3 replicas, 2 can be reached")));
+    coordinator = coordinator(THREE, 100);
+    says(ask(write("v", Level.QUORUM)), reply(new Outcome.Refused(Reason.WRITE_LEVEL,
+        "write level quorum needs 2 of the key's 3 replicas, 1 can be reached")));
+    coordinator = coordinator(THREE, 100, B, C);
+    coordinator = coordinator(ring(3, SELF, B), 100, B);
+    says(ask(write("v", new Level.Count(3))), reply(new Outcome.Refused(Reason.WRITE_LEVEL,
+        "write level 3 needs 3 of the key's 2 replicas, 2 can be reached")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void withoutAFallbackTheCoordinatorHoldsTheHint() {
+    coordinator = coordinator(THREE, 100, B);
+    ask(write("v", Level.QUORUM));
+    says(stores(1, stored(MINE)), send(B, 2, HLC, merge(MINE)), store(3, keep(C, MINE)));
+    says(answers(2, merged()), reply(written(MINE)));
+    says(stores(3, merged()));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aStampedWriteWithoutEnoughAcknowledgementsIsUncertain() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    says(undelivered(2), store(4, keep(others(0), MINE)));
+    says(stores(4, merged()));
+    says(answers(3, failed(StoreAnswer.Cause.DISK, "full")), store(5, keep(others(1), MINE)),
+        reply(new Outcome.Uncertain(
+            "1 of 2 acknowledged, the write may be applied; the disk of a replica takes no writes: full")));
+    says(stores(5, merged()));
+    nothingIsOpen();
+  }
+
+  @Test
+  void whatIsNotAcknowledgedInTimeIsUncertain() {
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(MINE));
+    says(afterMillis(508), store(4, keep(others(0), MINE)), store(5, keep(others(1), MINE)));
+    says(timeOut(), reply(new Outcome.Uncertain("1 of 2 acknowledged in 1000 ms, the write may be applied")));
+    says(answers(2, merged()));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aLargeValueIsGivenTheTimeOfItsBytes() {
+    coordinator = coordinator(THREE, 2_500L, B, C);
+    ask(write("v".repeat(1_000_000), Level.QUORUM));
+    says(timeOut());
+    says(timeOut(), reply(new Outcome.Uncertain("0 of 2 acknowledged in 2000 ms, the write may be applied")));
+    ask(write("v".repeat(10_000_000), Level.QUORUM));
+    says(afterMillis(2_400));
+    says(afterMillis(108), reply(new Outcome.Uncertain("0 of 2 acknowledged in 2500 ms, the write may be applied")));
+  }
+
+  @Test
+  void aClientThatSaysHowLongItWaitsIsAnsweredByThen() {
+    coordinator = coordinator(THREE, 60_000L, B, C);
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v".repeat(1_000_000))), false, Causality.BLIND,
+        new Terms(Level.QUORUM, 0, 100)));
+    says(afterMillis(108), reply(new Outcome.Uncertain("0 of 2 acknowledged in 100 ms, the write may be applied")));
+  }
+
+  @Test
+  void aWriteThatTheOwnStoreDoesNotAnswerIsUncertain() {
+    ask(write("v", Level.QUORUM));
+    says(timeOut(), reply(new Outcome.Uncertain("0 of 2 acknowledged in 1000 ms, the write may be applied")));
+    says(stores(1, stored(MINE)));
+    nothingIsOpen();
+  }
+
+  @Test
+  void whatTheOwnStoreRefusesIsRefused() {
+    ask(write("v", Level.QUORUM));
+    says(stores(1, failed(StoreAnswer.Cause.BAD_CONTEXT, "no")),
+        reply(new Outcome.Refused(Reason.BAD_CONTEXT, "no")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aFullDiskHandsTheWriteToAnotherReplica() {
+    ask(write("v", Level.QUORUM));
+    says(stores(1, failed(StoreAnswer.Cause.DISK, "full")), forward(others(0), 3, write("v", Level.QUORUM)));
+    says(forwarded(3, written(MINE)), reply(written(MINE)));
+    nothingIsOpen();
+  }
+
+  @Test
+  void withoutAnotherReplicaAFullDiskRefusesTheWrite() {
+    ask(write("v", Level.QUORUM));
+    stores(1, failed(StoreAnswer.Cause.DISK, "full"));
+    says(undelivered(3), forward(others(1), 4, write("v", Level.QUORUM)));
+    says(undelivered(4), reply(new Outcome.Refused(Reason.DISK, "full")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void aWriteWhoseCommitFailedIsUncertain() {
+    ask(write("v", Level.QUORUM));
+    says(stores(1, failed(StoreAnswer.Cause.COMMIT, "no space left")), reply(new Outcome.Uncertain(
+        "the disk failed during the write, which may be applied: no space left")));
+  }
+
+  @Test
+  void aBrokenConnectionFailsWhatWasAskedThroughIt() {
+    ask(write("v", Level.ALL));
+    stores(1, stored(MINE));
+    says(coordinator.onPeerDown(B, now), store(4, keep(B, MINE)),
+        reply(new Outcome.Uncertain("1 of 3 acknowledged, the write may be applied")));
+    says(answers(others(0).equals(B) ? 3 : 2, merged()));
+    says(stores(4, failed(StoreAnswer.Cause.DISK, "full")));
+    nothingIsOpen();
+  }
+
+  @Test
+  void theLatestEarlierValueDecidesWhetherTheKeyExisted() {
+    ask(Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    var deleted = NOTHING.update(NOTHING.version(), MINE.latest().orElseThrow().dot(), Content.TOMBSTONE);
+    var dot = deleted.latest().orElseThrow().dot();
+    stores(1, new StoreAnswer.Stored(dot, deleted, new Before(3, 9, false)));
+    says(answers(2, new StoreAnswer.Merged(new Before(4, 8, true))),
+        reply(new Outcome.Written(dot, true, Context.of(deleted.version()), 2)));
+  }
+
+  @Test
+  void anOlderValueBehindATombstoneDidNotExist() {
+    ask(Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    var dot = MINE.latest().orElseThrow().dot();
+    stores(1, new StoreAnswer.Stored(dot, MINE, new Before(5, 9, false)));
+    says(answers(2, new StoreAnswer.Merged(new Before(4, 8, true))),
+        reply(new Outcome.Written(dot, false, Context.of(MINE.version()), 2)));
+  }
+
+  @Test
+  void theExpiryThatIsKeptIsReadAtAQuorum() {
+    var value = Content.of(Bytes.of("v"));
+    long expiry = now.wallMillis() + 60_000;
+    var old = NOTHING.update(NOTHING.version(), MINE.latest().orElseThrow().dot(), Content.of(Bytes.of("o"), expiry));
+    says(ask(new Request.Write(KEY, value, true, Causality.BLIND, Terms.of(Level.QUORUM))), store(2, fetch()),
+        send(others(0), 3, fetchIfSmall()));
+    stores(2, held(old));
+    var kept = new StoreStep.Put(KEY, Content.of(Bytes.of("v"), expiry), Causality.BLIND, 0);
+    says(answers(3, held(old)), store(5, kept));
+    assertThat(coordinator.open()).isEqualTo(1);
+  }
+
+  @Test
+  void withoutAReadQuorumNoExpiryIsKeptAndNothingWritten() {
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.QUORUM)));
+    says(timeOut(), announce(Effect.Event.ASKED_MORE), send(others(1), 4, fetchIfSmall()),
+        reply(new Outcome.Refused(Reason.READ_LEVEL,
+            "read level quorum needs 2 replicas, 0 answered in 1000 ms")));
+    nothingIsOpen();
+  }
+}

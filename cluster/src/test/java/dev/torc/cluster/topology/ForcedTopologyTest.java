@@ -1,0 +1,72 @@
+package dev.torc.cluster.topology;
+
+import static dev.torc.cluster.topology.TopologyExamples.cluster;
+import static dev.torc.cluster.topology.TopologyExamples.node;
+import static dev.torc.cluster.topology.TopologyExamples.place;
+import static dev.torc.cluster.topology.TopologyExamples.settled;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.Seat;
+import dev.torc.cluster.ring.Topology;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ForcedTopologyTest {
+
+  private static ForcedTopology recovery(Topology present, int survivor, Integer... lost) {
+    return ForcedTopology.of(present, List.of(lost).stream().map(TopologyExamples::node).toList(),
+        new Seat(node(survivor), 77));
+  }
+
+  @Test
+  void theSurvivorAloneChoosesTheNextEpochAndNoEarlierOneIsAsLate() {
+    var present = cluster(3, 3);
+    var topology = recovery(present, 3, 1, 2).topology();
+    assertThat(topology.council()).containsExactly(new Seat(node(3), 77));
+    assertThat(topology.epoch()).isGreaterThan(present.epoch() + 100);
+    assertThat(topology.cluster()).isEqualTo(present.cluster());
+    assertThat(topology.since().of(0)).isEqualTo(topology.epoch());
+  }
+
+  @Test
+  void theSurvivingOwnersKeepTheirSlotsAndNoOtherNodeCountsBeforeItIsReady() {
+    var present = cluster(5, 3);
+    var topology = recovery(present, 3, 1, 2).topology();
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      var before = present.owners().of(slot).first(0);
+      var left = before.stream().filter(id -> id.value() > 2).toList();
+      assertThat(topology.owners().of(slot).first(0)).isEqualTo(left);
+    }
+    var end = settled(topology);
+    assertThat(end.members()).hasSize(3);
+    assertThat(end.owners().of(0).first(0)).hasSize(3);
+  }
+
+  @Test
+  void slotsAreInDoubtIfNoSurvivorNeedHaveAnAcknowledgedWrite() {
+    assertThat(recovery(cluster(3, 3), 3, 1, 2).slotsInDoubt()).isEqualTo(Slot.COUNT);
+    assertThat(recovery(cluster(3, 3), 3, 1).slotsInDoubt()).isZero();
+    assertThat(recovery(cluster(2, 2), 2, 1).slotsInDoubt()).as("a quorum of two nodes is both").isZero();
+    assertThat(recovery(cluster(5, 3), 3, 1, 2).slotsInDoubt()).isBetween(1, Slot.COUNT - 1);
+  }
+
+  @Test
+  void emptiedMembersAndKeysWithFewerReplicasCountInTheDoubt() {
+    var seat = new Seat(node(3), 77);
+    var both = new ForcedTopology.Loss(List.of(node(1)), List.of(node(2)), List.of(0));
+    assertThat(ForcedTopology.of(cluster(3, 3), both, seat).slotsInDoubt()).isEqualTo(Slot.COUNT);
+    assertThat(ForcedTopology.of(cluster(3, 3), both, seat).topology().member(node(2)).orElseThrow().isIn()).isTrue();
+    var single = new ForcedTopology.Loss(List.of(node(1)), List.of(), List.of(0, 1));
+    assertThat(ForcedTopology.of(cluster(3, 3), single, seat).slotsInDoubt()).isBetween(Slot.COUNT / 4, Slot.COUNT / 2);
+  }
+
+  @Test
+  void slotsThatWereMovingStayWithTheirOwners() {
+    var joining = new OperatorChange.Join(place(4), Optional.empty()).on(cluster(3, 3)).orElseThrow();
+    var moving = TopologyExamples.moved(joining);
+    assertThat(moving.slotsMoving()).isPositive();
+    assertThat(recovery(moving, 3, 1, 2).topology().slotsMoving()).isZero();
+  }
+}

@@ -1,0 +1,35 @@
+package dev.torc.compat.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.Torc;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** {@code up} with a greater number of nodes than those that run. */
+@Tag("system")
+class LargerClusterTest {
+  private static final int KEYS = 50;
+
+  @Test
+  void upAddsNodesToARunningClusterAndKeepsItsData() {
+    try (var cluster = Cluster.start("larger", 1, "request.timeout=10s"); var socket = cluster.connect(0)) {
+      IntStream.range(0, KEYS).forEach(i -> assertThat(socket.call("SET", "key:" + i, "v" + i)).isEqualTo("OK"));
+      var up = Torc.run("up", "--detach", "--data", cluster.data().toString(), "--nodes", "2");
+      assertThat(up.exit()).as(up.text()).isZero();
+      Eventually.that("the second node has its slots", Duration.ofSeconds(300), () -> {
+        var topology = socket.call("KV.TOPOLOGY").toString();
+        return topology.contains(", 2 members") && topology.contains("all slots are where they belong");
+      });
+      IntStream.range(0, KEYS)
+          .forEach(i -> assertThat(socket.call("KV.GET", "key:" + i, "LEVEL", "ALL").toString()).contains("v" + i));
+      var fewer = Torc.run("up", "--detach", "--data", cluster.data().toString(), "--nodes", "1");
+      assertThat(fewer.exit()).isEqualTo(1);
+      assertThat(fewer.err()).contains("leave n2");
+    }
+  }
+}

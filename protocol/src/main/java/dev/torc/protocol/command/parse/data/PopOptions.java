@@ -1,0 +1,66 @@
+package dev.torc.protocol.command.parse.data;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.parse.FloatText;
+import dev.torc.protocol.command.parse.RefusedException;
+import dev.torc.protocol.command.parse.Words;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.OptionalLong;
+
+/** The arguments that pops from lists and from sorted sets have in common. */
+final class PopOptions {
+  private static final BigDecimal LONGEST_MILLIS = BigDecimal.valueOf(ExpiryOption.LONGEST_MILLIS);
+
+  private PopOptions() {}
+
+  /** The time limit of a blocking command in seconds, rounded up to milliseconds. 0: no limit. */
+  static long timeoutMillis(Bytes word) {
+    if (FloatText.isInfinite(word)) {
+      throw new RefusedException(word.at(0) == '-' ? Errors.TIMEOUT_NEGATIVE : Errors.TIMEOUT_RANGE);
+    }
+    var millis = FloatText.parse(word).orElseThrow(() -> new RefusedException(Errors.TIMEOUT_NOT_A_FLOAT))
+        .movePointRight(3).setScale(0, RoundingMode.CEILING);
+    if (millis.signum() < 0) {
+      throw new RefusedException(Errors.TIMEOUT_NEGATIVE);
+    }
+    if (millis.compareTo(LONGEST_MILLIS) > 0) {
+      throw new RefusedException(Errors.TIMEOUT_RANGE);
+    }
+    return millis.longValueExact();
+  }
+
+  /** The count behind the only key, which must be the last word. */
+  static OptionalLong count(List<Bytes> words) {
+    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(notNegative(words.get(2)));
+  }
+
+  /** At least 0. */
+  static long notNegative(Bytes word) {
+    long number = Words.integer(word, Errors.NOT_POSITIVE);
+    if (number < 0) {
+      throw new RefusedException(Errors.NOT_POSITIVE);
+    }
+    return number;
+  }
+
+  /** {@code [COUNT count]} at the end of the command; 1 without it. */
+  static long countOption(List<Bytes> words, int at) {
+    if (at == words.size()) {
+      return 1;
+    }
+    if (!Words.isOption(words, at, "COUNT")) {
+      throw Words.syntax();
+    }
+    long count = Words.integer(words.get(at + 1), Errors.COUNT_ZERO);
+    if (count < 1) {
+      throw new RefusedException(Errors.COUNT_ZERO);
+    }
+    if (at + 2 < words.size()) {
+      throw Words.syntax();
+    }
+    return count;
+  }
+}

@@ -1,0 +1,44 @@
+package dev.torc.protocol.command.parse.server;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.parse.RefusedException;
+import java.util.List;
+
+/** The name in KV.BACKUP. */
+public final class BackupParsing {
+  public static final String ALLOWED = "1 to 64 letters, digits, dots, dashes and underscores, beginning with a letter"
+      + " or a digit";
+  private static final int LONGEST = 64;
+
+  private BackupParsing() {}
+
+  public static String name(List<Bytes> words) {
+    String name = words.get(2).text();
+    if (!isName(name)) {
+      throw new RefusedException(Errors.notAllowed("name", words.get(2), ALLOWED));
+    }
+    return name;
+  }
+
+  /** The word after the name; empty if there is none. */
+  public static String id(List<Bytes> words) {
+    if (words.size() > 4) {
+      throw new RefusedException(Errors.SYNTAX);
+    }
+    if (words.size() == 4 && !isName(words.get(3).text())) {
+      throw new RefusedException(Errors.notAllowed("id", words.get(3), ALLOWED));
+    }
+    return words.size() == 4 ? words.get(3).text() : "";
+  }
+
+  /** The name becomes that of a directory, so it must not lead out of the parent. */
+  public static boolean isName(String name) {
+    return !name.isEmpty() && name.length() <= LONGEST && isLetterOrDigit(name.charAt(0))
+        && name.chars().allMatch(letter -> isLetterOrDigit(letter) || letter == '.' || letter == '-' || letter == '_');
+  }
+
+  private static boolean isLetterOrDigit(int letter) {
+    return letter >= '0' && letter <= '9' || letter >= 'A' && letter <= 'Z' || letter >= 'a' && letter <= 'z';
+  }
+}

@@ -1,0 +1,90 @@
+package dev.torc.protocol.command.parse.server;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.KeyspaceCommand;
+import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.TableCommand;
+import dev.torc.protocol.command.TableCommand.NameFilter;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.parse.RefusedException;
+import dev.torc.protocol.command.parse.Words;
+import java.util.ArrayList;
+import java.util.List;
+
+/** CONFIG, CLUSTER, COMMAND, SLOWLOG, FUNCTION. */
+public final class ServerParsing {
+  private static final int SLOTS = 16_384;
+  private static final long SLOWLOG_COUNT = 10;
+
+  private ServerParsing() {}
+
+  public static Command configGet(List<Bytes> words) {
+    return new ServerCommand.ConfigGet(Words.from(words, 2).stream().map(Glob::new).toList());
+  }
+
+  public static Command configSet(List<Bytes> words) {
+    if (words.size() % 2 != 0) {
+      throw Words.syntax();
+    }
+    var settings = new ArrayList<ServerCommand.Setting>();
+    for (int i = 2; i < words.size(); i += 2) {
+      settings.add(new ServerCommand.Setting(words.get(i).text(), words.get(i + 1)));
+    }
+    return new ServerCommand.ConfigSet(List.copyOf(settings));
+  }
+
+  public static Command countKeysInSlot(List<Bytes> words) {
+    return new KeyspaceCommand.CountKeysInSlot(slot(words.get(2), Errors.INVALID_SLOT));
+  }
+
+  public static Command keysInSlot(List<Bytes> words) {
+    long slot = Words.integer(words.get(2));
+    long count = Words.integer(words.get(3));
+    if (slot < 0 || slot >= SLOTS || count < 0) {
+      throw new RefusedException(Errors.INVALID_SLOT_OR_COUNT);
+    }
+    return new KeyspaceCommand.KeysInSlot((int) slot, count);
+  }
+
+  public static Command names(List<Bytes> words) {
+    if (words.size() == 2) {
+      return new TableCommand.Names(new NameFilter.Everything());
+    }
+    if (words.size() != 5 || !words.get(2).isWord("FILTERBY")) {
+      throw Words.syntax();
+    }
+    var kind = words.get(3);
+    var value = words.get(4);
+    if (kind.isWord("MODULE")) {
+      return new TableCommand.Names(new NameFilter.Module(value));
+    }
+    if (kind.isWord("ACLCAT")) {
+      return new TableCommand.Names(new NameFilter.AclCategory(value));
+    }
+    if (kind.isWord("PATTERN")) {
+      return new TableCommand.Names(new NameFilter.Pattern(new Glob(value)));
+    }
+    throw Words.syntax();
+  }
+
+  public static Command slowLogGet(List<Bytes> words) {
+    if (words.size() > 3) {
+      throw new RefusedException(Errors.subcommandArity("slowlog", words.get(1)));
+    }
+    long count = words.size() == 3 ? Words.integer(words.get(2), Errors.SLOWLOG_COUNT) : SLOWLOG_COUNT;
+    if (count < -1) {
+      throw new RefusedException(Errors.SLOWLOG_COUNT);
+    }
+    return new ServerCommand.SlowLogGet(count);
+  }
+
+  private static int slot(Bytes word, String error) {
+    long slot = Words.integer(word);
+    if (slot < 0 || slot >= SLOTS) {
+      throw new RefusedException(error);
+    }
+    return (int) slot;
+  }
+}

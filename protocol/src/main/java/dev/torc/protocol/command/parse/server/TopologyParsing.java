@@ -1,0 +1,56 @@
+package dev.torc.protocol.command.parse.server;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.KvCommand.Topology;
+import dev.torc.protocol.command.KvCommand.TopologyVerb;
+import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.command.parse.data.KvOptions;
+import java.util.List;
+
+/** KV.TOPOLOGY. */
+public final class TopologyParsing {
+  private static final int MOST_WEIGHT = 16;
+  private static final long MOST_BYTES = 1L << 40;
+
+  private TopologyParsing() {}
+
+  public static Command parse(List<Bytes> words) {
+    if (words.size() == 1) {
+      return new Topology(TopologyVerb.SHOW, Bytes.EMPTY, 0, false);
+    }
+    var rest = words.subList(2, words.size());
+    var verb = verb(words.get(1));
+    int expected = switch (verb) {
+      case SHOW -> 0;
+      case WEIGHT -> 2;
+      case REPLICAS -> rest.size() > 1 && !rest.get(1).isWord("FORCE") ? 2 : 1;
+      case RECOVER -> rest.isEmpty() ? 0 : 1;
+      case LEAVE, REMOVE, CANCEL, PACE -> 1;
+    };
+    // A node may have the name "force", too.
+    boolean isForced = rest.size() == expected + 1 && rest.getLast().isWord("FORCE");
+    if (rest.size() != expected && !isForced) {
+      throw Words.syntax();
+    }
+    return switch (verb) {
+      case SHOW -> new Topology(verb, Bytes.EMPTY, 0, false);
+      case RECOVER -> new Topology(verb, expected == 0 ? Bytes.EMPTY : rest.getFirst(), 0, isForced);
+      case LEAVE, REMOVE, CANCEL -> new Topology(verb, rest.getFirst(), 0, isForced);
+      case WEIGHT ->
+        new Topology(verb, rest.getFirst(), Words.between("WEIGHT", rest.get(1), 1, MOST_WEIGHT), isForced);
+      case REPLICAS -> new Topology(verb, expected == 2 ? rest.getFirst() : Bytes.EMPTY,
+          Words.between("REPLICAS", rest.get(expected - 1), expected == 2 ? 0 : 1, KvOptions.MOST_REPLICAS), isForced);
+      case PACE -> new Topology(verb, Bytes.EMPTY, Words.between("PACE", rest.getFirst(), 0, MOST_BYTES), isForced);
+    };
+  }
+
+  private static TopologyVerb verb(Bytes word) {
+    for (var verb : TopologyVerb.values()) {
+      if (word.isWord(verb.name())) {
+        return verb;
+      }
+    }
+    throw Words.syntax();
+  }
+}

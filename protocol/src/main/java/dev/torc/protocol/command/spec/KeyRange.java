@@ -1,0 +1,85 @@
+package dev.torc.protocol.command.spec;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.Decimal;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The positions of a command's keys among its words, in the form of COMMAND INFO.
+ *
+ * @param first the position of the first key; 0 if there are none
+ * @param last the position of the last key; a negative number counts from the end, so -1 is the last word. Not used
+ *   together with a count
+ * @param step the distance between two keys
+ * @param countAt the position of the word with the number of keys; 0 if there is no such word
+ * @param destinationAt the position of one more key before the count; 0 if there is none
+ */
+public record KeyRange(int first, int last, int step, int countAt, int destinationAt) {
+  public static final KeyRange NONE = new KeyRange(0, 0, 0);
+  public static final KeyRange ONE = new KeyRange(1, 1, 1);
+  public static final KeyRange SECOND = new KeyRange(2, 2, 1);
+  public static final KeyRange TWO = new KeyRange(1, 2, 1);
+  /** The destination and the sources of BITOP. */
+  public static final KeyRange BEHIND_OPERATION = new KeyRange(2, -1, 1);
+  public static final KeyRange REST = new KeyRange(1, -1, 1);
+  /** All words but the last one, which is a time limit: BLPOP. */
+  public static final KeyRange ALL_BUT_LAST = new KeyRange(1, -2, 1);
+  public static final KeyRange PAIRS = new KeyRange(1, -1, 2);
+  public static final KeyRange COUNTED = new KeyRange(2, 0, 1, 1, 0);
+  /** Behind a word and the count: EVAL. */
+  public static final KeyRange COUNTED_SECOND = new KeyRange(3, 0, 1, 2, 0);
+  public static final KeyRange COUNTED_PAIRS = new KeyRange(2, 0, 2, 1, 0);
+  /** The destination, the count and the sources of ZUNIONSTORE. */
+  public static final KeyRange DESTINATION_AND_COUNTED = new KeyRange(3, 0, 1, 2, 1);
+
+  private KeyRange(int first, int last, int step) {
+    this(first, last, step, 0, 0);
+  }
+
+  /** The key number {@code index}, alone or with all keys after it. */
+  KeyRange part(int index, boolean toTheEnd) {
+    if (destinationAt > 0) {
+      return index == 0 ? ONE : new KeyRange(first, last, step, countAt, 0);
+    }
+    int from = first + index * step;
+    return new KeyRange(from, toTheEnd ? last : from, step);
+  }
+
+  public boolean isNone() { return first == 0; }
+
+  public boolean isCounted() { return countAt > 0; }
+
+  /** In the form of COMMAND INFO, which cannot express a count. */
+  public KeyRange withoutCount() {
+    return !isCounted() ? this : destinationAt > 0 ? ONE : NONE;
+  }
+
+  /** The position of the last key in these words. 0 if the count is 0, or greater than the number of words. */
+  public int lastOf(List<Bytes> words) {
+    if (isCounted()) {
+      long count = Decimal.parse(words.get(countAt)).orElse(0);
+      return count < 1 || count > (words.size() - first) / step ? 0 : first + ((int) count - 1) * step;
+    }
+    return last < 0 ? words.size() + last : last;
+  }
+
+  public List<Bytes> keys(List<Bytes> words) {
+    return places(words).stream().map(words::get).toList();
+  }
+
+  /** The positions of the keys in these words. */
+  List<Integer> places(List<Bytes> words) {
+    var places = new ArrayList<Integer>();
+    if (destinationAt > 0) {
+      places.add(destinationAt);
+    }
+    if (!isNone()) {
+      int end = lastOf(words);
+      for (int i = first; i <= end; i += step) {
+        places.add(i);
+      }
+    }
+    return places;
+  }
+}

@@ -1,0 +1,58 @@
+package dev.torc.script.code;
+
+import java.util.List;
+
+/** The kinds of tokens. A token of one char is this char. */
+final class TokenKind {
+  static final int AND = 257;
+  static final int BREAK = 258;
+  static final int DO = 259;
+  static final int ELSE = 260;
+  static final int ELSEIF = 261;
+  static final int END = 262;
+  static final int FALSE = 263;
+  static final int FOR = 264;
+  static final int FUNCTION = 265;
+  static final int IF = 266;
+  static final int IN = 267;
+  static final int LOCAL = 268;
+  static final int NIL = 269;
+  static final int NOT = 270;
+  static final int OR = 271;
+  static final int REPEAT = 272;
+  static final int RETURN = 273;
+  static final int THEN = 274;
+  static final int TRUE = 275;
+  static final int UNTIL = 276;
+  static final int WHILE = 277;
+  static final int CONCAT = 278;
+  static final int DOTS = 279;
+  static final int EQUAL = 280;
+  static final int AT_LEAST = 281;
+  static final int AT_MOST = 282;
+  static final int UNEQUAL = 283;
+  static final int NUMBER = 284;
+  static final int NAME = 285;
+  static final int STRING = 286;
+  static final int END_OF_TEXT = 287;
+
+  private static final List<String> NAMES = List.of("and", "break", "do", "else", "elseif", "end", "false", "for",
+      "function", "if", "in", "local", "nil", "not", "or", "repeat", "return", "then", "true", "until", "while", "..",
+      "...", "==", ">=", "<=", "~=", "<number>", "<name>", "<string>", "<eof>");
+
+  private TokenKind() {}
+
+  /** The reserved word, or {@link #NAME}. */
+  static int ofWord(String word) {
+    int index = NAMES.indexOf(word);
+    return index >= 0 && index <= WHILE - AND ? AND + index : NAME;
+  }
+
+  /** As errors show it. */
+  static String text(int token) {
+    if (token >= AND) {
+      return NAMES.get(token - AND);
+    }
+    return token < ' ' || token == 127 ? "char(" + token + ")" : String.valueOf((char) token);
+  }
+}

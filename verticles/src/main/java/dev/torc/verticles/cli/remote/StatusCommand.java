@@ -1,0 +1,44 @@
+package dev.torc.verticles.cli.remote;
+
+import dev.torc.verticles.cli.local.ProgramName;
+import dev.torc.verticles.cli.ring.NodeQuery;
+import dev.torc.verticles.cli.ring.Repairs;
+import dev.torc.verticles.cli.ring.RingTable;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Spec;
+
+/** Prints the ring as one node sees it, and the repairs that the nodes have still to do. */
+@Command(name = "status", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Prints the ring as one node sees it, and the repairs that are still to do.",
+    footer = {"", "The exit code is 1 if the node does not answer, or if the cluster has not formed."})
+public final class StatusCommand implements Callable<Integer> {
+
+  private static final int TIMEOUT_MILLIS = 5_000;
+
+  @Spec
+  private CommandSpec spec;
+
+  @Mixin
+  private AskedNode node;
+
+  @Override
+  public Integer call() {
+    var view = node.answer(TIMEOUT_MILLIS, NodeQuery::ask);
+    var out = spec.commandLine().getOut();
+    if (!view.ready()) {
+      out.println("This node is not ready: it has not met the other nodes that form the cluster.");
+    }
+    out.print(RingTable.render(view, node.login().tls().isPresent()));
+    Repairs.ask(view, node.login()).lines().forEach(out::println);
+    if (view.slotsLeft() > 0) {
+      out.println(view.slotsLeft() + " of 16384 slots are moving to other nodes: " + ProgramName.with("topology"));
+    }
+    view.advice().forEach(line -> out.println("Advice: " + line));
+    view.warnings().forEach(line -> out.println("Warning: " + line));
+    out.flush();
+    return view.ready() ? 0 : 1;
+  }
+}

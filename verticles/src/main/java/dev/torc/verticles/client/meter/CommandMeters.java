@@ -1,0 +1,199 @@
+package dev.torc.verticles.client.meter;
+
+import dev.torc.protocol.command.AclCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.time.SystemClock;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * Commands by name and outcome, and how long they took. Shared by all event loops.
+ *
+ * <p>
+ * {@code torc.calls} has the names that clients type. {@code torc.commands} is older and has the names of operations:
+ * INCR and DECR are both {@code add}. Dashboards read it, so its names stay.
+ */
+public final class CommandMeters {
+  private static final Duration[] BUCKETS = {Duration.ofNanos(250_000), Duration.ofMillis(1), Duration.ofMillis(2),
+      Duration.ofMillis(5),
+      Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofMillis(50), Duration.ofMillis(100),
+      Duration.ofMillis(500), Duration.ofSeconds(2)};
+
+  private record Meter(Timer ok, Timer failed) {}
+
+  /** The calls of one command, by its name in the table. */
+  public static final class Calls {
+    private final String name;
+    private final LongAdder done = new LongAdder();
+    private final LongAdder doneNanos = new LongAdder();
+    private final LongAdder failed = new LongAdder();
+    private final LongAdder failedNanos = new LongAdder();
+    /** The failed calls that were refused before they ran. */
+    private final LongAdder rejected = new LongAdder();
+
+    private Calls(String name) {
+      this.name = name;
+    }
+
+    /** The name that CLIENT LIST shows: {@code get}, {@code client|list}. */
+    public String name() {
+      return name;
+    }
+
+    private void record(boolean hasFailed, boolean wasRun, long nanos) {
+      (hasFailed ? failed : done).increment();
+      (hasFailed ? failedNanos : doneNanos).add(nanos);
+      if (!wasRun) {
+        rejected.increment();
+      }
+    }
+
+    private CallFigures figures() {
+      long notRun = rejected.sum();
+      return new CallFigures(done.sum() + failed.sum() - notRun,
+          TimeUnit.NANOSECONDS.toMicros(doneNanos.sum() + failedNanos.sum()), notRun, failed.sum() - notRun);
+    }
+  }
+
+  /** A line of INFO commandstats. */
+  public record CallFigures(long calls, long micros, long rejected, long failed) {
+    private static final CallFigures NONE = new CallFigures(0, 0, 0, 0);
+
+    private CallFigures since(CallFigures before) {
+      return new CallFigures(calls - before.calls, micros - before.micros, rejected - before.rejected,
+          failed - before.failed);
+    }
+  }
+
+  private final LongAdder processed = new LongAdder();
+  private final LongAdder errors = new LongAdder();
+  private final LongAdder hits = new LongAdder();
+  private final LongAdder misses = new LongAdder();
+  private final HotKeys hotKeys = new HotKeys();
+  private final MeterRegistry registry;
+  private final ClassValue<Meter> byOperation;
+  private final Calls unknown;
+  private final Map<String, Calls> byName = new ConcurrentHashMap<>();
+  private volatile Map<String, CallFigures> atReset = Map.of();
+  private volatile Map<String, Long> countersAtReset = Map.of();
+
+  public CommandMeters(MeterRegistry registry) {
+    this.registry = registry;
+    this.unknown = calls("unknown");
+    byOperation = new ClassValue<>() {
+      @Override
+      protected Meter computeValue(Class<?> type) {
+        var family = KvCommand.class.isAssignableFrom(type)
+            ? "kv"
+            : AclCommand.class.isAssignableFrom(type) ? "acl" : "";
+        var name = family + type.getSimpleName().toLowerCase(Locale.ROOT);
+        return new Meter(timer(registry, name, "ok"), timer(registry, name, "error"));
+      }
+    };
+    FunctionCounter.builder("torc.gets", hits, LongAdder::sum).tag("result", "hit")
+        .description("GETs that found a value").register(registry);
+    FunctionCounter.builder("torc.gets", misses, LongAdder::sum).tag("result", "miss")
+        .description("GETs that found none").register(registry);
+  }
+
+  private static Timer timer(MeterRegistry registry, String operation, String outcome) {
+    return Timer.builder("torc.commands").tag("command", operation).tag("outcome", outcome)
+        .serviceLevelObjectives(BUCKETS)
+        .description("operations by outcome, from being read to being answered").register(registry);
+  }
+
+  private Calls calls(String name) {
+    var calls = new Calls(name);
+    FunctionTimer.builder("torc.calls", calls, of -> of.done.sum(), of -> of.doneNanos.sum(), TimeUnit.NANOSECONDS)
+        .tag("command", name).tag("outcome", "ok").description("commands as clients name them").register(registry);
+    FunctionTimer.builder("torc.calls", calls, of -> of.failed.sum(), of -> of.failedNanos.sum(), TimeUnit.NANOSECONDS)
+        .tag("command", name).tag("outcome", "error").description("commands as clients name them").register(registry);
+    return calls;
+  }
+
+  public long start() {
+    return SystemClock.nanos();
+  }
+
+  /** @param spec null if the table has no such command */
+  public Calls of(CommandSpec spec) {
+    return spec == null ? unknown : byName.computeIfAbsent(spec.name(), this::calls);
+  }
+
+  public void record(Calls calls, Command command, RespValue reply, long startNanos) {
+    long nanos = SystemClock.nanos() - startNanos;
+    var meter = byOperation.get(command.getClass());
+    boolean failed = reply instanceof RespValue.Error;
+    (failed ? meter.failed() : meter.ok()).record(nanos, TimeUnit.NANOSECONDS);
+    calls.record(failed, !(command instanceof Command.Refused), nanos);
+    processed.increment();
+    if (failed) {
+      errors.increment();
+    } else if (command instanceof DataCommand.Get) {
+      (reply instanceof RespValue.Nil ? misses : hits).increment();
+    }
+  }
+
+  /** By name, since the last {@link #reset}. */
+  public Map<String, CallFigures> figures() {
+    var before = atReset;
+    var figures = new TreeMap<String, CallFigures>();
+    byName.forEach((name, calls) -> {
+      var since = calls.figures().since(before.getOrDefault(name, CallFigures.NONE));
+      if (since.calls() + since.rejected() > 0) {
+        figures.put(name, since);
+      }
+    });
+    return figures;
+  }
+
+  /** The value of an INFO counter since the last {@link #reset}. */
+  public long sinceReset(String name, long count) {
+    return count - countersAtReset.getOrDefault(name, 0L);
+  }
+
+  /**
+   * CONFIG RESETSTAT: INFO counts from here on. Metrics continue, as Prometheus expects.
+   *
+   * @param counters the present counters of INFO, by name
+   */
+  public void reset(Map<String, Long> counters) {
+    countersAtReset = Map.copyOf(counters);
+    var now = new TreeMap<String, CallFigures>();
+    byName.forEach((name, calls) -> now.put(name, calls.figures()));
+    atReset = now;
+  }
+
+  public HotKeys hotKeys() {
+    return hotKeys;
+  }
+
+  public long processed() {
+    return processed.sum();
+  }
+
+  public long errors() {
+    return errors.sum();
+  }
+
+  public long hits() {
+    return hits.sum();
+  }
+
+  public long misses() {
+    return misses.sum();
+  }
+}

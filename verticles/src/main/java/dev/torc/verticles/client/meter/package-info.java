@@ -1,0 +1,7 @@
+/**
+ * Counts what clients do: commands by name and outcome, and the keys that most requests use.
+ *
+ * <p>
+ * Read first: {@link dev.torc.verticles.client.meter.CommandMeters}, {@link dev.torc.verticles.client.meter.HotKeys}.
+ */
+package dev.torc.verticles.client.meter;

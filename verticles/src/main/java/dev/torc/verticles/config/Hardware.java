@@ -1,0 +1,33 @@
+package dev.torc.verticles.config;
+
+import dev.torc.verticles.config.file.Settings;
+import dev.torc.verticles.config.memory.HeapPlan;
+import dev.torc.verticles.config.memory.MemoryPlan;
+import dev.torc.verticles.config.memory.MemorySettings;
+import java.lang.management.ManagementFactory;
+
+/**
+ * The machine or container on which automatic values depend.
+ *
+ * @param cores processors that this process may use
+ * @param memoryBytes the memory of the machine, or the limit of the container
+ * @param heapBytes the greatest size of the Java heap
+ */
+public record Hardware(int cores, long memoryBytes, long heapBytes) {
+
+  /** The machine that this process runs on. */
+  public static Hardware here() {
+    long memoryBytes = MemorySettings.launchedBytes().orElseGet(
+        () -> ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class).getTotalMemorySize());
+    return new Hardware(Runtime.getRuntime().availableProcessors(), memoryBytes, Runtime.getRuntime().maxMemory());
+  }
+
+  /** The block cache of each node, if the memory is divided among so many nodes. */
+  public long blockCacheBytes(int nodes) {
+    return new MemoryPlan(memoryBytes / nodes).blockCacheBytes();
+  }
+
+  MemorySettings memory(Settings settings) {
+    return MemorySettings.from(settings, memoryBytes, new HeapPlan(heapBytes, cores));
+  }
+}

@@ -1,0 +1,173 @@
+package dev.torc.verticles.gossip;
+
+import dev.torc.cluster.membership.Gossiper;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.PolicyLayers;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.topology.Balance;
+import dev.torc.cluster.topology.CouncilState;
+import dev.torc.cluster.topology.Target;
+import dev.torc.engine.config.EngineException;
+import dev.torc.protocol.acl.UserTable;
+import dev.torc.verticles.admission.KeyKeeping;
+import dev.torc.verticles.time.SystemClock;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Builds the view of the cluster that the other threads of the node see. */
+final class ViewBuilder {
+  private static final Logger LOG = LoggerFactory.getLogger(ViewBuilder.class);
+  private static final long FIGURES_MILLIS = 1_000;
+
+  private final Gossiper gossiper;
+  private final SharedView shared;
+  private final int replicas;
+  private final Keeping keeping;
+  private final KeyKeeping keys;
+  private final Target target = new Target();
+  private boolean hasTopology;
+  private Ring ring = Ring.empty();
+  private Supplier<Balance> balances = () -> Balance.NONE;
+  private PolicyTable policies;
+  private boolean trustsClock = true;
+  private UserTable users;
+  private Member self;
+  private List<Member> members;
+  /** The format of the cluster that was last logged; 0 before the cluster has formed. */
+  private int format;
+  private boolean isUnsaved;
+  private long lastMillis;
+
+  /** @param hasTopology whether a topology is known from an earlier run. Then no ring is published without it */
+  ViewBuilder(Gossiper gossiper, SharedView shared, int replicas, Keeping keeping, KeyKeeping keys,
+      boolean hasTopology) {
+    this.keys = keys;
+    this.hasTopology = hasTopology;
+    this.keeping = keeping;
+    this.gossiper = gossiper;
+    this.shared = shared;
+    this.replicas = replicas;
+    this.policies = gossiper.policies().whole();
+    this.users = shared.current().users();
+    this.self = gossiper.self();
+    this.members = gossiper.members();
+  }
+
+  /** Whether the members are on the disk now. Until then, no other node receives them, not even on request. */
+  boolean onMembers(List<Member> changed) {
+    try {
+      keeping.members(changed);
+    } catch (EngineException failed) {
+      if (!isUnsaved) {
+        LOG.error("this node sends no gossip until it can write the members to its disk: {}", failed.getMessage());
+      }
+      isUnsaved = true;
+      return false;
+    }
+    isUnsaved = false;
+    publish();
+    return true;
+  }
+
+  /** From the first topology on, the members of gossip no longer decide who owns a slot. */
+  void onRing(List<RingMember> members) {
+    if (!hasTopology) {
+      ring = Ring.of(members, replicas, ring.table());
+      publish();
+    }
+  }
+
+  void onTopology(Topology topology) {
+    hasTopology = true;
+    ring = Ring.of(topology, ring);
+    balances = new LatestBalance(topology, target);
+    keeping.onRing(ring);
+    publish();
+  }
+
+  void onUsers(UserTable latest) {
+    if (!latest.equals(users)) {
+      users = latest;
+      publish();
+    }
+  }
+
+  void onCouncil(CouncilState council) {
+    shared.publish(council);
+  }
+
+  Ring ring() {
+    return ring;
+  }
+
+  void onClock(boolean isTrusted) {
+    trustsClock = isTrusted;
+    publish();
+  }
+
+  /** Policies hold on this node even if they cannot be written, because other nodes may have them already. */
+  void onPolicies(PolicyLayers layers) {
+    policies = layers.whole();
+    try {
+      keeping.policies(layers.changed());
+    } finally {
+      publish();
+    }
+  }
+
+  /** Publishes the figures, which change all the time. Everything else is published when it changes. */
+  void onTick(Moment now) {
+    if (now.steadyMillis() - lastMillis >= FIGURES_MILLIS) {
+      publish();
+    }
+  }
+
+  void publish() {
+    var now = SystemClock.now();
+    lastMillis = now.steadyMillis();
+    if (!isUnsaved) {
+      self = gossiper.self();
+      members = gossiper.members();
+    }
+    logFormat();
+    reviewKey();
+    var alive = members.stream().map(Member::id).filter(gossiper::alive).toList();
+    shared.publish(new ClusterView(self, members, gossiper.formed() ? ring : Ring.empty(), alive,
+        trustsClock, policies, gossiper.health(now).withUnconnected(unconnected()), balances, users));
+  }
+
+  void reviewKey() {
+    keys.review(self, members, users, gossiper::alive);
+  }
+
+  /** Whether this node cannot connect to most of the peers that it hears. */
+  boolean isCutOff() {
+    var unconnected = shared.unconnected();
+    return !unconnected.isEmpty() && 2 * unconnected.stream().filter(gossiper::alive).count() > members.stream()
+        .filter(it -> !it.id().equals(self.id()) && gossiper.alive(it.id())).count();
+  }
+
+  private List<NodeId> unconnected() {
+    var own = shared.unconnected();
+    return members.stream().filter(it -> gossiper.alive(it.id()) && (it.access().isCutOff() || own.contains(it.id())))
+        .map(Member::id).toList();
+  }
+
+  /** Logs the end of a rolling upgrade. After it, no node can return to the older release. */
+  private void logFormat() {
+    int now = gossiper.formed() ? Format.ofCluster(members) : 0;
+    if (now != format) {
+      format = now;
+      LOG.info("the cluster's format is {}, this release has {}{}", now, Format.CURRENT,
+          now < Format.CURRENT ? ": it rises when all nodes are upgraded" : "");
+    }
+  }
+}

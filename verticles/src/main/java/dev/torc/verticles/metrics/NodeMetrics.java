@@ -1,0 +1,206 @@
+package dev.torc.verticles.metrics;
+
+import dev.torc.cluster.antientropy.PairRound;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.topology.Advice;
+import dev.torc.engine.EngineFigures;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.loop.EventCounts;
+import dev.torc.verticles.loop.ReplicaRounds;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tag;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/** The metrics of {@code /metrics} that are not about commands: clients, peers, queues, and the engine. */
+public final class NodeMetrics {
+  private final MeterRegistry registry;
+  private final MultiGauge phi;
+  private final MultiGauge suspected;
+  private final MultiGauge divergent;
+  private final MultiGauge lastRound;
+
+  public NodeMetrics(MeterRegistry registry) {
+    this.registry = registry;
+    this.phi = MultiGauge.builder("torc.peer.phi").description("how unlikely a peer's silence is, as a power of ten")
+        .register(registry);
+    this.suspected = MultiGauge.builder("torc.peer.suspected")
+        .description("1 for each node that votes a peer dead or, if it is this node, does not reach it")
+        .register(registry);
+    this.divergent = MultiGauge.builder("torc.divergent.keys")
+        .description("keys that differed in the last completed comparison").register(registry);
+    this.lastRound = MultiGauge.builder("torc.antientropy.last.round.seconds")
+        .description("seconds since the last completed comparison")
+        .register(registry);
+  }
+
+  /** Registers the rows of the peers again, because peers join and leave. */
+  public void refresh(ClusterView view, ReplicaRounds rounds) {
+    var phis = new ArrayList<MultiGauge.Row<?>>();
+    var votes = new ArrayList<MultiGauge.Row<?>>();
+    for (var health : view.health().peers()) {
+      var peer = Tag.of("peer", view.name(health.peer()));
+      phis.add(MultiGauge.Row.of(Tags.of(peer), health.phi()));
+      for (var observer : health.suspectedBy()) {
+        votes.add(MultiGauge.Row.of(Tags.of(peer, Tag.of("by", view.name(observer))), 1));
+      }
+    }
+    phi.register(phis, true);
+    suspected.register(votes, true);
+    divergent.register(rounds.peers().stream().map(
+        peer -> MultiGauge.Row.of(Tags.of("peer", view.name(peer)),
+            rounds.last(peer).map(PairRound::divergent).orElse(0L)))
+        .toList(), true);
+    lastRound.register(rounds.peers().stream()
+        .map(peer -> MultiGauge.Row.of(Tags.of("peer", view.name(peer)), rounds.secondsSince(peer))).toList(), true);
+  }
+
+  public void watch(NodeState node) {
+    for (var event : Effect.Event.values()) {
+      FunctionCounter.builder("torc.coordination.events", node, state -> state.events().of(event))
+          .tag("event", EventCounts.name(event)).description("events other than plain reads and writes")
+          .register(registry);
+    }
+    watchRounds(node);
+    watchHints(node);
+    gauge("torc.clients.open", "connections of clients", node, state -> state.clients().open());
+    counter("torc.clients.accepted", "accepted connections", node, state -> state.clients().accepted());
+    counter("torc.clients.rejected", "connections over the limit", node, state -> state.clients().rejected());
+    for (var reason : AclLog.Reason.values()) {
+      FunctionCounter.builder("torc.clients.denied", node, state -> state.clients().denials().count(reason))
+          .tag("reason", reason.name().toLowerCase(Locale.ROOT))
+          .description("logins, commands and keys that users were refused").register(registry);
+    }
+    gauge("torc.clients.sessions", "connections with an open session", node, state -> state.clients().sessions());
+    gauge("torc.ring.nodes", "nodes in the ring", node, state -> state.view().ring().members().size());
+    gauge("torc.ring.alive", "nodes of the ring that are up and reachable", node, state -> state.view().alive().size());
+    gauge("torc.topology.epoch", "number of the topology that this node follows", node,
+        state -> state.view().epoch());
+    gauge("torc.council.lost", "1 while no majority of the council can vote, so that users and nodes cannot change",
+        node,
+        state -> state.shared().councilTrouble().isPresent() ? 1 : 0);
+    gauge("torc.topology.slots.left", "slots whose owners are not the wanted ones yet", node,
+        state -> state.view().balance().slotsLeft());
+    gauge("torc.nodes.wanted", "how many nodes the cluster should have, for its disks, its load and its replicas", node,
+        state -> state.view().wantedNodes());
+    for (var reason : Advice.Reason.values()) {
+      Gauge.builder("torc.advice", node,
+          state -> state.view().advice().stream().anyMatch(advice -> advice.reason() == reason) ? 1 : 0)
+          .tag("reason", reason.name().toLowerCase(Locale.ROOT)).strongReference(true)
+          .description("1 while an operator should change the cluster for this reason; INFO torc says how")
+          .register(registry);
+    }
+    gauge("torc.ready", "1 when this node serves", node, state -> state.view().isFormed() ? 1 : 0);
+    gauge("torc.keys", "keys with a value held here, replicas included; -1 while they are counted", node,
+        state -> state.engine().liveKeys().orElse(-1));
+    watchRecovery(node);
+    watchAccess(node);
+    gauge("torc.disk.writable", "1 while the disk accepts writes", node,
+        state -> state.engine().refusal().isEmpty() ? 1 : 0);
+    figure("torc.disk.used.bytes", "files of the database", node, EngineFigures::diskBytes);
+    figure("torc.disk.usable.bytes", "free space on the disk", node, EngineFigures::usableDiskBytes);
+    figure("torc.storage.queued.steps", "steps that wait for storage", node, EngineFigures::queuedSteps);
+    figure("torc.storage.tombstones", "approximate number of deleted keys that are not reaped yet", node,
+        EngineFigures::estimatedLeftovers);
+    figure("torc.rocksdb.memtable.bytes", "RocksDB's memtables", node, EngineFigures::memtableBytes);
+    figure("torc.rocksdb.block.cache.bytes", "RocksDB's block cache in use", node, EngineFigures::blockCacheBytes);
+    figure("torc.rocksdb.pending.compaction.bytes", "estimated bytes to compact", node,
+        EngineFigures::pendingCompactionBytes);
+    figure("torc.rocksdb.running.compactions", "running compactions", node, EngineFigures::runningCompactions);
+    figure("torc.rocksdb.running.flushes", "running flushes", node, EngineFigures::runningFlushes);
+    figure("torc.rocksdb.records", "records, estimated, tombstones included", node, EngineFigures::estimatedRecords);
+    engineCounter("torc.storage.batches", "batches committed", node, EngineFigures::batches);
+    engineCounter("torc.storage.steps", "steps performed", node, EngineFigures::steps);
+    engineCounter("torc.storage.hot.hits", "records found in memory", node, EngineFigures::hotHits);
+    engineCounter("torc.storage.hot.misses", "records that were looked up in RocksDB", node, EngineFigures::hotMisses);
+    engineCounter("torc.storage.expired", "values reclaimed after they expired", node, EngineFigures::expiredValues);
+    engineCounter("torc.storage.failed.reads", "records that could not be read", node, EngineFigures::failedReads);
+  }
+
+  private void watchAccess(NodeState node) {
+    gauge("torc.certificate.expiry.seconds", "end of this node's certificate, in seconds since 1970; 0 without one",
+        node, state -> state.config().tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L));
+    gauge("torc.peers.unconnected", "members that gossip hears, but whose connections fail; this node may be one", node,
+        state -> state.view().health().unconnected().size());
+    gauge("torc.cluster.key.awaited", "1 while the cluster has a password, and this node admits nodes without the key",
+        node, state -> state.shared().key().isWanted() && !state.shared().key().isDemanded() ? 1 : 0);
+  }
+
+  private void watchRecovery(NodeState node) {
+    gauge("torc.catchup.slots.pending", "slots of this node that do not count in read quorums yet", node,
+        state -> state.upkeep().catchUp().pending());
+    gauge("torc.catchup.slots", "slots of this node, while some do not count; 0 when all do", node,
+        state -> state.upkeep().catchUp().slots());
+    gauge("torc.catchup.started.seconds", "start of catching up, in seconds since 1970; 0 when all slots count", node,
+        state -> state.upkeep().catchUp().sinceMillis() / 1_000);
+    gauge("torc.catchup.waiting", "1 while catching up waits for replicas that cannot be reached", node,
+        state -> state.upkeep().catchUp().isWaiting() ? 1 : 0);
+    counter("torc.catchup.records", "records checked while catching up", node,
+        state -> state.upkeep().catchUp().records());
+    engineCounter("torc.damage.found", "reads that found a damaged block or value", node,
+        EngineFigures::damageFound);
+    figure("torc.salvage.slots.pending", "slots that are still to be salvaged from a damaged database", node,
+        EngineFigures::slotsToSalvage);
+  }
+
+  private void watchRounds(NodeState node) {
+    counter("torc.antientropy.repaired", "keys whose records were merged after a comparison, on either side", node,
+        state -> state.rounds().repaired());
+    counter("torc.antientropy.bytes", "approximate traffic of comparisons and repairs, in both directions", node,
+        state -> state.rounds().bytes());
+    gauge("torc.trees.complete", "0 while the hashes of all records are built again, otherwise 1", node,
+        state -> state.engine().trees().isComplete() ? 1 : 0);
+  }
+
+  private void watchHints(NodeState node) {
+    counter("torc.hints.replayed", "hints that their replica has received", node,
+        state -> state.events().of(Effect.Event.HINT_REPLAYED));
+    counter("torc.hints.handed.over", "hints that were too old or over the limit, and moved to another replica", node,
+        state -> state.events().of(Effect.Event.HINT_HANDED_OVER));
+    counter("torc.hints.dropped", "hints over the limit that no replica could take", node,
+        state -> state.events().of(Effect.Event.HINT_DROPPED));
+    gauge("torc.hints.bytes", "disk space of the hints", node, state -> state.hints().tally().bytes());
+    var pending = MultiGauge.builder("torc.hints.pending").description("records held for a replica").register(registry);
+    node.hints().follow(tally -> pending.register(tally.owners().stream()
+        .map(owed -> MultiGauge.Row.of(Tags.of("owner", node.view().name(owed.owner())), owed.hints())).toList(),
+        true));
+  }
+
+  public void watch(LoopFigures loops) {
+    loopGauge("torc.operations.open", "requests that are not answered yet", loops, LoopFigures.Figures::openOperations);
+    loopGauge("torc.peers.links", "open connections to peers, over all event loops", loops,
+        LoopFigures.Figures::readyLinks);
+    loopGauge("torc.peers.queued.bytes", "bytes that wait to be sent to peers", loops,
+        LoopFigures.Figures::peerQueueBytes);
+  }
+
+  private void loopGauge(String name, String description, LoopFigures loops,
+      ToLongFunction<LoopFigures.Figures> figure) {
+    Gauge.builder(name, loops, all -> all.sum(figure)).description(description).strongReference(true)
+        .register(registry);
+  }
+
+  private void figure(String name, String description, NodeState node, ToDoubleFunction<EngineFigures> figure) {
+    gauge(name, description, node, state -> figure.applyAsDouble(state.engine().figures()));
+  }
+
+  private void engineCounter(String name, String description, NodeState node, ToDoubleFunction<EngineFigures> figure) {
+    counter(name, description, node, state -> figure.applyAsDouble(state.engine().figures()));
+  }
+
+  private void gauge(String name, String description, NodeState node, ToDoubleFunction<NodeState> value) {
+    Gauge.builder(name, node, value).description(description).strongReference(true).register(registry);
+  }
+
+  private void counter(String name, String description, NodeState node, ToDoubleFunction<NodeState> value) {
+    FunctionCounter.builder(name, node, value).description(description).register(registry);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.torc.verticles.start;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.GossipMessage;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.wire.gossip.GossipCodec;
+import java.util.List;
+
+/**
+ * The file of members that the next start reads. It holds the entries as gossip sends them, in the cluster's format. An
+ * older release can read it until the last member is upgraded, and refuses it from then on.
+ */
+public final class MembersFile {
+  public static final String NAME = "members";
+
+  private MembersFile() {}
+
+  public static byte[] encode(List<Member> members) {
+    return GossipCodec.encode(new GossipMessage.Ack2("", members), Format.ofCluster(members));
+  }
+
+  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are damaged */
+  public static List<Member> decode(byte[] bytes) {
+    return GossipCodec.decode(bytes) instanceof GossipMessage.Ack2 kept ? kept.entries() : List.of();
+  }
+}

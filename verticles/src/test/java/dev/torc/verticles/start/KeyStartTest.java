@@ -1,0 +1,96 @@
+package dev.torc.verticles.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberAccess;
+import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.engine.files.NodeIdentity;
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.security.ClusterKey;
+import dev.torc.verticles.security.ClusterKey.Stage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node starts, and its seed answers as a member of format 2, which knows no key. */
+class KeyStartTest {
+  @TempDir
+  Path directory;
+  private TellingPeer seed;
+
+  @BeforeEach
+  void open() throws IOException {
+    seed = new TellingPeer();
+    seed.says(member(2).inFormat(Format.SECOND));
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    seed.close();
+  }
+
+  private Member member(int id) {
+    return Member.founding(new NodeId(id), "n" + id, 1, "127.0.0.1", 1, seed.port(), "", "", 1)
+        .withStanding(MemberState.NORMAL, 1, id);
+  }
+
+  private KeyStart begun(String key, String value) {
+    var start = new KeyStart(
+        OneNode.config(directory, Map.of("cluster.seeds", "127.0.0.1:" + (seed.port() - 10_000), key, value)));
+    start.begin();
+    return start;
+  }
+
+  private void wasClosedMember() {
+    var self = member(1).withAccess(MemberAccess.NONE.with(new MemberAccess.KeyState(1, false, true)));
+    NodeIdentity.comeBack(directory, self.id(), 1, MembersFile.NAME, MembersFile.encode(List.of(self, member(2))));
+  }
+
+  @Test
+  void aNewNodeWithAPasswordCanJoinAClusterThatIsNotUpgradedYet() {
+    assertThat(begun("requirepass", "password").key().stage()).isEqualTo(Stage.OPEN);
+  }
+
+  @Test
+  void aFounderWithAPasswordDoesNotOpenForAFounderWithoutOne() {
+    seed.says(member(2).withStanding(MemberState.FOUNDING, 0, Member.NO_POSITION));
+
+    assertThat(begun("requirepass", "password").key().stage()).isEqualTo(Stage.PROVISIONAL);
+  }
+
+  @Test
+  void aNewNodeWithASecretRefusesSuchASeed() {
+    assertThatThrownBy(() -> begun("cluster.secret", "the-secret-of-the-cluster")).isInstanceOf(StartException.class)
+        .hasMessageContaining("demands no key yet, but this node has a torc.cluster.secret");
+  }
+
+  @Test
+  void aMemberThatHasTheKeyStaysClosedAndTakesNoAnswerWithoutAProof() {
+    wasClosedMember();
+    var kept = ClusterKey.none(Optional.empty());
+    kept.take("key", Stage.CLOSED);
+    kept.keepIn(directory);
+    var start = begun("name", "n1");
+
+    assertThat(start.key().stage()).isEqualTo(Stage.CLOSED);
+    assertThat(start.inquiry().ask(start.inquiry().seeds())).isEmpty();
+  }
+
+  @Test
+  void aMemberThatHasLostTheKeyDoesNotStartWithoutIt() {
+    wasClosedMember();
+
+    assertThatThrownBy(() -> begun("name", "n1")).isInstanceOf(StartException.class)
+        .hasMessageContaining("torc.key is missing");
+  }
+}
