@@ -343,7 +343,7 @@
       <!-- mvn -Psystem verify: all tests. With -Dgroups=system, only those that mvn verify leaves out. -->
       <id>system</id>
       <modules>
-        <module>packages</module>
+        <module>deploy/packages</module>
       </modules>
       <properties>
         <tests.excluded>nothing</tests.excluded>
@@ -362,10 +362,10 @@
       </properties>
     </profile>
     <profile>
-      <!-- mvn -Ppackages package: what an administrator installs, in packages/target. It runs no tests. -->
+      <!-- mvn -Ppackages package: what an administrator installs, in deploy/packages/target. It runs no tests. -->
       <id>packages</id>
       <modules>
-        <module>packages</module>
+        <module>deploy/packages</module>
       </modules>
       <properties>
         <skipTests>true</skipTests>

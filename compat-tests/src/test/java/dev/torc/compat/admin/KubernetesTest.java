@@ -35,7 +35,7 @@ class KubernetesTest {
   private static Map<?, ?> policy;
   private static Map<?, ?> pod;
   private static Map<?, ?> container;
-  /** The settings of the container in packages/pom.xml. */
+  /** The settings of the container in deploy/packages/pom.xml. */
   private static Element image;
 
   @BeforeAll
@@ -50,7 +50,7 @@ class KubernetesTest {
     pod = at(statefulSet, "spec", "template", "spec");
     container = (Map<?, ?>) list(pod, "containers").getFirst();
     var pom = DocumentBuilderFactory.newInstance().newDocumentBuilder()
-        .parse(Packages.CHECKOUT.resolve("packages/pom.xml").toFile());
+        .parse(Packages.CHECKOUT.resolve("deploy/packages/pom.xml").toFile());
     image = (Element) pom.getElementsByTagName("container").item(0);
   }
 

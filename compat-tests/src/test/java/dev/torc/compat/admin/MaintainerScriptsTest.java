@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * are imitated, and the unit is not enabled.
  */
 class MaintainerScriptsTest {
-  private static final Path SCRIPTS = Path.of("..", "packages", "src", "deb", "control").toAbsolutePath();
+  private static final Path SCRIPTS = Path.of("..", "deploy", "packages", "src", "deb", "control").toAbsolutePath();
 
   @TempDir
   Path root;

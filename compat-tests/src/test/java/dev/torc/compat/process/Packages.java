@@ -10,7 +10,7 @@ public final class Packages {
   public static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
   /** The scripts that install them. */
   public static final Path PROGRAMS = CHECKOUT.resolve("compat-tests/src/test/programs");
-  private static final Path BUILT = CHECKOUT.resolve("packages/target");
+  private static final Path BUILT = CHECKOUT.resolve("deploy/packages/target");
 
   private Packages() {}
 

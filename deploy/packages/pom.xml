@@ -5,9 +5,11 @@
     <groupId>dev.torc</groupId>
     <artifactId>torc</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>torc-packages</artifactId>
-  <name>Torc: packages</name>
+  <!-- Maven's summary ends with this name. -->
+  <name>Torc: packages, in deploy/packages/target</name>
 
   <properties>
     <home>${project.build.directory}/torc</home>
@@ -60,24 +62,24 @@
                 <delete dir="${home}"/>
                 <!-- Jib requires the classes of this module, which has none. -->
                 <mkdir dir="${project.build.outputDirectory}"/>
-                <copy todir="${home}" file="../verticles/target/torc.jar"/>
+                <copy todir="${home}" file="../../verticles/target/torc.jar"/>
                 <copy todir="${home}/lib">
-                  <fileset dir="../verticles/target/lib" excludes="rocksdbjni-*.jar,*-linux-aarch_64.jar,profiler/macos/**,profiler/linux-arm64/**"/>
-                  <fileset dir="../deploy" includes="launch.sh"/>
+                  <fileset dir="../../verticles/target/lib" excludes="rocksdbjni-*.jar,*-linux-aarch_64.jar,profiler/macos/**,profiler/linux-arm64/**"/>
+                  <fileset dir=".." includes="launch.sh"/>
                 </copy>
                 <!-- RocksDB's jar has native code for 15 systems. -->
                 <zip destfile="${home}/lib/rocksdbjni-${rocksdb.version}.jar">
-                  <zipfileset src="../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
-                  <zipfileset src="../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux64.so"/>
+                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
+                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux64.so"/>
                 </zip>
                 <copy todir="${home}/conf">
-                  <fileset dir="../deploy" includes="torc.conf,jvm.options"/>
+                  <fileset dir=".." includes="torc.conf,jvm.options"/>
                 </copy>
                 <replaceregexp file="${home}/conf/torc.conf" match="# protected-mode = no" replace="protected-mode = yes"/>
                 <copy todir="${home}/bin" file="src/torc"/>
                 <chmod file="${home}/bin/torc" perm="755"/>
                 <copy todir="${home}/completion" file="src/_torc"/>
-                <copy todir="${home}" file="../LICENSE"/>
+                <copy todir="${home}" file="../../LICENSE"/>
                 <!-- The service has a directory of its own. -->
                 <copy todir="${project.build.directory}/deb" file="${home}/conf/torc.conf"/>
                 <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">
@@ -114,13 +116,14 @@
                   <fileset dir="${home}" excludes="runtime/**,torc.aot,torc.jsa,lib/*-linux-x86_64.jar,lib/rocksdbjni-*.jar,lib/profiler/**"/>
                 </copy>
                 <copy todir="${home.arm64}/lib">
-                  <fileset dir="../verticles/target/lib" includes="*-linux-aarch_64.jar,profiler/linux-arm64/**"/>
+                  <fileset dir="../../verticles/target/lib" includes="*-linux-aarch_64.jar,profiler/linux-arm64/**"/>
                 </copy>
                 <zip destfile="${home.arm64}/lib/rocksdbjni-${rocksdb.version}.jar">
-                  <zipfileset src="../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
-                  <zipfileset src="../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux-aarch64.so"/>
+                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" excludes="librocksdbjni*"/>
+                  <zipfileset src="../../verticles/target/lib/rocksdbjni-${rocksdb.version}.jar" includes="librocksdbjni-linux-aarch64.so"/>
                 </zip>
                 <chmod file="${home.arm64}/bin/torc" perm="755"/>
+                <echo level="info" message="Writing the packages into ${project.build.directory}"/>
               </target>
             </configuration>
           </execution>
@@ -267,7 +270,7 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${project.basedir}/../LICENSE</src>
+                  <src>${project.basedir}/../../LICENSE</src>
                   <dst>/usr/share/doc/torc/copyright</dst>
                 </data>
                 <data>
@@ -346,7 +349,7 @@
                 </data>
                 <data>
                   <type>file</type>
-                  <src>${project.basedir}/../LICENSE</src>
+                  <src>${project.basedir}/../../LICENSE</src>
                   <dst>/usr/share/doc/torc/copyright</dst>
                 </data>
                 <data>
