@@ -1,17 +1,13 @@
-// The cost of commands on collections of three sizes: node large-collection.js PORT PIDS ELEMENTS SECONDS [PATTERN]
-// PIDS are the processes of the server. PATTERN is a regular expression for the rows. See large-collection.sh.
+// What the size of a collection costs. One connection runs each command on three collections of its type: a small one,
+// a large one, and a used one. That is small again, after as many elements as the large one has came and went.
 'use strict';
-const fs = require('node:fs');
-const { setTimeout: sleep } = require('node:timers/promises');
-const Redis = require('ioredis');
+const { findClients } = require('./load');
+const { Failure, cpuMicros, memoryMib, nowSeconds, sleep } = require('./processes');
+const { PATIENT, startAll } = require('./servers');
+const { Table } = require('./table');
 
 const SMALL = 100;
 const BATCH = 2000;
-const MICROS_OF_A_TICK = 10_000;
-const pids = process.argv[3].trim().split(/\s+/);
-const [port, , large, seconds] = process.argv.slice(2).map(Number);
-const chosen = new RegExp(process.argv[6] ?? '');
-const redis = new Redis(port, '127.0.0.1');
 
 /** The elements are numbered. Each function returns the command that adds or removes some of them. */
 const TYPES = {
@@ -34,8 +30,8 @@ const TYPES = {
     remove: (key, numbers) => ['ZREM', key, ...numbers.map(number => `e${number}`)],
     steps: ['ZSCORE $ e$mid', 'ZINCRBY $ 0 e$mid', 'ZCARD $', 'ZRANGE $ 0 9', 'ZRANGE $ -10 -1',
       'ZRANGEBYSCORE $ $mid +inf LIMIT 0 10', 'ZCOUNT $ $mid $mid', 'ZRANK $ e$first', 'ZRANK $ e$last',
-      'ZADD $ -1 new; ZPOPMIN $', 'ZADD $ -1 new; ZREMRANGEBYRANK $ 0 -$over', 'ZADD $ -1 new; ZREMRANGEBYSCORE $ -1 -1',
-      'ZRANDMEMBER $', 'ZINTER 2 $ few'],
+      'ZADD $ -1 new; ZPOPMIN $', 'ZADD $ -1 new; ZREMRANGEBYRANK $ 0 -$over',
+      'ZADD $ -1 new; ZREMRANGEBYSCORE $ -1 -1', 'ZRANDMEMBER $', 'ZINTER 2 $ few'],
     whole: 'ZRANGE $ 0 -1',
     skipping: ['ZRANK $ e$mid', 'ZRANGE $ $half $half'],
   },
@@ -50,92 +46,96 @@ const TYPES = {
   },
 };
 
-/** The name in a line of stat may contain spaces, so the fields are counted from its ")". */
-const cpuMicros = () => pids.map(pid => fs.readFileSync(`/proc/${pid}/stat`, 'latin1').split(') ').pop().split(' '))
-  .reduce((sum, fields) => sum + (Number(fields[11]) + Number(fields[12])) * MICROS_OF_A_TICK, 0);
+/** The steps of a type that --match selects. */
+const stepsOf = (type, { match }) => [TYPES[type].whole, ...TYPES[type].steps, ...TYPES[type].skipping ?? []]
+  .filter(step => new RegExp(match).test(`${type} ${step}`));
 
-async function inBatches(command, key, from, to) {
-  for (let first = from; first < to; first += BATCH) {
+async function inBatches({ redis }, command, key, to) {
+  for (let first = 0; first < to; first += BATCH) {
     await redis.call(...command(key, Array.from({ length: Math.min(BATCH, to - first) }, (_, i) => first + i)));
   }
 }
 
 /** Waits until the server has finished the background work that a fill causes, for a minute at most. */
-async function awaitCalm() {
-  for (let i = 0, before = -Infinity; i < 60 && cpuMicros() - before > 150_000; i++) {
-    before = cpuMicros();
-    await sleep(1000);
+async function awaitCalm({ pids }) {
+  for (let i = 0, before = -Infinity; i < 60 && cpuMicros(pids) - before > 150_000; i++) {
+    before = cpuMicros(pids);
+    await sleep(1);
   }
 }
 
 /** The CPU time of the server for one step, in microseconds. */
-async function cost(step, { key, first, size }) {
-  const values = { '': key, first, last: first + size - 1, mid: first + size / 2, half: size / 2, over: size + 1 };
-  const before = cpuMicros();
+async function cost({ redis, pids }, seconds, step, { key, first, size }) {
+  const half = Math.floor(size / 2);
+  const values = { '': key, first, last: first + size - 1, mid: first + half, half, over: size + 1 };
+  const before = cpuMicros(pids);
   let count = 0;
-  for (const end = Date.now() + seconds * 1000; Date.now() < end; count++) {
+  for (const end = nowSeconds() + seconds; nowSeconds() < end; count++) {
     for (const command of step.split('; ')) {
       values.reply = await redis.call(...command.replace(/\$(\w*)/g, (_, name) => values[name]).split(' '));
     }
   }
-  return (cpuMicros() - before) / count;
+  return (cpuMicros(pids) - before) / count;
 }
 
-function print(title, ...cells) {
-  console.log(title.padEnd(46) + cells.map(cell => cell.padStart(12)).join(''));
-}
-
-async function compare(step, collections, isSkipping) {
-  await cost(step, collections.warm);
-  const small = await cost(step, collections.small);
-  const big = step === collections.whole ? NaN : await cost(step, collections.large);
-  const used = await cost(step, collections.used);
-  const shown = (value, digits) => Number.isNaN(value) ? '-' : value.toFixed(digits);
-  print(step.replaceAll(/\$(\w*)/g, (_, name) => name === '' ? 'key' : `<${name}>`),
-    ...[small, big, used].map(micros => shown(micros, 0)),
-    isSkipping ? `${shown((big - small) / (large / 2), 2)} us/el` : shown(big / small, 2), shown(used / small, 2));
-}
-
-async function once(...words) {
-  const before = cpuMicros();
-  const begin = Date.now();
+async function once({ name, redis, pids }, table, ...words) {
+  const [before, begin] = [cpuMicros(pids), nowSeconds()];
   const reply = await redis.call(...words).catch(String);
-  console.log(`${words.join(' ')}: ${Date.now() - begin} ms, CPU ${(cpuMicros() - before) / 1000} ms: ${reply}`);
+  table.add({ server: name, command: words.join(' '), reply },
+    { s: nowSeconds() - begin, 'CPU s': (cpuMicros(pids) - before) / 1e6 });
 }
 
-async function measure(type, { add, remove, steps, whole, skipping = [] }) {
-  const rows = [whole, ...steps, ...skipping].filter(step => chosen.test(`${type} ${step}`));
-  if (rows.length === 0) {
-    return;
+async function measure(server, type, options, costs, removals) {
+  const { add, remove, whole, skipping = [] } = TYPES[type];
+  const { elements, seconds } = options;
+  const collections = [['warm', 0, SMALL], ['small', 0, SMALL], ['large', 0, elements], ['used', elements, SMALL]]
+    .map(([name, first, size]) => ({ key: `${type}:${name}`, first, size }));
+  console.error(`${server.name}: ${type}`);
+  for (const { key, first, size } of collections) {
+    await inBatches(server, add, key, first + size);
+    await inBatches(server, remove, key, first);
   }
-  const of = (name, first, size) => ({ key: `${type}:${name}`, first, size });
-  const collections = {
-    whole, warm: of('warm', 0, SMALL), small: of('small', 0, SMALL), large: of('large', 0, large),
-    used: of('used', large, SMALL),
-  };
-  for (const { key, first, size } of [collections.warm, collections.small, collections.large, collections.used]) {
-    await inBatches(add, key, 0, first + size);
-    await inBatches(remove, key, 0, first);
+  await awaitCalm(server);
+  for (const step of stepsOf(type, options)) {
+    const micros = [];
+    for (const collection of collections) {
+      micros.push(step === whole && collection.size > SMALL ? NaN : await cost(server, seconds, step, collection));
+    }
+    const [, small, large, used] = micros;
+    const command = step.replaceAll(/\$(\w*)/g, (_, name) => name === '' ? 'key' : name.toUpperCase());
+    costs.add({ server: server.name, type, command }, {
+      'small: CPU µs': small, 'large: CPU µs': large, 'large / small': large / small, 'used: CPU µs': used,
+      'used / small': used / small,
+      'µs for each skipped element': skipping.includes(step) ? (large - small) / (elements / 2) : NaN,
+    });
   }
-  await awaitCalm();
-  console.log();
-  print(`${type}: us of CPU`, `${SMALL}`, `${large}`, 'used', `large/${SMALL}`, `used/${SMALL}`);
-  for (const step of rows) {
-    await compare(step, collections, skipping.includes(step));
-  }
-  await once('RENAME', collections.large.key, `${type}:renamed`);
-  await once(...type === 'list' ? ['LTRIM', 'list:renamed', -10, -1] : ['DEL', `${type}:renamed`]);
+  await once(server, removals, 'RENAME', `${type}:large`, `${type}:renamed`);
+  await once(server, removals, ...type === 'list' ? ['LTRIM', 'list:renamed', -10, -1] : ['DEL', `${type}:renamed`]);
 }
 
-async function main() {
-  await redis.sadd('few', 'e1', 'e2', 'e3');
-  for (const [type, description] of Object.entries(TYPES)) {
-    await measure(type, description);
+async function run(options) {
+  const types = Object.keys(TYPES).filter(type => stepsOf(type, options).length > 0);
+  if (types.length === 0) {
+    throw new Failure(`--match = ${options.match} is not allowed; allowed: a regular expression that matches a row, `
+      + 'such as "hash HGET" or "list LLEN"', 2);
   }
-  redis.disconnect();
+  const Redis = require(findClients().ioredis);
+  const [costs, removals, memory] = [new Table(), new Table(), new Table()];
+  for (const server of await startAll(options, { torc: PATIENT })) {
+    server.redis = new Redis(server.ports[0], '127.0.0.1');
+    await server.redis.sadd('few', 'e1', 'e2', 'e3');
+    for (const type of types) {
+      await measure(server, type, options, costs, removals);
+    }
+    memory.add({ server: server.name }, { 'most memory of a process MiB': memoryMib(server.pids, 'VmHWM') });
+  }
+  [costs, removals, memory].forEach(table => table.print());
 }
 
-main().catch(error => {
-  console.error(error);
-  process.exit(1);
-});
+module.exports = {
+  'large-collection': {
+    about: 'commands on 100 elements, on many, and on 100 after many came and went',
+    run,
+    options: { servers: ['torc3'], elements: 1_000_000, match: '', seconds: 1, former: '', 'redis-args': '' },
+  },
+};

@@ -1,0 +1,159 @@
+// Sends requests: the keys before a measurement, redis-benchmark at full speed, and OpenLoop.java at a steady rate.
+'use strict';
+const { once } = require('node:events');
+const net = require('node:net');
+const path = require('node:path');
+const readline = require('node:readline');
+const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep } = require('./processes');
+
+const BATCH = 100;
+const LOADERS = 6;
+const MOST_REFUSALS = 100;
+const RANDOM_CHARACTERS = 1 << 20;
+const SLOTS = 16_384;
+const CRC16 = Uint16Array.from({ length: 256 },
+  (_, byte) => Array(8).fill().reduce(crc => crc & 0x8000 ? crc << 1 ^ 0x1021 : crc << 1, byte << 8));
+
+/** The names are those of redis-benchmark. */
+const key = (prefix, number) => `${prefix}:${String(number).padStart(12, '0')}`;
+
+/** Returns a function that sends a pipeline and returns its errors. Each reply must have one line. */
+async function connect(port) {
+  const socket = net.connect({ port, host: '127.0.0.1', noDelay: true });
+  await once(socket, 'connect');
+  const lines = readline.createInterface({ input: socket, crlfDelay: Infinity })[Symbol.asyncIterator]();
+  const encode = words => `*${words.length}\r\n${words.map(word => `$${`${word}`.length}\r\n${word}\r\n`).join('')}`;
+  return Object.assign(async commands => {
+    socket.write(commands.map(encode).join(''));
+    const errors = [];
+    for (let i = 0; i < commands.length; i++) {
+      const { value, done } = await lines.next();
+      if (done) {
+        throw new Failure(`the server on port ${port} has closed a connection`);
+      } else if (value.startsWith('-')) {
+        errors.push({ command: commands[i], reply: value });
+      }
+    }
+    return errors;
+  }, { close: () => socket.end() });
+}
+
+/** Sends numbered commands through all nodes. A slow disk refuses writes for some time, so these are repeated. */
+async function load({ name, ports }, count, command) {
+  let next = 0;
+  await Promise.all(Array.from({ length: LOADERS }, async (_, loader) => {
+    const send = await connect(ports[loader % ports.length]);
+    while (next < count) {
+      let errors = await send(Array.from({ length: Math.min(BATCH, count - next) }, () => command(next++)));
+      for (let refusals = 1; errors.length > 0; refusals++) {
+        if (refusals > MOST_REFUSALS) {
+          throw new Failure(`${name} refuses the keys: ${errors[0].reply}`);
+        }
+        await sleep(0.5);
+        errors = await send(errors.map(error => error.command));
+      }
+    }
+    send.close();
+  }));
+}
+
+/** The numbers of the keys in the order of their slots. The nodes then need few compactions for the load. */
+function bySlot(keys) {
+  const slots = new Uint16Array(keys);
+  const starts = new Uint32Array(SLOTS + 1);
+  for (let number = 0; number < keys; number++) {
+    const name = key('key', number);
+    let crc = 0;
+    for (let i = 0; i < name.length; i++) {
+      crc = (crc << 8 & 0xffff) ^ CRC16[crc >> 8 ^ name.charCodeAt(i)];
+    }
+    starts[(slots[number] = crc % SLOTS) + 1]++;
+  }
+  starts.forEach((_, slot) => starts[slot] += starts[slot - 1] ?? 0);
+  const order = new Uint32Array(keys);
+  slots.forEach((slot, number) => order[starts[slot]++] = number);
+  return order;
+}
+
+/** Writes each key that a benchmark can use. The values hardly compress, so the disk holds as many bytes. */
+async function fill(server, keys, bytes) {
+  const text = Buffer.alloc(RANDOM_CHARACTERS + bytes).map(() => 33 + Math.random() * 94).toString('latin1');
+  const order = bySlot(keys);
+  const begin = nowSeconds();
+  await load(server, keys, i => {
+    const from = i * 7919 % RANDOM_CHARACTERS;
+    return ['SET', key('key', order[i]), text.slice(from, from + bytes)];
+  });
+  console.error(`${server.name} has loaded ${keys} keys in ${(nowSeconds() - begin).toFixed(1)} s`);
+}
+
+async function redisBenchmark({ port, requests, connections, keys, pipeline = 1 }, words) {
+  const csv = await output(['redis-benchmark', '-p', port, '-n', Math.ceil(requests), '-c', connections, '-r', keys,
+    '-P', pipeline, '--csv', ...words]);
+  const [rate, , , p50, , p99] = csv.split('\n').at(-1).replaceAll('"', '').split(',').slice(-7).map(Number);
+  return { 'ops/s': rate, 'p50 ms': p50, 'p99 ms': p99 };
+}
+
+/** Adds the CPU time of the server for each operation to the figures of a run. */
+async function withCpu(server, operations, run) {
+  const before = cpuMicros(server.pids);
+  const figures = await run();
+  return { ...figures, 'CPU µs': (cpuMicros(server.pids) - before) / operations(figures) };
+}
+
+/** The figures of redis-benchmark through the first node. */
+const fullSpeed = (server, size, words) => withCpu(server, () => Math.ceil(size.requests),
+  () => redisBenchmark({ port: server.ports[0], ...size }, words));
+
+/** A program of the JDK that deploy/torc uses. */
+const jdk = program => output(['bash', '-c', 'set -e; jar=none options=$0/jvm.options runtime=; source "$0/launch.sh"; '
+  + 'echo "$(dirname "$(readlink -f "$java")")/$1"', path.join(CHECKOUT, 'deploy'), program]);
+
+/**
+ * Starts GETs and SETs of existing keys. `phase(rate, name)` begins a phase; one without a name is not reported.
+ * `end()` returns the figures of each phase and command.
+ */
+async function steadyLoad(ports, { keys, bytes, samples }, pinning = []) {
+  let child;
+  // These options give quick compilation and short pauses, so that the generator adds little to the latency.
+  const java = [await jdk('java'), '-Xmx512m', '-Xmn16m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
+  const report = output([...pinning, ...java, path.join(__dirname, 'OpenLoop.java'), ports.join(), keys, bytes,
+    samples ?? ''], { started: started => child = started });
+  await Promise.race([once(child.stdout, 'data'), report]);
+  // The race handles an error of the generator. A later error must end the run at once.
+  report.catch(error => {
+    throw error;
+  });
+  return {
+    phase: (rate, name = '') => child.stdin.write(`${rate} ${name}\n`),
+    end: async () => {
+      child.stdin.end();
+      const phases = (await report).split('\n').slice(1).map(line => line.split('\t'));
+      return phases.map(([name, command, seconds, requests, errors, p50, p99, p999, max, firstError]) => {
+        if (errors > 0) {
+          console.error(`${errors} ${command}s failed in the phase "${name}", the first with ${firstError}`);
+          process.exitCode = 1;
+        }
+        return {
+          name, command, figures: {
+            s: +seconds, requests: +requests, errors: +errors, 'p50 ms': +p50, 'p99 ms': +p99, 'p99.9 ms': +p999,
+            'max ms': +max,
+          },
+        };
+      }).filter(phase => phase.name);
+    },
+  };
+}
+
+/** The clients for Node.js are those of the tests, unless NODE_PATH names others. */
+function findClients() {
+  process.env.NODE_PATH ||= path.join(CHECKOUT, 'compat-tests/src/test/programs/node_modules');
+  const paths = process.env.NODE_PATH.split(':');
+  try {
+    return Object.fromEntries(['ioredis', 'bull'].map(name => [name, require.resolve(name, { paths })]));
+  } catch {
+    throw new Failure(`there is no ioredis or Bull in ${paths}; run npm ci --prefix compat-tests/src/test/programs`);
+  }
+}
+
+module.exports = { connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, steadyLoad, withCpu };

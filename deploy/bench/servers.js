@@ -1,0 +1,187 @@
+// Starts the servers of a run on 127.0.0.1, and asks them about their state.
+'use strict';
+const fs = require('node:fs');
+const net = require('node:net');
+const path = require('node:path');
+const { CHECKOUT, CORES, Failure, background, isInstalled, isOurs, nodePids, output, until, work } =
+  require('./processes');
+
+const SERVERS = ['redis', 'kvrocks', 'torc1', 'torc3', 'torc5', 'former1', 'former3', 'former5'];
+const PROGRAMS = { kvrocks: process.env.KVROCKS || 'kvrocks', etcd: process.env.ETCD || 'etcd' };
+const TORC = path.join(CHECKOUT, 'deploy/torc');
+const HTTP_ABOVE = 1000;
+const TLS_ABOVE = 4000;
+/** A machine under full load may delay a request for longer than the default allows. */
+const PATIENT = ['--set', 'request.timeout=30000'];
+const words = text => text?.split(/\s+/).filter(Boolean) ?? [];
+let usedPorts = 0;
+
+/** Returns the next ports. No other program may listen there, because the load would reach it. */
+async function freePorts(options, count) {
+  const ports = Array.from({ length: count }, () => options.portBase + usedPorts++);
+  for (const port of ports) {
+    await new Promise((resolve, reject) => {
+      const probe = net.createServer().listen(port, '127.0.0.1', () => probe.close(resolve));
+      probe.on('error', () => reject(new Failure(`port ${port} is in use; choose another --port-base`)));
+    });
+  }
+  return ports;
+}
+
+/** The reply to a command; empty if the server does not answer. */
+const ask = (port, ...command) => output(['redis-cli', '-p', port, ...command]).catch(() => '');
+
+/** The sum of all series of a metric of a node. */
+async function metric(port, name) {
+  const text = await (await fetch(`http://127.0.0.1:${port + HTTP_ABOVE}/metrics`)).text();
+  return [...text.matchAll(new RegExp(`^${name}(?:{.*})? (\\S+)$`, 'gm'))].reduce((sum, line) => sum + +line[1], 0);
+}
+
+/** Builds Torc if necessary, and prints what the figures depend on. */
+async function printHeading(options) {
+  const redis = (await output(['redis-server', '--version'])).match(/v=(\S+)/)[1];
+  await output([TORC, 'server', '--help'], { shown: true });
+  console.log(`${await output([TORC, '--version'])}, Redis ${redis}, ${CORES.length} cores\n${options.summary}`);
+}
+
+/** Nodes as `torc up` of a checkout starts them. So each release chooses their memory as it does for a user. */
+class LocalCluster {
+  constructor(name, ports, script, flags) {
+    Object.assign(this, { name, ports, script, flags });
+  }
+
+  /** Starts the nodes that do not run. */
+  async up() {
+    await output([this.script, 'up', '--detach', '--nodes', this.ports.length, '--base-port', this.ports[0],
+      '--data', work(this.name), ...this.flags]);
+    this.pids = nodePids(this.name);
+    return this;
+  }
+
+  async down() {
+    await output([this.script, 'down', '--data', work(this.name)]);
+  }
+
+  async kill(index) {
+    process.kill(this.pids[index], 'SIGKILL');
+    await until('the node has ended', () => !isOurs(this.pids[index]), { everySeconds: 0.05 });
+  }
+}
+
+async function startRedis(name, options, line) {
+  const ports = await freePorts(options, 1);
+  fs.mkdirSync(work(name));
+  const { pid } = background(name, [...line(ports[0]), '--bind', '127.0.0.1', '--port', ports[0], '--dir', work(name)]);
+  await until(`${name} answers`, async () => await ask(ports[0], 'PING') === 'PONG');
+  return { name, ports, pids: [pid] };
+}
+
+async function startEtcd(options) {
+  const [ports, peers] = [await freePorts(options, 3), await freePorts(options, 3)];
+  const url = port => `http://127.0.0.1:${port}`;
+  const pids = ports.map((port, i) => background(`etcd${i}`, [PROGRAMS.etcd, '--name', `n${i}`,
+    '--data-dir', work(`etcd${i}`), '--log-level', 'error',
+    '--initial-cluster', peers.map((peer, each) => `n${each}=${url(peer)}`).join(),
+    '--listen-client-urls', url(port), '--advertise-client-urls', url(port),
+    '--listen-peer-urls', url(peers[i]), '--initial-advertise-peer-urls', url(peers[i])]).pid);
+  for (const port of ports) {
+    await until('etcd answers', () => fetch(`${url(port)}/health`).then(answer => answer.ok, () => false));
+  }
+  return { name: 'etcd', ports, pids };
+}
+
+/** Returns a server with its name, its client ports and its pids. `flags` has more arguments by the kind of server. */
+async function start(name, options, { torc = [], redis = () => [], kvrocks = [] } = {}) {
+  console.error(`starting ${name}`);
+  switch (name) {
+    case 'redis':
+      return startRedis(name, options, port => ['redis-server', '--appendonly', 'yes', '--appendfsync', 'everysec',
+        '--save', '', ...redis(port), ...words(options.redisArgs)]);
+    case 'kvrocks':
+      return startRedis(name, options, () => [PROGRAMS.kvrocks, '--log-dir', 'stdout', ...kvrocks]);
+    case 'etcd':
+      return startEtcd(options);
+    default:
+      return new LocalCluster(name, await freePorts(options, Number(name.at(-1))),
+        name.startsWith('former') ? path.resolve(options.former, 'deploy/torc') : TORC,
+        [...torc, ...words(options.torcArgs)]).up();
+  }
+}
+
+/** Prints the heading and starts the servers of --servers. A default server is left out if its program is missing. */
+async function startAll(options, flags) {
+  const names = [...new Set(options.servers)];
+  if (names.some(name => name.startsWith('former'))
+    && !(options.former && fs.existsSync(path.resolve(options.former, 'deploy/torc')))) {
+    throw new Failure(`--former = ${options.former || '(none)'} is not allowed; allowed: a checkout of Torc`, 2);
+  }
+  const missing = names.filter(name => PROGRAMS[name] && !isInstalled(PROGRAMS[name]));
+  for (const name of missing) {
+    const problem = `there is no program ${PROGRAMS[name]}; install it, or set ${name.toUpperCase()} to its path`;
+    if (options.given.has('servers')) {
+      throw new Failure(problem);
+    }
+    console.error(`${name} is left out: ${problem}`);
+  }
+  await printHeading(options);
+  const servers = [];
+  for (const name of names.filter(each => !missing.includes(each))) {
+    servers.push(await start(name, options, flags));
+  }
+  return servers;
+}
+
+/** The beginnings of command lines for the nodes that start under load, and for all other processes. */
+function pinning({ newCore }) {
+  if (newCore === 'all' || CORES.length === 1) {
+    return { onNew: [], onRest: [] };
+  }
+  const core = newCore === 'last' ? CORES.at(-1) : Number(newCore);
+  return { onNew: ['taskset', '-c', core], onRest: ['taskset', '-c', CORES.filter(each => each !== core).join()] };
+}
+
+/**
+ * Nodes that start one by one, as if each had its own machine. A new Java process takes all cores that it can get, so
+ * such a node has its own core. The nodes stay in the session of the benchmark, unlike those of `torc up`. Linux shares
+ * the cores equally between sessions, so the compiler of one node would delay the requests of another.
+ */
+class PinnedCluster {
+  nodes = [];
+
+  /** Starts three nodes. Two more have ports. `isThirdNew` gives the third node the core of the new nodes. */
+  static async found(name, options, flags, isThirdNew = false) {
+    const cluster = Object.assign(new PinnedCluster(), { name, ...pinning(options) },
+      { allPorts: await freePorts(options, 5), flags: [...flags, ...words(options.torcArgs)] });
+    cluster.ports = cluster.allPorts.slice(0, 3);
+    [false, false, isThirdNew].forEach((isNew, index) => cluster.startFounder(index, isNew));
+    for (const port of cluster.ports) {
+      await until(`${name} serves`, async () => (await ask(port, 'INFO', 'torc')).match(/state=up/g)?.length === 3);
+    }
+    return cluster;
+  }
+
+  startFounder(index, isNew) {
+    this.start(index, ['server', '--seeds', this.ports.map(port => `127.0.0.1:${port}`).join(), '--expect', 3], isNew);
+  }
+
+  start(index, command, isNew) {
+    const name = `n${index + 1}`;
+    this.nodes[index] = background(`${this.name}-${name}`, [...isNew ? this.onNew : this.onRest, 'env',
+      '-u', 'TORC_PEER_PORT', '-u', 'TORC_HTTP_PORT', 'TORC_SKIP_BUILD=1',
+      `TORC_ENGINE_BLOCK_CACHE=${process.env.TORC_ENGINE_BLOCK_CACHE ?? '256MiB'}`, TORC, ...command,
+      '--name', name, '--port', this.allPorts[index], '--data', work(`${this.name}-${name}`), ...this.flags]);
+  }
+
+  async kill(index) {
+    Object.assign(this.nodes[index], { mayEnd: true }).kill('SIGKILL');
+    await this.nodes[index].ended;
+  }
+
+  removeDisk(index) {
+    fs.rmSync(work(`${this.name}-n${index + 1}`), { recursive: true });
+  }
+}
+
+module.exports = {
+  PATIENT, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, metric, printHeading, start, startAll,
+};
