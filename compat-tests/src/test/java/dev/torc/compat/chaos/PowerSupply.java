@@ -70,8 +70,21 @@ final class PowerSupply {
     return lost;
   }
 
+  /**
+   * Whether the log has writes that a cut would remove. If so, the node stays suspended. Otherwise the sync of its next
+   * vote would save them before the cut.
+   */
+  boolean suspendWithUnsyncedWrites() throws IOException {
+    cluster.suspend(node);
+    boolean hasAny = unsynced() > 0;
+    if (!hasAny) {
+      cluster.signal("CONT", node);
+    }
+    return hasAny;
+  }
+
   /** The number of bytes of the log that a cut would remove now. */
-  long unsynced() throws IOException {
+  private long unsynced() throws IOException {
     long bytes = 0;
     for (var file : files()) {
       bytes += isLogOfWrites(file) ? Files.size(file) - synced(file) : 0;

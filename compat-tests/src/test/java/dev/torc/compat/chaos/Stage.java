@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -283,13 +284,16 @@ final class Stage implements AutoCloseable {
    * writes.
    */
   private void cutPower() {
+    var begin = new AtomicLong();
     if (losesLastSecond) {
-      Eventually.that(name(POWER_NODE) + " has something to lose", Duration.ofSeconds(60), () -> power.unsynced() > 0);
+      Eventually.that(name(POWER_NODE) + " has something to lose", Duration.ofSeconds(60), () -> {
+        begin.set(System.nanoTime());
+        return power.suspendWithUnsyncedWrites();
+      });
     }
-    long begin = System.nanoTime();
     long bytes = power.cut();
     if (losesLastSecond) {
-      powerCuts.add(begin, System.nanoTime());
+      powerCuts.add(begin.get(), System.nanoTime());
     }
     lost += bytes;
     System.out.println("chaos: the power cut took " + bytes + " bytes of the log of writes");
