@@ -3,6 +3,7 @@ package dev.torc.cluster.coordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.read.ReadCoordination;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -15,12 +16,13 @@ import java.util.function.BiConsumer;
  * The answer to an increment must contain what the batch has done to its counter, so its record is merged once more.
  *
  * <p>
- * A level that must not depend on a majority waits for a limited time, and then takes the first answer.
+ * A level that must not depend on a majority waits for a limited time, and then takes the first answer. If a read asks
+ * a majority, that answer does not count, so that a fallback replaces it.
  */
 final class LockWait extends Coordination {
   private final Call.OfOperation call;
   private final StoreAnswer.Locked locked;
-  private final boolean takesFirstAnswer;
+  private final long patienceMillis;
   private final BiConsumer<StoreAnswer, EventContext> then;
   private boolean isFree;
 
@@ -30,7 +32,7 @@ final class LockWait extends Coordination {
     super(new ReplyTarget.None(), Math.min(patienceMillis, call.operation().leftMillis(context)));
     this.call = call;
     this.locked = locked;
-    this.takesFirstAnswer = patienceMillis != Long.MAX_VALUE;
+    this.patienceMillis = patienceMillis;
     this.then = then;
   }
 
@@ -80,8 +82,8 @@ final class LockWait extends Coordination {
    */
   @Override
   public void onTimeout(EventContext context) {
-    if (takesFirstAnswer) {
-      finish(locked.answer(), context);
+    if (patienceMillis != Long.MAX_VALUE) {
+      finish(mayLackBatch() ? new StoreAnswer.CatchingUp(locked.answer().content()) : locked.answer(), context);
     } else if (locked.answer() instanceof StoreAnswer.Stored) {
       context.end(this);
     } else {
@@ -92,5 +94,11 @@ final class LockWait extends Coordination {
   private void finish(StoreAnswer answer, EventContext context) {
     context.end(this);
     then.accept(answer, context);
+  }
+
+  /** Whether the first answer would count in a read that promises each committed write. */
+  private boolean mayLackBatch() {
+    return patienceMillis > WEAK_PATIENCE_MILLIS && call.operation() instanceof ReadCoordination
+        && !(call.step() instanceof StoreStep.OnKey step && !step.isReadOnly());
   }
 }

@@ -22,7 +22,8 @@ public abstract class Coordination {
     LOST
   }
 
-  private static final long WEAK_PATIENCE_MILLIS = 50;
+  /** How long a level without a majority waits for a lock. */
+  protected static final long WEAK_PATIENCE_MILLIS = 50;
 
   private final ReplyTarget target;
   /** 0: the configured timeout. */
@@ -78,13 +79,15 @@ public abstract class Coordination {
   /** The same for a level. One that needs no majority must not depend on the decision of a batch, which needs one. */
   protected final long lockPatienceMillis(Level level, PreferenceList replicas, EventContext context) {
     int majority = Level.QUORUM.required(replicas.owners());
-    if (level.isLocal() || level.required(replicas.owners()) < majority) {
+    if (!ReplicaOrder.needsMajority(level, replicas, context)) {
       return WEAK_PATIENCE_MILLIS;
     }
     if (!level.countsHints()) {
       return Long.MAX_VALUE;
     }
-    return ReplicaOrder.live(replicas, context) < majority ? WEAK_PATIENCE_MILLIS : leftMillis(context) / 2;
+    return ReplicaOrder.live(replicas, context) < majority
+        ? WEAK_PATIENCE_MILLIS
+        : Math.max(WEAK_PATIENCE_MILLIS + 1, leftMillis(context) / 2);
   }
 
   /** The replica has answered, and waits for the end of a lock. So it is not silent. */

@@ -164,4 +164,10 @@ public record ReplicaOrder(List<NodeId> nodes, int live) {
   public int indexOf(NodeId node) {
     return nodes.indexOf(node);
   }
+
+  /** Whether the level is reached only with a majority of all owners. A local one is, if enough of them are local. */
+  public static boolean needsMajority(Level level, PreferenceList replicas, EventContext context) {
+    int counted = (level.isLocal() ? local(replicas, context) : replicas).owners();
+    return level.required(counted) >= Level.QUORUM.required(replicas.owners());
+  }
 }

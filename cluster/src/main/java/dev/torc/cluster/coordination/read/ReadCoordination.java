@@ -110,8 +110,7 @@ public final class ReadCoordination extends Coordination {
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
     this.sources = new ReadSources(order.nodes());
-    this.needsLocks = context.format() > Format.SECOND && !read.level().isLocal()
-        && read.level().required(replicas.owners()) >= majority;
+    this.needsLocks = context.format() > Format.SECOND && ReplicaOrder.needsMajority(read.level(), replicas, context);
   }
 
   /** The same read after one of all elements. */
