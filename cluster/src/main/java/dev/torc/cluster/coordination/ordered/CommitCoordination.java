@@ -121,23 +121,32 @@ final class CommitCoordination extends Coordination {
     } else if (proposed != null) {
       if (acceptances.hasMajorities()) {
         end(proposed, context);
-      } else if (!acceptances.isPossible() || acceptances.hasNo() && !awaits(acceptances, isLate, context)) {
+      } else if (!acceptances.isPossible() || acceptances.hasNo() && isLeftToRecovery(context)) {
         isDecided = true;
         context.end(this);
         executor.onUndecided(draft, votes, context);
       }
-    } else if (!votes.isPossible() || (votes.hasMajorities() || votes.hasNo()) && !awaits(votes, isLate, context)) {
+    } else if (!votes.isPossible() || (votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context)) {
       propose(votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
     }
   }
 
-  /** Whether a missing answer is worth a short wait. One of a replica that is known to be late is not. */
-  private boolean awaits(Votes round, boolean isLate, EventContext context) {
+  /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
+  private boolean isLeftToRecovery(EventContext context) {
+    long leftMillis = begunMillis + header.patienceMillis() - context.now().steadyMillis();
+    if (leftMillis > 0) {
+      context.lateAfter(this, leftMillis);
+    }
+    return leftMillis <= 0;
+  }
+
+  /** Whether a missing vote is worth a short wait. One of a replica that is known to be late is not. */
+  private boolean awaitsVotes(boolean isLate, EventContext context) {
     var routes = executor.routes();
     if (isLate) {
-      round.awaited().forEach(node -> routes.onLate(node, begunMillis));
+      votes.awaited().forEach(node -> routes.onLate(node, begunMillis));
     }
-    if (round.awaited().stream().allMatch(node -> routes.silentMillis(node, context.now()) > 0)) {
+    if (votes.awaited().stream().allMatch(node -> routes.silentMillis(node, context.now()) > 0)) {
       return false;
     }
     if (!isWaiting) {
@@ -160,8 +169,7 @@ final class CommitCoordination extends Coordination {
   private void propose(Verdict verdict, EventContext context) {
     proposed = verdict;
     // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort
-    // does
-    // not wait for next owners that still copy the slot.
+    // does not wait for next owners that still copy the slot.
     var home = verdict == Verdict.ABORTED
         ? new Place(header.home().slot(), header.home().replicas(), header.home().nodes().owned())
         : header.home();
