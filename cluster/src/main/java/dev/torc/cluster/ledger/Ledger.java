@@ -494,6 +494,10 @@ public final class Ledger<T> {
   // ---- Copies of slots.
 
   private StoreAnswer fence(Asked<T> asked, BatchStep.Fence fence, Moment now) {
+    // No batch would pass the fence of a node whose clock is far ahead.
+    if (fence.stampMillis() > now.wallMillis() + 2 * maxSkewMillis) {
+      return LATE;
+    }
     entries.raiseFence(fence.stampMillis());
     var present = entries.locking().stream().map(it -> it.header().id())
         .filter(id -> entries.find(id).isIn(fence.slots()));

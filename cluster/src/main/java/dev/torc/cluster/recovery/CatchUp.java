@@ -95,6 +95,8 @@ public final class CatchUp implements BackgroundTask {
       isStarted = true;
       stampMillis = context.now().wallMillis() + config.maxSkewMillis();
     }
+    // A stamp further ahead is of a clock that was wrong. The sources refuse it, as they refused batches with it.
+    stampMillis = Math.min(stampMillis, context.now().wallMillis() + 3 * config.maxSkewMillis());
     if (now >= nextLookMillis && !context.ring().isEmpty()) {
       nextLookMillis = now + LOOK_MILLIS;
       listener.accept(state(context));

@@ -12,11 +12,9 @@ package dev.torc.cluster.recovery;
  * @param maxSkewMillis how far clocks may differ
  * @param maxBytesPerSecond of the records that are copied
  * @param maxMovedBytesPerSecond the same for slots that this node is to own
- * @param pacesFences whether a step of a fence takes a place in the window of the pace. It mostly waits for a sync,
- *   which the fences of all open stretches share if it does not
  */
 public record CatchUpConfig(int atOnce, int pageBytes, int largestPageBytes, long timeoutMillis, long requestMillis,
-    long maxSkewMillis, long maxBytesPerSecond, long maxMovedBytesPerSecond, boolean pacesFences) {
+    long maxSkewMillis, long maxBytesPerSecond, long maxMovedBytesPerSecond) {
 
   public CatchUpConfig {
     if (atOnce < 1 || pageBytes < 1 || largestPageBytes < pageBytes || timeoutMillis < 1 || requestMillis < 0
@@ -29,17 +27,10 @@ public record CatchUpConfig(int atOnce, int pageBytes, int largestPageBytes, lon
     }
   }
 
-  /** With all steps in the window. */
-  public CatchUpConfig(int atOnce, int pageBytes, int largestPageBytes, long timeoutMillis, long requestMillis,
-      long maxSkewMillis, long maxBytesPerSecond, long maxMovedBytesPerSecond) {
-    this(atOnce, pageBytes, largestPageBytes, timeoutMillis, requestMillis, maxSkewMillis, maxBytesPerSecond,
-        maxMovedBytesPerSecond, true);
-  }
-
   public static CatchUpConfig of(long requestMillis, long maxSkewMillis, long maxBytesPerSecond,
       long maxMovedBytesPerSecond) {
     return new CatchUpConfig(32, 32 << 10, 1 << 20, 5_000, requestMillis, maxSkewMillis, maxBytesPerSecond,
-        maxMovedBytesPerSecond, false);
+        maxMovedBytesPerSecond);
   }
 
   /** How long after a loss a request may still count an acknowledgement from before it. */

@@ -220,8 +220,7 @@ final class Stretch {
 
   /** The time of the next requests does not tell how busy the stores are. */
   void waitsForLocks() {
-    isSynced = config.pacesFences();
-    isBesidePace = !isSynced;
+    isBesidePace = true;
   }
 
   private void onAllAnswered(long now) {

@@ -205,6 +205,13 @@ class LedgerTest {
     voted(writing());
   }
 
+  @Test
+  void theFenceOfAClockThatIsFarAheadStopsNoBatch() {
+    assertThat(ledger.ask(fence(ledger.nowMillis + 3_600_000))).isInstanceOf(StoreAnswer.Failed.class);
+
+    voted(writing());
+  }
+
   /** Otherwise a replica that has lost its votes would know no bound for their stamps. */
   @Test
   void aStampThatIsFurtherAheadThanClocksMayDifferGetsNoVote() {
