@@ -95,9 +95,7 @@ public final class QuietEnd {
       node.setClock(0);
       node.disk().fail(false);
       node.resume();
-      if (!node.isUp() && node.isMember()) {
-        node.start();
-      }
+      node.revive();
     }
     pass(cluster.isSettled() ? 0 : SimTopology.CHANGE_MILLIS);
     for (int i = 0; i < MOVE_MILLIS / 100 && !cluster.isSettled(); i++) {

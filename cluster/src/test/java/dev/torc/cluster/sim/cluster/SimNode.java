@@ -58,6 +58,7 @@ public final class SimNode {
   private int starts;
   private long startedAt;
   private boolean isGivenUp;
+  private boolean isJoining;
   private boolean paused;
   private HybridClock coordinatorClock;
   private HybridClock storeClock;
@@ -149,7 +150,17 @@ public final class SimNode {
     id = cluster.newId(index);
     disk.replace(isGivenUp);
     isGivenUp = false;
+    isJoining = true;
     cluster.kernel().after(cluster.kernel().between(500, 2_000), topology::join);
+  }
+
+  /** A node that was removed while it had no disk hears of that only when it is started. */
+  public void revive() {
+    if (!up && isMember()) {
+      start();
+    } else if (!up && !isJoining) {
+      leave();
+    }
   }
 
   /** Whether it is a member, so that its process may run. */
@@ -159,6 +170,7 @@ public final class SimNode {
 
   public void start() {
     up = true;
+    isJoining = false;
     startedAt = cluster.kernel().now();
     ring = cluster.moves() ? cluster.ringOf(topology.start()) : cluster.ring();
     note();
