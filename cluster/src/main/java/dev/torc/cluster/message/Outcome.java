@@ -84,7 +84,7 @@ public sealed interface Outcome {
   record Redirected(List<Key> keys, int anchor) implements Outcome {}
 
   /**
-   * The executor has applied nothing, because it cannot commit so many bytes in time. Only the coordinator gets this.
+   * The executor has applied nothing, because it needs the time for so many bytes more. Only the coordinator gets this.
    */
   record LacksTime(long bytes) implements Outcome {}
 

@@ -19,8 +19,7 @@ class ManyCoresTest {
   void aScriptForEachCoreDoesNotEndTheNode() {
     var environment = Map.of("TORC_MEMORY", "1 GiB", "TORC_JAVA_OPTS",
         "-XX:TieredStopAtLevel=1 -XX:ActiveProcessorCount=" + CORES);
-    // The scripts run one after the other, and their wait counts against the time of their requests.
-    try (var cluster = Cluster.start("cores", 1, environment, "request.timeout=60s")) {
+    try (var cluster = Cluster.start("cores", 1, environment)) {
       var clients = Stream.generate(() -> cluster.connect(0)).limit(CORES).toList();
       clients.forEach(client -> client.send(RespSocket.command("EVAL", SCRIPT, "0")));
       assertThat(clients).allSatisfy(client -> assertThat(client.read()).isEqualTo(50_000_000L));

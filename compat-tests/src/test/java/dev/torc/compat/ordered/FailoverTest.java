@@ -8,12 +8,14 @@ import dev.torc.compat.process.Torc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,15 +25,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Clients of two nodes send ordered commands while the third one fails. It executes the commands of some keys, and
- * votes on all. No command may fail, wait for long, or be applied twice.
+ * Clients of two nodes send ordered commands while the third one fails. It is the executor of their keys, and votes on
+ * all. No command may fail, wait for long, or be applied twice.
  */
 @Tag("alone")
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FailoverTest {
   private static final long MOST_WAIT_MILLIS = 500;
-  private static final int VICTIM = 2;
   private static final int CLIENTS = 6;
   private static final int KEYS = 24;
   /** The number of commands before the fault, during it, and after it. */
@@ -39,6 +40,7 @@ class FailoverTest {
   /** The list shows each execution, also one whose reply was not used. */
   private static final String SCRIPT = "redis.call('rpush', KEYS[2], ARGV[1]) return redis.call('incr', KEYS[1])";
   private static Cluster cluster;
+  private static int victim;
 
   private final String prefix = Client.freshKey();
   private final AtomicInteger sent = new AtomicInteger();
@@ -50,6 +52,22 @@ class FailoverTest {
   @BeforeAll
   static void start() {
     cluster = Cluster.start("failover", 3);
+    victim = executor();
+  }
+
+  /** Three nodes have one executor for concurrent requests. So it is the node at which most of them start. */
+  private static int executor() {
+    Function<Client, Long> work = client -> LongStream.range(0, 100).map(i -> client.number("INCR", "warm")).sum();
+    new Race(cluster.ports()).run(Collections.nCopies(CLIENTS, work));
+    return IntStream.range(0, cluster.size()).boxed().max(Comparator.comparingLong(FailoverTest::executed))
+        .orElseThrow();
+  }
+
+  private static long executed(int node) {
+    try (var client = Client.at(cluster.port(node))) {
+      return client.call("INFO", "consistency").toString().lines().filter(line -> line.startsWith("strong:"))
+          .mapToLong(line -> Long.parseLong(line.substring("strong:".length()))).findFirst().orElseThrow();
+    }
   }
 
   @AfterAll
@@ -61,18 +79,18 @@ class FailoverTest {
   @Test
   @Order(1)
   void commandsGoOnWhileANodeIsSuspendedAndNoneIsAppliedTwice() {
-    assertGoOn(() -> Torc.signal("STOP", cluster.pid(VICTIM)), () -> Torc.signal("CONT", cluster.pid(VICTIM)));
+    assertGoOn(() -> Torc.signal("STOP", cluster.pid(victim)), () -> Torc.signal("CONT", cluster.pid(victim)));
   }
 
   @Test
   @Order(2)
   void commandsGoOnAfterANodeIsKilledAndNoneIsAppliedTwice() {
     cluster.awaitAllUp();
-    assertGoOn(() -> cluster.kill(VICTIM), () -> {});
+    assertGoOn(() -> cluster.kill(victim), () -> {});
   }
 
   private void assertGoOn(Runnable fault, Runnable end) {
-    var race = new Race(List.of(cluster.port(0), cluster.port(1)));
+    var race = new Race(otherPorts());
     Function<Client, List<Reply>> work = this::count;
     var clients = CompletableFuture.supplyAsync(() -> race.run(Collections.nCopies(CLIENTS, work)),
         Thread::startVirtualThread);
@@ -93,6 +111,10 @@ class FailoverTest {
     assertThat(waitedMillis).as("the longest wait in ms").isLessThanOrEqualTo(MOST_WAIT_MILLIS);
   }
 
+  private static List<Integer> otherPorts() {
+    return cluster.ports().stream().filter(port -> port != cluster.port(victim)).toList();
+  }
+
   private void awaitCommands(CompletableFuture<?> clients) {
     int target = sent.get() + COMMANDS;
     Eventually.that("the commands go on", Duration.ofSeconds(60), () -> sent.get() >= target || clients.isDone());
@@ -111,7 +133,7 @@ class FailoverTest {
 
   /** Each command is in its list once, at the place that its reply names. */
   private void assertAppliedOnce(List<Reply> replies) {
-    try (var client = Client.at(cluster.port(0))) {
+    try (var client = Client.at(otherPorts().getFirst())) {
       var logs = IntStream.range(0, KEYS).mapToObj(key -> (List<?>) client.call("LRANGE", log(key), 0, -1)).toList();
       assertThat(logs.stream().mapToInt(List::size).sum()).as("executions").isEqualTo(replies.size());
       assertThat(replies).allMatch(

@@ -85,7 +85,7 @@ class ProgramLimitsTest {
     assertRefused(client.socket().read());
     client.close();
     try (var other = Client.at(SharedCluster.get().port(0))) {
-      Eventually.that("the node holds none of its commands", Duration.ofSeconds(60),
+      Eventually.that("the node holds none of its commands", Duration.ofSeconds(20),
           () -> other.call("INFO", "memory").toString().contains("torc_held_ahead:0"));
       assertThat(other.call("INCR", key)).isEqualTo(1L);
     }

@@ -42,6 +42,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private LoopRelay relay;
   private NodeId self;
   private int number;
+  private final Gathering gathering;
   private boolean isRoundDue;
   private Peers peers;
   private Pulse pulse;
@@ -55,6 +56,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       ValueSizes sizes, Consumer<Effect.Event> announce) {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
+    this.gathering = Gathering.on(turn, () -> perform(List::of));
     this.turn = turn;
     this.announce = announce;
     this.context = context;
@@ -91,6 +93,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   private void beginRound() {
     isRoundDue = false;
+    gathering.onBegun();
     perform(() -> coordinator.onRoundDue(SystemClock.now()));
   }
 
@@ -192,7 +195,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private void perform(Supplier<List<Effect>> event) {
     try {
       perform(event.get());
-      if (!isRoundDue && coordinator.wantsRound()) {
+      coordinator.executor().takeExpected().ifPresent(gathering::onAnswered);
+      if (!isRoundDue && coordinator.wantsRound() && !gathering.holdsBack(coordinator.executor().waiting())) {
         isRoundDue = true;
         turn.atEnd(this::beginRound);
       }

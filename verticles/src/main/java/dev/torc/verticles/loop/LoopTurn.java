@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Defers work to the end of an event loop's turn if it is cheaper as a batch, such as steps for storage and writes to
@@ -22,6 +23,11 @@ public final class LoopTurn {
   public void atEnd(Runnable task) {
     tasks.add(task);
     schedule();
+  }
+
+  /** Runs the task on the event loop after this time. */
+  void after(long nanos, Runnable task) {
+    context.owner().timer(nanos, TimeUnit.NANOSECONDS).onSuccess(nothing -> task.run());
   }
 
   private void schedule() {

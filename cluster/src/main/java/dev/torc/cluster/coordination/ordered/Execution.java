@@ -19,6 +19,8 @@ import java.util.List;
 final class Execution extends Coordination {
   /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
   private static final long BYTES_AFTER_LOSS = 4 << 20;
+  /** More than any request gets time for. */
+  private static final long ANY_BYTES = 1L << 40;
   private static final long LONGEST_PAUSE_MILLIS = 100;
 
   enum Stage {
@@ -53,6 +55,9 @@ final class Execution extends Coordination {
   /** Why its last batch has failed. */
   Outcome.Refused trouble;
 
+  /** The executor's {@link Executor#ranMillis} when the request arrived. */
+  private long ranBeforeMillis;
+
   Execution(Request.Execute request, Executor executor, ReplyTarget target) {
     super(target, request.leftMillis());
     this.request = request;
@@ -65,6 +70,11 @@ final class Execution extends Coordination {
     return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
   }
 
+  /** Whether its client's node may send it again with a later deadline. */
+  boolean mayTakeLonger() {
+    return request.mayTakeLonger() && !mayBeApplied;
+  }
+
   Round.Job<Execution> job() {
     long mostBytes = request.sending() == Request.Sending.AFTER_LOSS
         ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
@@ -75,6 +85,7 @@ final class Execution extends Coordination {
 
   @Override
   public void start(EventContext context) {
+    ranBeforeMillis = executor.ranMillis(this, context);
     executor.onArrived(this, context);
   }
 
@@ -117,10 +128,25 @@ final class Execution extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
+    if (stage == Stage.UNDER_WAY && trouble == null && failures == 0
+        && executor.ranMillis(this, context) - ranBeforeMillis > request.leftMillis() / 2) {
+      onQueuedTooLong(context);
+      return;
+    }
     var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
     refuse(trouble != null
         ? new Outcome.Refused(trouble.reason(), trouble.detail() + within(context))
         : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within(context)), context);
+  }
+
+  /** Slow commands before it have used up its time. Redis lets it wait, so it gets the longest time. */
+  private void onQueuedTooLong(EventContext context) {
+    if (mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+    } else {
+      refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command waited behind slow ones" + within(context)),
+          context);
+    }
   }
 
   @Override

@@ -26,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -87,6 +88,7 @@ public final class Executor {
    * Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one.
    */
   private boolean isGathering;
+  private OptionalInt expected = OptionalInt.empty();
 
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
@@ -94,6 +96,9 @@ public final class Executor {
   /** Null while no round runs. */
   private Round<Execution> round;
 
+  private long roundBegunMillis;
+  /** How long all ended rounds have taken. */
+  private long ranMillis;
   /** The round may have read these keys before the end of their batches. */
   private final Set<Key> releasedInRound = new LinkedHashSet<>();
 
@@ -205,6 +210,17 @@ public final class Executor {
         && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
   }
 
+  public int waiting() {
+    return waiting.size();
+  }
+
+  /** Once after a commit: how many requests are worth waiting for, because the clients of the batch send again. */
+  public OptionalInt takeExpected() {
+    var taken = expected;
+    expected = OptionalInt.empty();
+    return taken;
+  }
+
   public void onTick() {
     isGathering = false;
   }
@@ -237,7 +253,13 @@ public final class Executor {
     waiting = left;
     hasNews = !jobs.isEmpty();
     round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache);
+    roundBegunMillis = context.now().steadyMillis();
     return Optional.ofNullable(round);
+  }
+
+  /** How long rounds have run so far, apart from a present one that begins with this request. */
+  long ranMillis(Execution apart, EventContext context) {
+    return ranMillis + (round == null || round.beginsWith(apart) ? 0 : context.now().steadyMillis() - roundBegunMillis);
   }
 
   /** A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. */
@@ -280,6 +302,7 @@ public final class Executor {
   public void onRound(Optional<String> fault, EventContext context) {
     var ended = round;
     round = null;
+    ranMillis += context.now().steadyMillis() - roundBegunMillis;
     if (fault.isPresent()) {
       ended.all().forEach(
           it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
@@ -330,7 +353,7 @@ public final class Executor {
     long millis = ByteTime.millis(draft.bytes);
     var execution = draft.jobs.getLast().id();
     boolean lacks = millis > context.config().timeoutMillis() / 2 && millis > execution.leftMillis(context)
-        && execution.request.mayTakeLonger() && !execution.mayBeApplied && draft.needsBatch();
+        && execution.mayTakeLonger() && draft.needsBatch();
     if (lacks) {
       execution.answer(new Outcome.LacksTime(draft.bytes), context);
     }
@@ -443,6 +466,7 @@ public final class Executor {
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
+    expected = OptionalInt.of(Math.min(ENOUGH_GATHERED, waiting.size() + draft.jobs.size()));
     cache.onCommitted(draft.keys);
     learn(votes, context);
     draft.answer(Math.max(votes.holders(), Level.QUORUM.required(draft.places.getFirst().nodes().owners())), context);
@@ -474,7 +498,10 @@ public final class Executor {
   }
 
   private void learn(Votes votes, EventContext context) {
-    fenceMillis = Math.max(fenceMillis, votes.fenceMillis);
+    // The other replicas would refuse the stamp above a fence that a wrong clock has set.
+    long furthestMillis = context.now().wallMillis() + 2 * context.config().maxSkewMillis();
+    fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
+        votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
     for (var conflict : votes.conflicts) {
       if (conflict.kind() == Conflict.Kind.DIFFERS && !repairs.containsKey(conflict.key())
           && repairs.size() < MOST_REPAIRS) {

@@ -147,9 +147,11 @@ public final class OrderedCoordination extends Coordination {
     deadlineMillis = context.now().wallMillis() + leftMillis(context);
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : keys.getFirst().slot());
-    // A read takes no lock. So it needs no other node's executor, unless it meets the locks of one.
-    isNearby = keys.isEmpty()
-        || onlyReads && noted.isEmpty() && own.place(keys.getFirst(), context).nodes().contains(context.self());
+    routes.onBegun(this, context.now());
+    // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
+    // they stay here, unless they meet the locks of another executor.
+    isNearby = keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
+        && own.place(keys.getFirst(), context).nodes().isOwner(context.self());
     send(context);
   }
 
@@ -186,9 +188,9 @@ public final class OrderedCoordination extends Coordination {
     }
   }
 
-  /** The first replica of the anchor that answers. Any node can execute, so this one is the last choice. */
+  /** The first executor of the anchor that answers. Any node can execute, so this one is the last choice. */
   private NodeId choose(EventContext context) {
-    for (var node : context.ring().preferenceList(anchor).nodes()) {
+    for (var node : Routes.executors(context.ring().preferenceList(anchor))) {
       if (context.isLive(node) && !passedOver.contains(node)
           && (node.equals(context.self()) || routes.silentMillis(node, context.now()) < SILENT_MILLIS)) {
         return node;
@@ -330,6 +332,7 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void finish(Outcome outcome, EventContext context) {
+    routes.onEnded(this);
     context.end(this);
     context.reply(this, shaped.apply(outcome));
   }

@@ -1,8 +1,13 @@
 package dev.torc.cluster.coordination.ordered;
 
+import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,12 +23,50 @@ public final class Routes {
   /** A node that is not asked cannot answer. So it is tried again after this time. */
   private static final long SILENCE_KEPT_MILLIS = 10_000;
 
+  /** After two requests have met, none counts as alone for this time. */
+  private static final long COMPANY_MILLIS = 1_000;
+
   private record Note(int anchor, long untilMillis) {}
 
   private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
 
   /** Since when a node owes an answer and has sent none. */
   private final Map<NodeId, Long> silentSince = new TreeMap<>();
+
+  /** The request that began last; null after its end. */
+  private Coordination latest;
+  private long aloneFromMillis = Long.MIN_VALUE;
+
+  /**
+   * The owners of a slot, in the order in which they execute its requests. The order depends only on the set of these
+   * nodes (rendezvous hashing). So all slots with the same owners have one executor, and their requests share batches.
+   */
+  public static List<NodeId> executors(PreferenceList replicas) {
+    var owners = new ArrayList<>(replicas.owned().nodes());
+    long sum = 0;
+    for (var owner : owners) {
+      sum += SplitMix64.mix(owner.value());
+    }
+    long ofSet = sum;
+    owners.sort(Comparator.comparingLong(owner -> SplitMix64.mix(ofSet ^ owner.value())));
+    return owners;
+  }
+
+  void onBegun(Coordination request, Moment now) {
+    if (latest != null) {
+      aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
+    }
+    latest = request;
+  }
+
+  void onEnded(Coordination request) {
+    latest = latest == request ? null : latest;
+  }
+
+  /** Whether requests have lately come one at a time, and have met none of another executor. */
+  boolean isAlone(Moment now) {
+    return now.steadyMillis() >= aloneFromMillis;
+  }
 
   /** The least anchor that is noted for any of the keys. */
   OptionalInt anchor(List<Key> keys, Moment now) {
@@ -36,6 +79,7 @@ public final class Routes {
   }
 
   void note(Key key, int anchor, Moment now) {
+    aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
     notes.putLast(key,
         new Note(Math.min(anchor, anchor(List.of(key), now).orElse(anchor)), now.steadyMillis() + NOTE_MILLIS));
     while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {

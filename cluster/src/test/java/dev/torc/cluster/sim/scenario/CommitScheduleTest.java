@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The executor's rules, each in the schedule that needs it. The first replica of a key executes its requests. */
+/** The executor's rules, each in the schedule that needs it. */
 class CommitScheduleTest {
   private final Schedule test = new Schedule().begin(3, false, "k");
   private final int executor = test.replicas("k")[0];
@@ -178,5 +178,45 @@ class CommitScheduleTest {
     earlier.release();
     assertThat(twice.outcome()).isInstanceOf(Outcome.Written.class);
     assertThat(test.get(second, "k").reply()).isEqualTo("s");
+  }
+
+  @Test
+  void aWriteThatIsAloneIsExecutedByItsClientsNode() {
+    test.hold((node, effect) -> node.index() != second && effect instanceof Effect.Execute);
+
+    assertThat(test.sendAlone(second, "INCR k").reply()).isEqualTo(":1");
+    assertThat(test.cluster.counts()).doesNotContainKey(Effect.Event.STRONG_HANDED_ON);
+  }
+
+  @Test
+  void keysWithTheSameOwnersHaveOneExecutor() {
+    assertThat(IntStream.range(0, 100).map(i -> test.replicas("key" + i)[0])).containsOnly(executor);
+  }
+
+  @Test
+  void aRequestBehindASlowRoundGetsMoreTimeAndIsAppliedOnce() {
+    var slow = test.hold((node, effect) -> node.index() == executor && effect instanceof Effect.Execute);
+    test.sendAlone(executor, "GET other");
+    slow.awaitOne();
+    var queued = test.send(second, "INCR k");
+    test.pass(test.config().timeoutMillis() + 1_000);
+
+    assertThat(queued.isAnswered()).isFalse();
+    slow.release();
+    assertThat(queued.reply()).isEqualTo(":1");
+    assertThat(test.get(third, "k").reply()).isEqualTo("1");
+  }
+
+  @Test
+  void aLocalQuorumThatIsAMajorityWaitsForLocks() {
+    var ends = test.hold(BatchStep.End.class, Schedule.ANY);
+    test.hold(BatchStep.Recover.class, Schedule.ANY);
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
+
+    var read = test.send(second, new Request.Read(Schedule.key("k"), Level.LOCAL_QUORUM));
+    test.pass(400);
+    ends.release();
+
+    assertThat(read.reply()).isEqualTo("1");
   }
 }

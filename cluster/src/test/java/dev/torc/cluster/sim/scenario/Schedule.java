@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.coordination.ordered.Routes;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
@@ -16,6 +17,7 @@ import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -83,7 +85,8 @@ class Schedule extends Mutant {
   /** Requests wait long, so that a test has time between its steps. */
   @Override
   public CoordinatorConfig config() {
-    return new CoordinatorConfig(30_000, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS);
+    return new CoordinatorConfig(30_000, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS,
+        SiblingLimits.NONE, 500, 60_000);
   }
 
   Schedule begin(int nodes, boolean moves, String... keys) {
@@ -129,7 +132,8 @@ class Schedule extends Mutant {
 
   /** The first one executes the requests that begin with this key. */
   int[] replicas(String key) {
-    return cluster.ring().preferenceList(key(key).slot()).nodes().stream().mapToInt(cluster::indexOf).toArray();
+    return Routes.executors(cluster.ring().preferenceList(key(key).slot())).stream().mapToInt(cluster::indexOf)
+        .toArray();
   }
 
   Sent send(int node, Request request) {
@@ -138,7 +142,14 @@ class Schedule extends Mutant {
     return sent;
   }
 
+  /** The commands go to the executor of their first key, because they follow two requests that overlap. */
   Sent send(int node, String... lines) {
+    sendAlone(node, "PING");
+    sendAlone(node, "PING");
+    return sendAlone(node, lines);
+  }
+
+  Sent sendAlone(int node, String... lines) {
     return send(node, SimPrograms.request(lines));
   }
 

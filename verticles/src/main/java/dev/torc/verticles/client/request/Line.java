@@ -15,6 +15,7 @@ import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Gathering;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -41,15 +43,19 @@ public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
   private static final long MOST_BYTES = 1 << 20;
   private static final int MOST_VOTERS = 16;
+  private static final int ENOUGH_GATHERED = 32;
 
   /** @param onEmpty drops the line of a connection */
   record Sender(KeyRequests requests, KeyEvents events, Supplier<EventClasses> wanted, LoopTurn turn,
-      Consumer<ClientConnection> onEmpty) {}
+      BiConsumer<ClientConnection, Line> onEmpty) {}
 
   private final ClientConnection connection;
   private final Sender sender;
   private final Deque<Place> places = new ArrayDeque<>(2);
   private final Runnable send = () -> runNow(this::send);
+  /** Null until commands have arrived during two requests in a row. Then the client has several callers. */
+  private Gathering gathering;
+  private boolean hadLatecomers;
   private boolean isScheduled;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
@@ -154,8 +160,11 @@ public final class Line extends CommandScope {
     while (!places.isEmpty() && places.peek().hasLeft) {
       places.poll();
     }
+    if (gathering != null && gathering.holdsBack(places.size())) {
+      return;
+    }
     if (places.isEmpty()) {
-      sender.onEmpty.accept(connection);
+      sender.onEmpty.accept(connection, this);
     } else if (connection.isOutputFull()) {
       connection.afterOutput(this::schedule);
     } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())) {
@@ -215,6 +224,9 @@ public final class Line extends CommandScope {
         texts.putAll(place.work.texts());
       }
     }
+    if (gathering != null) {
+      gathering.onBegun();
+    }
     var by = sent.getFirst().by;
     var request = new ProgramRequest(SystemClock.wallMicros(), ThreadLocalRandom.current().nextLong(),
         sender.wanted.get(), programs, texts);
@@ -227,6 +239,7 @@ public final class Line extends CommandScope {
 
   private void onOutcome(List<Place> sent, Outcome outcome) {
     if (outcome instanceof Outcome.Executed executed) {
+      gather(places.size() > sent.size());
       onResults(sent, ProgramResult.decode(executed.reply()));
     } else if (outcome instanceof Outcome.Refused && sent.size() > 1) {
       for (var place : sent) {
@@ -238,6 +251,16 @@ public final class Line extends CommandScope {
           place -> place.resume(() -> place.onError.accept(errorOf(place.work, outcome))));
     }
     schedule();
+  }
+
+  /** A pipeline that arrives in two parts has latecomers once. Its client sends no more, so it gets no pause. */
+  private void gather(boolean hasLatecomers) {
+    if (gathering != null) {
+      gathering.onAnswered(Math.min(ENOUGH_GATHERED, places.size()));
+    } else if (hasLatecomers && hadLatecomers) {
+      gathering = Gathering.on(sender.turn, this::schedule);
+    }
+    hadLatecomers = hasLatecomers;
   }
 
   /**

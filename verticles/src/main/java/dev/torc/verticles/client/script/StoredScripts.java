@@ -46,6 +46,9 @@ final class StoredScripts {
   private final Requests requests;
   private final NodeMemory memory;
   private final Context context;
+  /** Clients of EVAL send the same text again and again. Null before the first one. */
+  private Bytes lastText;
+  private String lastSha1;
 
   /** @param context the event loop */
   StoredScripts(Scripts scripts, ScriptThreads threads, Requests requests, NodeMemory memory, Context context) {
@@ -60,7 +63,7 @@ final class StoredScripts {
   void compile(Bytes text, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
     var cached = text.size() > MOST_HASHED_BYTES
         ? Optional.<Scripts.Known>empty()
-        : scripts.find(Sha1.of(text.array()));
+        : scripts.find(sha1(text));
     if (cached.isPresent() && cached.get().text().equals(text)) {
       next.accept(cached.get());
       return;
@@ -73,6 +76,14 @@ final class StoredScripts {
         return () -> failed.accept(RespValue.error(noScript.getMessage()));
       }
     }, () -> failed.accept(ErrorCode.BUSY.error("too many scripts are waiting")));
+  }
+
+  private String sha1(Bytes text) {
+    if (!text.equals(lastText)) {
+      lastText = text;
+      lastSha1 = Sha1.of(text.array());
+    }
+    return lastSha1;
   }
 
   void find(Bytes sha, Consumer<Scripts.Known> next, Consumer<RespValue> failed) {
