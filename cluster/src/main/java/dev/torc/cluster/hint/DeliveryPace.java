@@ -1,5 +1,6 @@
 package dev.torc.cluster.hint;
 
+import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.upkeep.DelayWindow;
 
 /**
@@ -14,8 +15,8 @@ final class DeliveryPace {
   private static final long LONGEST_WAIT_MILLIS = 8_000;
 
   private final DelayWindow window = new DelayWindow(FIRST, SLACK_MILLIS);
+  private final Backoff backoff = new Backoff(FIRST_WAIT_MILLIS, LONGEST_WAIT_MILLIS);
   private long resumesAt = Long.MIN_VALUE;
-  private long waitMillis = FIRST_WAIT_MILLIS;
 
   int batch() {
     return (int) window.size();
@@ -29,19 +30,18 @@ final class DeliveryPace {
     long took = nowMillis - startedAtMillis;
     window.onAnswered(took, false, 1);
     resumesAt = nowMillis + took;
-    waitMillis = FIRST_WAIT_MILLIS;
+    backoff.reset();
   }
 
   /** The batch was refused or not answered. */
   void onFailed(long nowMillis) {
     window.halve();
-    resumesAt = nowMillis + waitMillis;
-    waitMillis = Math.min(LONGEST_WAIT_MILLIS, 2 * waitMillis);
+    resumesAt = nowMillis + backoff.nextMillis();
   }
 
   /** The receiver is back, so the next batch may start at once. */
   void onUp() {
     resumesAt = Long.MIN_VALUE;
-    waitMillis = FIRST_WAIT_MILLIS;
+    backoff.reset();
   }
 }

@@ -3,6 +3,7 @@ package dev.torc.verticles.peer;
 import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.bytes.ByteWriter;
@@ -48,6 +49,7 @@ final class PeerLink {
   private final LoopTurn turn;
   private final Written written;
   private final Runnable onChange;
+  private final Backoff backoff;
   private final Deque<Held> held = new ArrayDeque<>();
   private Member peer;
   private FrameSocket socket;
@@ -61,7 +63,6 @@ final class PeerLink {
   private boolean isSecure;
   private boolean warned;
   private boolean closed;
-  private long pauseMillis;
   private long retryTimer = -1;
   private long attempt;
 
@@ -91,7 +92,7 @@ final class PeerLink {
     this.written = written;
     this.peer = peer;
     this.onChange = onChange;
-    this.pauseMillis = settings.reconnectMinMillis();
+    this.backoff = new Backoff(settings.reconnectMinMillis(), settings.reconnectMaxMillis());
     this.isSecure = settings.tls().isFirstSecure();
     connect();
   }
@@ -105,7 +106,7 @@ final class PeerLink {
     boolean isRestarted = member.generation() != peer.generation();
     peer = member;
     if ((isBack || isRestarted) && !ready && !closed) {
-      pauseMillis = settings.reconnectMinMillis();
+      backoff.reset();
       reconnect();
     }
   }
@@ -299,7 +300,7 @@ final class PeerLink {
       format = Math.min(hello.format(), greeting.format());
       ready = true;
       warned = false;
-      pauseMillis = settings.reconnectMinMillis();
+      backoff.reset();
       onChange.run();
     }
   }
@@ -332,12 +333,11 @@ final class PeerLink {
 
   private void retry() {
     if (!closed) {
-      retryTimer = vertx.setTimer(pauseMillis, timer -> {
+      retryTimer = vertx.setTimer(backoff.nextMillis(), timer -> {
         if (!closed) {
           connect();
         }
       });
-      pauseMillis = Math.min(settings.reconnectMaxMillis(), pauseMillis * 2);
     }
   }
 }
