@@ -1,14 +1,12 @@
 package dev.torc.cluster.coordination.element;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
@@ -36,7 +34,7 @@ import java.util.Optional;
  * <li><b>Look</b> whether a deletion has left any element ({@link EmptinessCoordination}).
  * </ol>
  */
-public final class ElementsCoordination extends Coordination {
+public final class ElementsCoordination extends CompositeCoordination {
   private static final int READ = 0;
   private static final int WRITE = 1;
   private static final int LOOK = 2;
@@ -52,8 +50,7 @@ public final class ElementsCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     if (asked.terms().level() instanceof Level.Strong) {
-      context.reply(this, Refusals.strongElements());
-      context.end(this);
+      finish(Refusals.strongElements(), context);
       return;
     }
     var ids = new Selected.Ids(asked.push().isPresent()
@@ -152,19 +149,4 @@ public final class ElementsCoordination extends Coordination {
   private void look(EventContext context) {
     context.open(new EmptinessCoordination(asked.key(), asked.type(), asked.terms(), new ReplyTarget.Part(this, LOOK)));
   }
-
-  private void finish(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
-  }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  /** The outcome of a part ends this operation. */
-  @Override
-  public void onTimeout(EventContext context) {}
 }

@@ -1,6 +1,6 @@
 package dev.torc.cluster.coordination.element;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
@@ -8,8 +8,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Causality;
@@ -26,7 +24,7 @@ import dev.torc.protocol.command.option.Level;
  * That write hides only the key itself, and no element. An element that was added meanwhile still answers, and the next
  * write of an element shows the key again. If no quorum answers, the key stays, and the next deletion looks again.
  */
-final class EmptinessCoordination extends Coordination {
+final class EmptinessCoordination extends CompositeCoordination {
   private static final int LOOK = 0;
   private static final int COUNT = 1;
   private static final int EMPTIED = 2;
@@ -101,19 +99,4 @@ final class EmptinessCoordination extends Coordination {
         Causality.after(Context.of(seen)), terms),
         new ReplyTarget.Part(this, EMPTIED));
   }
-
-  private void finish(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
-  }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  /** The outcome of a part ends this operation. */
-  @Override
-  public void onTimeout(EventContext context) {}
 }

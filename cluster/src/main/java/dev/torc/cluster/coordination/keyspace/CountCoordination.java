@@ -40,7 +40,7 @@ public final class CountCoordination extends Coordination {
     for (var range : SlotRange.common(ranges, context.ring().ranges())) {
       var order = ReplicaOrder.of(context.ring().preferenceList(range.from()).owned(), context);
       if (order.live() == 0) {
-        refuse(Refusals.readLevel(Level.ONE, 1, 0, order.size()), context);
+        finish(Refusals.readLevel(Level.ONE, 1, 0, order.size()), context);
         return;
       }
       var reachable = order.nodes().subList(0, order.live());
@@ -77,31 +77,25 @@ public final class CountCoordination extends Coordination {
         conclude(context);
       }
     } else {
-      refuse(answer instanceof StoreAnswer.Failed failed ? Refusals.of(failed) : noAnswer(""), context);
+      finish(answer instanceof StoreAnswer.Failed failed ? Refusals.of(failed) : noAnswer(""), context);
     }
   }
 
   private void conclude(EventContext context) {
-    context.reply(this, new Outcome.Counted(keys));
-    context.end(this);
+    finish(new Outcome.Counted(keys), context);
   }
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    refuse(noAnswer(""), context);
+    finish(noAnswer(""), context);
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    refuse(noAnswer(" in " + context.config().timeoutMillis() + " ms"), context);
+    finish(noAnswer(" in " + context.config().timeoutMillis() + " ms"), context);
   }
 
   private Outcome noAnswer(String within) {
     return Refusals.readAnswers(Level.ONE, 1, 0, within);
-  }
-
-  private void refuse(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
   }
 }

@@ -1,13 +1,11 @@
 package dev.torc.cluster.coordination.keyspace;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
@@ -16,7 +14,7 @@ import dev.torc.protocol.command.option.Level;
  * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a quorum write of a
  * tombstone. Dropping the files would be faster, but a replica that is down would bring all keys back when it returns.
  */
-public final class FlushCoordination extends Coordination {
+public final class FlushCoordination extends CompositeCoordination {
   private static final int PAGE = 256;
 
   private final Request.Flush flush;
@@ -83,8 +81,7 @@ public final class FlushCoordination extends Coordination {
       start(context);
       return;
     }
-    context.reply(this, trouble == null ? new Outcome.Flushed() : unfinished());
-    context.end(this);
+    finish(trouble == null ? new Outcome.Flushed() : unfinished(), context);
   }
 
   /** {@code Refused} means that nothing was applied, so it is only correct if no key is deleted. */
@@ -99,13 +96,4 @@ public final class FlushCoordination extends Coordination {
     };
     return new Outcome.Uncertain("not all keys were deleted: " + detail);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  @Override
-  public void onTimeout(EventContext context) {}
 }

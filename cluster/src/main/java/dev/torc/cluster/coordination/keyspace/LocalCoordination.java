@@ -32,9 +32,9 @@ public final class LocalCoordination extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     switch (answer) {
-      case StoreAnswer.Counted counted -> conclude(new Outcome.Counted(counted.keys()), context);
+      case StoreAnswer.Counted counted -> finish(new Outcome.Counted(counted.keys()), context);
       case StoreAnswer.Page page -> onPage(page, context);
-      case StoreAnswer.Failed failed -> conclude(Refusals.of(failed), context);
+      case StoreAnswer.Failed failed -> finish(Refusals.of(failed), context);
       case StoreAnswer.CatchingUp catchingUp -> onAnswer(replica, catchingUp.content(), context);
       default -> throw new IllegalStateException("unexpected answer of the store to " + step + ": " + answer);
     }
@@ -46,23 +46,18 @@ public final class LocalCoordination extends Coordination {
     if (step instanceof StoreStep.Scan scan && keys.size() < scan.limit() && !page.next().isEnd()) {
       context.ask(this, context.self(), new StoreStep.Scan(scan.database(), scan.ranges(), page.next(), scan.limit()));
     } else {
-      conclude(new Outcome.Listed(List.copyOf(keys), page.next().isEnd() ? ScanPoint.END : page.next()), context);
+      finish(new Outcome.Listed(List.copyOf(keys), page.next().isEnd() ? ScanPoint.END : page.next()), context);
     }
   }
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    conclude(new Outcome.Refused(Reason.BUSY, "the queue of this node's store is full"), context);
+    finish(new Outcome.Refused(Reason.BUSY, "the queue of this node's store is full"), context);
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    conclude(new Outcome.Refused(Reason.BUSY,
+    finish(new Outcome.Refused(Reason.BUSY,
         "this node's store did not answer" + within(context)), context);
-  }
-
-  private void conclude(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
   }
 }

@@ -70,7 +70,7 @@ public final class ScanCoordination extends Coordination {
     reached = groupEnd;
     asked = 0;
     if (order.live() < answers.required()) {
-      refuse(Refusals.readLevel(Level.QUORUM, answers.required(), order.live(), order.size()), context);
+      finish(Refusals.readLevel(Level.QUORUM, answers.required(), order.live(), order.size()), context);
       return;
     }
     while (asked < answers.required()) {
@@ -100,7 +100,7 @@ public final class ScanCoordination extends Coordination {
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
     answers.onFailure(order.indexOf(replica));
     if (answers.verdict() == Verdict.IMPOSSIBLE) {
-      refuse(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), ""), context);
+      finish(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), ""), context);
     } else if (answers.verdict() == Verdict.PENDING) {
       askNext(context);
     }
@@ -121,7 +121,7 @@ public final class ScanCoordination extends Coordination {
       conclude(context);
       return;
     }
-    refuse(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), within(context)), context);
+    finish(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), within(context)), context);
   }
 
   private void onPage(EventContext context) {
@@ -183,12 +183,6 @@ public final class ScanCoordination extends Coordination {
 
   private void conclude(EventContext context) {
     var next = from.atCursor();
-    context.reply(this, new Outcome.Listed(found.stream().takeWhile(next::isBehind).toList(), next));
-    context.end(this);
-  }
-
-  private void refuse(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
+    finish(new Outcome.Listed(found.stream().takeWhile(next::isBehind).toList(), next), context);
   }
 }

@@ -3,8 +3,6 @@ package dev.torc.cluster.coordination.operation;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.table.LongTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +126,7 @@ public abstract class Coalescing<R extends Request> {
   }
 
   /** Requests that wait, and later the operation that they share. */
-  private final class Group extends Coordination {
+  private final class Group extends CompositeCoordination {
     private final long place;
     private final List<ReplyTarget> targets = new ArrayList<>();
     private boolean hasBegun;
@@ -185,11 +183,5 @@ public abstract class Coalescing<R extends Request> {
     public void onTimeout(EventContext context) {
       onWake(context);
     }
-
-    @Override
-    public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-    @Override
-    public void onFailure(NodeId replica, Failure failure, EventContext context) {}
   }
 }

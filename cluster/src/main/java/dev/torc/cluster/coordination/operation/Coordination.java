@@ -125,6 +125,12 @@ public abstract class Coordination {
   /** The same for operations that need no numbers. */
   public void onPart(Outcome outcome, EventContext context) {}
 
+  /** Sends the outcome to the target, and ends the operation. */
+  protected void finish(Outcome outcome, EventContext context) {
+    context.reply(this, outcome);
+    context.end(this);
+  }
+
   public final long timeoutMillis(CoordinatorConfig config) {
     return extraMillis + (timeoutMillis == 0 ? config.timeoutMillis() : timeoutMillis);
   }

@@ -1,7 +1,7 @@
 package dev.torc.cluster.coordination.ordered;
 
 import dev.torc.cluster.batch.Place;
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
@@ -9,8 +9,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.command.option.Level;
@@ -72,7 +70,7 @@ public final class ContendedWrites {
     }
   }
 
-  private final class Line extends Coordination {
+  private final class Line extends CompositeCoordination {
     private final Key key;
     private final Terms terms;
     private List<Waiting> waiting = new ArrayList<>();
@@ -105,15 +103,5 @@ public final class ContendedWrites {
             new ReplyTarget.Part(this));
       }
     }
-
-    /** Each part has a timeout of its own. */
-    @Override
-    public void onTimeout(EventContext context) {}
-
-    @Override
-    public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-    @Override
-    public void onFailure(NodeId replica, Failure failure, EventContext context) {}
   }
 }

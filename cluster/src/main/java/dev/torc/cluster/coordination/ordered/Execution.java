@@ -1,6 +1,6 @@
 package dev.torc.cluster.coordination.ordered;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
@@ -9,14 +9,12 @@ import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import java.util.List;
 
 /**
  * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
  */
-final class Execution extends Coordination {
+final class Execution extends CompositeCoordination {
   /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
   private static final long BYTES_AFTER_LOSS = 4 << 20;
   /** More than any request gets time for. */
@@ -148,10 +146,4 @@ final class Execution extends Coordination {
           context);
     }
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 }

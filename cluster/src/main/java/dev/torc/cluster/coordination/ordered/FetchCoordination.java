@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordination.ordered;
 
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
@@ -22,7 +23,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Fetches what a run has lacked. Each part comes from one replica, because the votes check it later. */
-final class FetchCoordination extends Coordination {
+final class FetchCoordination extends CompositeCoordination {
   /** Each part may be a value of the greatest size, so only the size of the first ones allows more at once. */
   private static final int FIRST_AT_ONCE = 16;
   private static final int MOST_AT_ONCE = 256;
@@ -127,12 +128,6 @@ final class FetchCoordination extends Coordination {
     finish(Optional.of(unanswered()), context);
   }
 
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
   /** Asks one replica after the other for a part of a key. */
   private final class Look extends Coordination {
     private final Need.Look look;
@@ -186,7 +181,7 @@ final class FetchCoordination extends Coordination {
     @Override
     public void onTimeout(EventContext context) {
       context.end(this);
-      finish(Optional.of(unanswered()), context);
+      FetchCoordination.this.finish(Optional.of(unanswered()), context);
     }
   }
 }

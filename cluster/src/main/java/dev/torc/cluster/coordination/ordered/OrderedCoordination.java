@@ -331,7 +331,8 @@ public final class OrderedCoordination extends Coordination {
         context);
   }
 
-  private void finish(Outcome outcome, EventContext context) {
+  @Override
+  protected void finish(Outcome outcome, EventContext context) {
     routes.onEnded(this);
     context.end(this);
     context.reply(this, shaped.apply(outcome));

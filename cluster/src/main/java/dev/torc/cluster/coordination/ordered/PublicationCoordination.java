@@ -1,7 +1,7 @@
 package dev.torc.cluster.coordination.ordered;
 
 import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
@@ -9,8 +9,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
@@ -41,7 +39,7 @@ import java.util.Optional;
  * <p>
  * Elements that are never published are removed by the {@code ElementSweep}.
  */
-public final class PublicationCoordination extends Coordination {
+public final class PublicationCoordination extends CompositeCoordination {
   private static final int SOURCE = 0;
   private static final int DESTINATION = 1;
   private static final int PAGE = 2;
@@ -218,7 +216,8 @@ public final class PublicationCoordination extends Coordination {
     finish(outcome, context);
   }
 
-  private void finish(Outcome outcome, EventContext context) {
+  @Override
+  protected void finish(Outcome outcome, EventContext context) {
     context.end(this);
     context.reply(this, outcome);
   }
@@ -227,10 +226,4 @@ public final class PublicationCoordination extends Coordination {
   public void onTimeout(EventContext context) {
     finish(new Outcome.Uncertain("the collection was not copied" + within(context)), context);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 }

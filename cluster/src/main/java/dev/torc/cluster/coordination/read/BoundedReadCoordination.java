@@ -1,13 +1,11 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 
@@ -20,7 +18,7 @@ import dev.torc.protocol.command.option.Level;
  * A level of one data centre always asks its own replicas, because a quorum of all replicas need not contain them. If a
  * quorum is asked as well, the client gets both answers merged.
  */
-public final class BoundedReadCoordination extends Coordination {
+public final class BoundedReadCoordination extends CompositeCoordination {
   private final Request.Read read;
   private final long maxStaleMillis;
   private StoredRecord held = StoredRecord.EMPTY;
@@ -43,14 +41,14 @@ public final class BoundedReadCoordination extends Coordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (!(outcome instanceof Outcome.Found found)) {
-      conclude(outcome, context);
+      finish(outcome, context);
       return;
     }
     if (found.staleMillis() == 0) {
       context.stalenessBounds().onQuorum(read.key(), startedAt, found.record().version());
     }
     if (found.staleMillis() != Outcome.Found.UNKNOWN_AGE && found.staleMillis() <= maxStaleMillis) {
-      conclude(new Outcome.Found(with(found.record()), found.replicas(), found.staleMillis()), context);
+      finish(new Outcome.Found(with(found.record()), found.replicas(), found.staleMillis()), context);
     } else {
       held = found.record();
       ask(Level.QUORUM, context);
@@ -82,17 +80,6 @@ public final class BoundedReadCoordination extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
-    conclude(Refusals.notYoungEnough(maxStaleMillis, within(context)), context);
+    finish(Refusals.notYoungEnough(maxStaleMillis, within(context)), context);
   }
-
-  private void conclude(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
-  }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 }

@@ -110,8 +110,7 @@ public final class ExplainCoordination extends Coordination {
       var one = reports[i] == null ? Report.failed("did not answer" + within(context)) : reports[i];
       copies.add(new Copy(replicas.nodes().get(i), isUp[i], one.version, one.record, isInSync(one), one.error));
     }
-    context.reply(this, new Outcome.Explained(List.copyOf(copies)));
-    context.end(this);
+    finish(new Outcome.Explained(List.copyOf(copies)), context);
   }
 
   private boolean isInSync(Report one) {

@@ -1,14 +1,12 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.StoredRecord;
@@ -36,7 +34,7 @@ import java.util.TreeSet;
  * The outcome has one {@link Survey}, of the merged elements. A page may be short without being the last one. Only the
  * number of all elements comes with their sum.
  */
-public final class RangeCoordination extends Coordination {
+public final class RangeCoordination extends CompositeCoordination {
   private static final int SURVEY = 0;
   private static final int PAGE = 1;
   /** How often the replicas are asked until all elements are repaired. */
@@ -151,19 +149,4 @@ public final class RangeCoordination extends Coordination {
     var survey = range.isWhole() ? merged.withSum(sum) : merged;
     finish(new Outcome.Found(own, found.replicas(), found.staleMillis(), found.lastPlace(), List.of(survey)), context);
   }
-
-  private void finish(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
-  }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  /** Each part has a timeout of its own, and its outcome then ends this operation. */
-  @Override
-  public void onTimeout(EventContext context) {}
 }

@@ -672,11 +672,6 @@ public final class ReadCoordination extends Coordination {
         catchingUp + within + (limit == null ? "" : "; " + limit));
   }
 
-  private void finish(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
-  }
-
   private void endWhenQuiet(EventContext context) {
     if (openCalls() == 0) {
       context.end(this);

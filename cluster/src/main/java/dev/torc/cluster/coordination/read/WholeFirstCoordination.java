@@ -1,14 +1,12 @@
 package dev.torc.cluster.coordination.read;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.protocol.collection.ValueType;
 
@@ -17,7 +15,7 @@ import dev.torc.protocol.collection.ValueType;
  * the record of the key, it would hide the old elements. So it gets all new ones at the same time, up to {@value #MOST}
  * of them. Then the first read begins again.
  */
-final class WholeFirstCoordination extends Coordination {
+final class WholeFirstCoordination extends CompositeCoordination {
   private static final int MOST = 1_000;
 
   private final Request.Read read;
@@ -45,13 +43,6 @@ final class WholeFirstCoordination extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
-    context.reply(this, Refusals.readAnswers(read.level(), 1, 0, within(context)));
-    context.end(this);
+    finish(Refusals.readAnswers(read.level(), 1, 0, within(context)), context);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 }

@@ -1,18 +1,16 @@
 package dev.torc.cluster.coordination.write;
 
-import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 
 /**
  * On how many replicas several writes are: the lowest number of all of them. A {@link HoldersCoordination} counts the
  * replicas of each write.
  */
-public final class ConfirmCoordination extends Coordination {
+public final class ConfirmCoordination extends CompositeCoordination {
   /** The parts end at their own timeouts, and this operation after them. */
   private static final long GRACE_MILLIS = 1_000;
 
@@ -32,8 +30,7 @@ public final class ConfirmCoordination extends Coordination {
     missing = confirm.writes().size();
     if (missing == 0) {
       int replicas = Math.min(context.ring().replicas(), context.ring().members().size());
-      context.reply(this, new Outcome.Confirmed(replicas - 1, true, true));
-      context.end(this);
+      finish(new Outcome.Confirmed(replicas - 1, true, true), context);
     }
     for (var write : confirm.writes()) {
       context.open(new HoldersCoordination(write, confirm, new ReplyTarget.Part(this)));
@@ -48,20 +45,12 @@ public final class ConfirmCoordination extends Coordination {
       isAll &= confirmed.isAll();
     }
     if (--missing == 0) {
-      context.reply(this, new Outcome.Confirmed(others, self, isAll));
-      context.end(this);
+      finish(new Outcome.Confirmed(others, self, isAll), context);
     }
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    context.reply(this, new Outcome.Confirmed(0, false, false));
-    context.end(this);
+    finish(new Outcome.Confirmed(0, false, false), context);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
 }

@@ -1,13 +1,11 @@
 package dev.torc.cluster.coordination.write;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.command.option.Level;
@@ -17,7 +15,7 @@ import dev.torc.protocol.command.option.Level;
  * seen. A collection stays beside a write that has not seen its last element. So a quorum is read first, and the second
  * write supersedes what it held. Elements that are added meanwhile stay. There is no third write.
  */
-final class CoverCoordination extends Coordination {
+final class CoverCoordination extends CompositeCoordination {
   private final Request.Write write;
 
   /** @param write with the time that is left */
@@ -43,19 +41,8 @@ final class CoverCoordination extends Coordination {
       context.open(new WriteCoordination(again, replicas, new ReplyTarget.Part(this), context));
       return;
     }
-    context.reply(this, outcome instanceof Outcome.Refused
+    finish(outcome instanceof Outcome.Refused
         ? new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")
-        : outcome);
-    context.end(this);
+        : outcome, context);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  /** The outcome of a part ends this operation. */
-  @Override
-  public void onTimeout(EventContext context) {}
 }

@@ -47,8 +47,7 @@ public final class ForwardCoordination extends Coordination {
     }
     var refusal = Refusals.badLevel(asked.terms(), false, context);
     if (refusal.isPresent() || order.size() == 0 && refused == null) {
-      context.reply(this, refusal.orElseGet(() -> Refusals.nothingLocal(Reason.WRITE_LEVEL, context)));
-      context.end(this);
+      finish(refusal.orElseGet(() -> Refusals.nothingLocal(Reason.WRITE_LEVEL, context)), context);
       return;
     }
     if (tried < order.live()) {
@@ -56,8 +55,7 @@ public final class ForwardCoordination extends Coordination {
       return;
     }
     if (refused != null) {
-      context.reply(this, refused);
-      context.end(this);
+      finish(refused, context);
       return;
     }
     if (asked instanceof Request.Write write && write.level().countsHints() && Fallbacks.isMember(context)) {
@@ -66,8 +64,7 @@ public final class ForwardCoordination extends Coordination {
       return;
     }
     int required = asked.terms().level().required(order.size());
-    context.reply(this, Refusals.writeLevel(asked.terms().level(), required, 0, order.size()));
-    context.end(this);
+    finish(Refusals.writeLevel(asked.terms().level(), required, 0, order.size()), context);
   }
 
   /** If this node's own place in the order has come, it coordinates the request itself. */
@@ -87,16 +84,14 @@ public final class ForwardCoordination extends Coordination {
       refused = outcome;
       start(context);
     } else {
-      context.reply(this, outcome);
-      context.end(this);
+      finish(outcome, context);
     }
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (answer instanceof StoreAnswer.Failed failed) {
-      context.reply(this, Refusals.of(failed));
-      context.end(this);
+      finish(Refusals.of(failed), context);
     }
   }
 
@@ -105,18 +100,15 @@ public final class ForwardCoordination extends Coordination {
     switch (failure) {
       case UNDELIVERED -> start(context);
       case LOST -> {
-        context.reply(this,
-            new Outcome.Uncertain("the connection to the coordinating replica broke, the write may be applied"));
-        context.end(this);
+        finish(new Outcome.Uncertain("the connection to the coordinating replica broke, the write may be applied"),
+            context);
       }
     }
   }
 
   @Override
   public void onTimeout(EventContext context) {
-    context.reply(this,
-        new Outcome.Uncertain(
-            "the coordinating replica did not answer" + within(context) + ", the write may be applied"));
-    context.end(this);
+    finish(new Outcome.Uncertain(
+        "the coordinating replica did not answer" + within(context) + ", the write may be applied"), context);
   }
 }

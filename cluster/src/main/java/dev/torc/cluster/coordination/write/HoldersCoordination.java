@@ -1,14 +1,15 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.Coordination;
-import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.version.StoredRecord;
 
 /**
@@ -26,8 +27,9 @@ final class HoldersCoordination extends Coordination {
 
   private final Request.Confirm.Acknowledged write;
   private final Request.Confirm confirm;
+  private final Backoff backoff = new Backoff(FIRST_WAIT_MILLIS, LONGEST_WAIT_MILLIS);
   private PreferenceList replicas;
-  private long waitMillis = FIRST_WAIT_MILLIS;
+  private boolean hasWaited;
   /**
    * Replicas by their place, one bit each: those that hold the write, those that lack it, and those with an open
    * answer.
@@ -48,15 +50,15 @@ final class HoldersCoordination extends Coordination {
     replicas = context.ring().preferenceList(write.key().slot(), write.replicas());
     self = replicas.indexOf(context.self());
     askAll(context);
-    context.wakeAfter(this, waitMillis);
+    context.wakeAfter(this, backoff.nextMillis());
   }
 
   @Override
   public void onWake(EventContext context) {
-    waitMillis = Math.min(LONGEST_WAIT_MILLIS, 2 * waitMillis);
+    hasWaited = true;
     askAll(context);
     if (!concludeIfEnough(context)) {
-      context.wakeAfter(this, waitMillis);
+      context.wakeAfter(this, backoff.nextMillis());
     }
   }
 
@@ -128,7 +130,7 @@ final class HoldersCoordination extends Coordination {
   private boolean concludeIfEnough(EventContext context) {
     int wanted = Math.min(confirm.replicas(), replicas.size() - 1);
     boolean enough = others() >= wanted && (isSelf() || !confirm.withSelf());
-    boolean told = wanted > 0 || asked == 0 || waitMillis > FIRST_WAIT_MILLIS;
+    boolean told = wanted > 0 || asked == 0 || hasWaited;
     if (enough && told) {
       conclude(true, context);
       return true;
@@ -144,8 +146,7 @@ final class HoldersCoordination extends Coordination {
   private boolean isSelf() { return self < 0 ? holders != 0 : has(holders, self); }
 
   private void conclude(boolean isAll, EventContext context) {
-    context.reply(this, new Outcome.Confirmed(others(), isSelf(), isAll));
-    context.end(this);
+    finish(new Outcome.Confirmed(others(), isSelf(), isAll), context);
   }
 
   private static boolean has(long places, int place) {

@@ -1,13 +1,11 @@
 package dev.torc.cluster.coordination.write;
 
-import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
 
@@ -16,7 +14,7 @@ import dev.torc.protocol.command.option.Level;
  * is not enough. The read and the write are not atomic: a concurrent {@code EXPIRE} may be lost. An ordered command
  * would be atomic.
  */
-public final class KeepExpiryCoordination extends Coordination {
+public final class KeepExpiryCoordination extends CompositeCoordination {
   private final Request.Write write;
 
   public KeepExpiryCoordination(Request.Write write, ReplyTarget target) {
@@ -45,13 +43,4 @@ public final class KeepExpiryCoordination extends Coordination {
     }
     context.end(this);
   }
-
-  @Override
-  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {}
-
-  @Override
-  public void onFailure(NodeId replica, Failure failure, EventContext context) {}
-
-  @Override
-  public void onTimeout(EventContext context) {}
 }

@@ -135,9 +135,9 @@ public final class WriteCoordination extends Coordination {
     }
     var refusal = Refusals.badLevel(write.terms(), false, context);
     if (refusal.isPresent()) {
-      end(refusal.get(), context);
+      finish(refusal.get(), context);
     } else if (!replication.quorum().isReachedBy(live) && !hasEnoughFallbacks(Long.bitCount(live), context)) {
-      end(refusal(Long.bitCount(live), context), context);
+      finish(refusal(Long.bitCount(live), context), context);
     } else if (write.content().isIncrement() && replicas.contains(context.self())) {
       phase = Phase.WAITING;
       context.ask(this, context.self(), new StoreStep.Fetch(write.key(), 0));
@@ -288,9 +288,10 @@ public final class WriteCoordination extends Coordination {
       return;
     }
     switch (phase) {
-      case WAITING, PUTTING, PUTTING_AGAIN, REPLICATING, REPLICATING_ABOVE -> end(uncertain(within(context)), context);
-      case PUTTING_ABOVE, REPLACED -> end(hidden(within(context)), context);
-      case CATCHING_UP -> end(Refusals.notSeen(within(context)), context);
+      case WAITING, PUTTING, PUTTING_AGAIN, REPLICATING, REPLICATING_ABOVE ->
+        finish(uncertain(within(context)), context);
+      case PUTTING_ABOVE, REPLACED -> finish(hidden(within(context)), context);
+      case CATCHING_UP -> finish(Refusals.notSeen(within(context)), context);
       case READING -> {
         // The read has the same timeout, and its outcome ends the write.
       }
@@ -301,20 +302,15 @@ public final class WriteCoordination extends Coordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (timedOut) {
-      end(Refusals.notSeen(within(context)), context);
+      finish(Refusals.notSeen(within(context)), context);
     } else if (outcome instanceof Outcome.Found found) {
       phase = Phase.CATCHING_UP;
       context.ask(this, context.self(), replicas.contains(context.self())
           ? new StoreStep.Merge(write.key(), found.record())
           : new HintStep.Keep(replicas.firstReplica(), write.key(), found.record()));
     } else {
-      end(outcome, context);
+      finish(outcome, context);
     }
-  }
-
-  private void end(Outcome outcome, EventContext context) {
-    context.reply(this, outcome);
-    context.end(this);
   }
 
   private void lookFor(Context named, EventContext context) {
@@ -442,16 +438,16 @@ public final class WriteCoordination extends Coordination {
     if ((behind || isNoNumber) && phase == Phase.PUTTING) {
       lookFor(write.causality().single(), context);
     } else if (isNoNumber) {
-      end(new Outcome.NotIncremented(failed.reason()), context);
+      finish(new Outcome.NotIncremented(failed.reason()), context);
     } else if (behind) {
-      end(new Outcome.Refused(Reason.BAD_CONTEXT, "no replica has the write that the context names"), context);
+      finish(new Outcome.Refused(Reason.BAD_CONTEXT, "no replica has the write that the context names"), context);
     } else if (failed.cause() == StoreAnswer.Cause.DISK && target() instanceof ReplyTarget.Writer
         && context.affinity().isAlone(target())) {
       context.openElsewhere(write, target(), Refusals.of(failed));
       context.end(this);
     } else {
       boolean tried = failed.cause() == StoreAnswer.Cause.COMMIT && phase != Phase.CATCHING_UP;
-      end(tried ? halfWritten(failed) : Refusals.of(failed), context);
+      finish(tried ? halfWritten(failed) : Refusals.of(failed), context);
     }
   }
 
