@@ -54,14 +54,14 @@ final class Operations {
       case Request.Swap swap -> OrderedCoordination.of(swap, executor, target, context.now().wallMillis());
       case Request.Publish publish -> new PublicationCoordination(publish, executor, publications, target);
       case Request.Execute execute -> executor.of(execute, target);
-      case Request.Write write when write.level() instanceof Level.Strong ->
+      case Request.Write write when write.level() == Level.STRONG ->
         OrderedCoordination.of(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
       case Request.Read read when read.selected() instanceof Selected.Range range ->
         new RangeCoordination(read, range, target);
       case Request.Read read when read.selected() != Selected.NONE ->
         new ReadCoordination(read, replicas(read.key(), read.terms(), context), target, context);
-      case Request.Read read when read.level() instanceof Level.Strong ->
+      case Request.Read read when read.level() == Level.STRONG ->
         OrderedCoordination.of(read, executor, target);
       case Request.Read read when read.bound().maxStaleMillis() != ReadBound.ANY_AGE ->
         new BoundedReadCoordination(read, target);

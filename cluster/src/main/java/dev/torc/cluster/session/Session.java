@@ -86,7 +86,7 @@ public final class Session {
       return level;
     }
     if (has(weakBuckets, key)) {
-      return level instanceof Level.Strong ? level : Level.ALL;
+      return level == Level.STRONG ? level : Level.ALL;
     }
     return isQuorum(level, replicas) ? level : Level.QUORUM;
   }

@@ -52,8 +52,8 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     return switch (request) {
       case Request.Ordered ordered -> ordered.keys();
       case Request.Swap swap -> List.of(swap.key());
-      case Request.Read read when read.level() instanceof Level.Strong -> List.of(read.key());
-      case Request.Write write when write.level() instanceof Level.Strong -> List.of(write.key());
+      case Request.Read read when read.level() == Level.STRONG -> List.of(read.key());
+      case Request.Write write when write.level() == Level.STRONG -> List.of(write.key());
       default -> List.of();
     };
   }

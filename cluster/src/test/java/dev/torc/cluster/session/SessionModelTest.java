@@ -107,7 +107,7 @@ class SessionModelTest {
     /** @return whether there was an answer */
     private boolean read(String key, Level asked) {
       var id = Key.of(Bytes.of(key));
-      if (asked instanceof Level.Strong && session.isBeyondQuorum(id) && !read(key, session.beforeStrong(id))) {
+      if (asked == Level.STRONG && session.isBeyondQuorum(id) && !read(key, session.beforeStrong(id))) {
         return false;
       }
       var level = session.atLeast(asked, id, REPLICAS);

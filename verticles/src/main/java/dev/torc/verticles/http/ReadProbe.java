@@ -43,7 +43,7 @@ public final class ReadProbe {
   public ReadProbe(Context loop, Requests requests, Level level) {
     this.loop = loop;
     this.requests = requests;
-    this.level = level instanceof Level.Strong ? Level.QUORUM : level;
+    this.level = level == Level.STRONG ? Level.QUORUM : level;
   }
 
   /** Why reads fail; empty if they work. From any thread. */

@@ -49,7 +49,7 @@ public final class ElementsCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    if (asked.terms().level() instanceof Level.Strong) {
+    if (asked.terms().level() == Level.STRONG) {
       finish(Refusals.strongElements(), context);
       return;
     }
@@ -62,7 +62,7 @@ public final class ElementsCoordination extends CompositeCoordination {
 
   /** A write at one node needs no more than that for its read. */
   private Level readLevel() {
-    return asked.terms().level() instanceof Level.Any ? Level.ONE : asked.terms().level();
+    return asked.terms().level() == Level.ANY ? Level.ONE : asked.terms().level();
   }
 
   @Override

@@ -77,7 +77,7 @@ public final class Quorum {
    */
   public static Quorum of(Level level, List<NodeId> order, PreferenceList replicas, Ring ring) {
     int required = level.required(replicas.owners());
-    var parts = level instanceof Level.EachQuorum && ring.hasDataCenters()
+    var parts = level == Level.EACH_QUORUM && ring.hasDataCenters()
         ? parts(level, order, replicas, ring)
         : List.<Part>of();
     if (!replicas.isMoving()) {

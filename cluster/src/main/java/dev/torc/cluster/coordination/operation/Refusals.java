@@ -53,7 +53,7 @@ public final class Refusals {
       return Optional.of(new Outcome.Refused(Reason.BAD_LEVEL,
           (reads ? "R " : "W ") + asked.count() + " is more than the key's " + replicas + " replicas"));
     }
-    return reads && terms.level() instanceof Level.Any
+    return reads && terms.level() == Level.ANY
         ? Optional
             .of(new Outcome.Refused(Reason.BAD_LEVEL, "any is a level of writes; a read asks one replica at least"))
         : Optional.empty();
@@ -118,7 +118,7 @@ public final class Refusals {
   }
 
   private static String wanted(Level level, int required, int live, int replicas) {
-    return level + " needs " + (level instanceof Level.EachQuorum
+    return level + " needs " + (level == Level.EACH_QUORUM
         ? "most of the replicas in each data centre, " + live + " of the key's " + replicas
         : required + " of the key's " + replicas + " replicas, " + live) + " can be reached";
   }

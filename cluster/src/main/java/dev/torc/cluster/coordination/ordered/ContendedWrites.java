@@ -54,7 +54,7 @@ public final class ContendedWrites {
     }
     var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
     return lines.containsKey(write.key()) || contended.containsKey(write.key())
-        && (write.level() instanceof Level.Quorum || write.level() instanceof Level.Sloppy)
+        && (write.level() == Level.QUORUM || write.level() == Level.SLOPPY)
         && !replicas.isMoving() && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
   }
 

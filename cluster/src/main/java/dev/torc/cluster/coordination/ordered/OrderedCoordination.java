@@ -292,7 +292,7 @@ public final class OrderedCoordination extends Coordination {
     int required = 0;
     for (var it : outcome.versions()) {
       context.onSeen(it.version().greatestHlc());
-      if (it.isWritten() && (terms.level() instanceof Level.All || terms.level() instanceof Level.Count)) {
+      if (it.isWritten() && (terms.level() == Level.ALL || terms.level() instanceof Level.Count)) {
         var place = own.place(it.key(), context);
         int wanted = Math.min(place.nodes().owners(), terms.level().required(place.nodes().owners()));
         if (wanted > outcome.replicas()) {

@@ -126,7 +126,7 @@ public final class ReadCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     int required = answers.required();
-    var refusal = read.level() instanceof Level.Strong
+    var refusal = read.level() == Level.STRONG
         ? Optional.of(Refusals.strongElements())
         : Refusals.badLevel(read.terms(), true, context);
     if (refusal.isPresent() || order.size() == 0) {

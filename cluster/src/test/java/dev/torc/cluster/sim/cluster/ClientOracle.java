@@ -53,9 +53,9 @@ public final class ClientOracle {
         operation.acknowledged.or(of(read.key()).acknowledged[n]);
         operation.read.or(of(read.key()).read[n]);
       }
-      if (read.level() instanceof Level.LocalQuorum) {
+      if (read.level() == Level.LOCAL_QUORUM) {
         operation.acknowledged.or(local(operation, read.key()));
-      } else if (read.level() instanceof Level.EachQuorum) {
+      } else if (read.level() == Level.EACH_QUORUM) {
         of(read.key()).local.values().forEach(operation.acknowledged::or);
       }
     }
@@ -109,7 +109,7 @@ public final class ClientOracle {
   private void onFound(Operation operation, Request.Read read, Outcome.Found found) {
     var history = cluster.oracle().of(read.key());
     var seen = history.covered(found.record().version());
-    boolean strong = read.level() instanceof Level.Strong;
+    boolean strong = read.level() == Level.STRONG;
     // The read may be in a batch between two writes, of which only the later one is stored.
     var between = found.record().latest().map(Sibling::dot)
         .filter(dot -> strong && dot.actor() == Dot.BATCHES && history.number(dot) < 0).flatMap(history::committedAs);

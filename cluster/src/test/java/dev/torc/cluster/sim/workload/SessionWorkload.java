@@ -154,7 +154,7 @@ public final class SessionWorkload {
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
       covers(client, read.key(), cluster.oracle().of(read.key()).covered(found.record().version()), request);
     } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write put
-        && put.level() instanceof Level.Strong) {
+        && put.level() == Level.STRONG) {
       covers(client, put.key(), cluster.oracle().of(put.key()).covered(written.context()), request);
     } else if (outcome instanceof Outcome.Written && request instanceof Request.Write put) {
       onWritten(client, put, write);

@@ -7,143 +7,70 @@ import java.util.Locale;
  * {@code sloppy}, {@code any}, {@code local_quorum}, {@code each_quorum}, {@code strong}, or a count.
  */
 public sealed interface Level {
-  Level ONE = new One();
-  Level QUORUM = new Quorum();
-  Level ALL = new All();
-  Level SLOPPY = new Sloppy();
-  Level ANY = new Any();
-  Level LOCAL_QUORUM = new LocalQuorum();
-  Level EACH_QUORUM = new EachQuorum();
-  Level STRONG = new Strong();
+  Level ONE = Named.ONE;
+  Level QUORUM = Named.QUORUM;
+  Level ALL = Named.ALL;
+  Level SLOPPY = Named.SLOPPY;
+  Level ANY = Named.ANY;
+  Level LOCAL_QUORUM = Named.LOCAL_QUORUM;
+  Level EACH_QUORUM = Named.EACH_QUORUM;
+  Level STRONG = Named.STRONG;
 
-  /** The number of replicas that must answer. If it exceeds {@code replicas}, the level cannot be reached. */
+  /**
+   * The number of replicas that must answer. If it exceeds {@code replicas}, the level cannot be reached.
+   *
+   * @param replicas all of them, or those of one data centre if the level counts by data centres
+   */
   int required(int replicas);
 
   /** Whether only replicas in the coordinator's data centre count. */
-  default boolean isLocal() { return false; }
+  boolean isLocal();
 
   /** Whether the answer of a fallback counts. A fallback holds a hint for a replica that cannot be reached. */
-  default boolean countsHints() {
-    return false;
-  }
+  boolean countsHints();
 
-  record One() implements Level {
+  /** The levels that have a name. */
+  enum Named implements Level {
+    ONE,
+    /** More than half of the replicas, so that any two quorums overlap. */
+    QUORUM,
+    ALL,
+    /**
+     * As many answers as for a quorum, but fallbacks count too. The fallbacks are the next nodes on the ring. With all
+     * replicas up it equals {@link #QUORUM}. Otherwise two such quorums may not overlap.
+     */
+    SLOPPY,
+    /** For writes: one node, which may be a replica or a fallback. */
+    ANY,
+    /** More than half of the replicas in the coordinator's data centre. */
+    LOCAL_QUORUM,
+    /** More than half of the replicas in each data centre that has any. A majority of each is one of all. */
+    EACH_QUORUM,
+    /** Linearizable: a majority of the replicas agrees on the order of these operations. */
+    STRONG;
+
+    private final String word = name().toLowerCase(Locale.ROOT);
+
     @Override
     public int required(int replicas) {
-      return 1;
+      return switch (this) {
+        case ONE, ANY -> 1;
+        case QUORUM, SLOPPY, LOCAL_QUORUM, EACH_QUORUM, STRONG -> replicas / 2 + 1;
+        case ALL -> replicas;
+      };
     }
 
     @Override
-    public String toString() {
-      return "one";
-    }
-  }
-
-  /** More than half of the replicas, so that any two quorums overlap. */
-  record Quorum() implements Level {
-    @Override
-    public int required(int replicas) {
-      return replicas / 2 + 1;
-    }
-
-    @Override
-    public String toString() {
-      return "quorum";
-    }
-  }
-
-  record All() implements Level {
-    @Override
-    public int required(int replicas) {
-      return replicas;
-    }
-
-    @Override
-    public String toString() {
-      return "all";
-    }
-  }
-
-  /**
-   * As many answers as for a quorum, but fallbacks count too. The fallbacks are the next nodes on the ring. With all
-   * replicas up it equals {@link Quorum}. Otherwise two such quorums may not overlap.
-   */
-  record Sloppy() implements Level {
-    @Override
-    public int required(int replicas) {
-      return replicas / 2 + 1;
-    }
+    public boolean isLocal() { return this == LOCAL_QUORUM; }
 
     @Override
     public boolean countsHints() {
-      return true;
+      return this == SLOPPY || this == ANY;
     }
 
     @Override
     public String toString() {
-      return "sloppy";
-    }
-  }
-
-  /** For writes: one node, which may be a replica or a fallback. */
-  record Any() implements Level {
-    @Override
-    public int required(int replicas) {
-      return 1;
-    }
-
-    @Override
-    public boolean countsHints() {
-      return true;
-    }
-
-    @Override
-    public String toString() {
-      return "any";
-    }
-  }
-
-  /** More than half of the replicas in the coordinator's data centre. */
-  record LocalQuorum() implements Level {
-    /** @param replicas the number of replicas in the data centre */
-    @Override
-    public int required(int replicas) {
-      return replicas / 2 + 1;
-    }
-
-    @Override
-    public boolean isLocal() { return true; }
-
-    @Override
-    public String toString() {
-      return "local_quorum";
-    }
-  }
-
-  /** More than half of the replicas in each data centre that has any. */
-  record EachQuorum() implements Level {
-    /** @param replicas the number of replicas in one data centre, or in all: a majority of each is one of all */
-    @Override
-    public int required(int replicas) {
-      return replicas / 2 + 1;
-    }
-
-    @Override
-    public String toString() {
-      return "each_quorum";
-    }
-  }
-
-  /** Linearizable: a majority of the replicas agrees on the order of these operations. */
-  record Strong() implements Level {
-    @Override
-    public int required(int replicas) {
-      return replicas / 2 + 1;
-    }
-
-    @Override
-    public String toString() {
-      return "strong";
+      return word;
     }
   }
 
@@ -158,6 +85,14 @@ public sealed interface Level {
     @Override
     public int required(int replicas) {
       return count;
+    }
+
+    @Override
+    public boolean isLocal() { return false; }
+
+    @Override
+    public boolean countsHints() {
+      return false;
     }
 
     @Override

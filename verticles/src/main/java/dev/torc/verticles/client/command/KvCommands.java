@@ -137,7 +137,7 @@ final class KvCommands {
       Consumer<Optional<Context>> write) {
     if (context.isEmpty()) {
       write.accept(Optional.empty());
-    } else if (terms.level() instanceof Level.Strong) {
+    } else if (terms.level() == Level.STRONG) {
       reply.accept(CAS_INSTEAD);
     } else {
       withContext(key, context.get(), reply, after -> write.accept(Optional.of(after)));

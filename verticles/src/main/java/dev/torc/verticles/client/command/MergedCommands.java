@@ -92,7 +92,7 @@ final class MergedCommands {
       return requests.levels().read(key.bytes(), by);
     }
     var terms = requests.levels().write(key.bytes(), by);
-    return terms.level() instanceof Level.Any ? terms.at(Level.ONE) : terms;
+    return terms.level() == Level.ANY ? terms.at(Level.ONE) : terms;
   }
 
   /**

@@ -27,7 +27,7 @@ public final class Paths {
   }
 
   public boolean isStrong(Bytes key, boolean onlyReads, ConnectionTerms by) {
-    return terms(key, onlyReads, by).level() instanceof Level.Strong;
+    return terms(key, onlyReads, by).level() == Level.STRONG;
   }
 
   /** Whether any key has the level STRONG. */
@@ -39,7 +39,7 @@ public final class Paths {
   public boolean prefersMerging(Command command, ConnectionTerms by) {
     for (var key : command.keys()) {
       var terms = terms(key, command, by);
-      if (includesMajority(terms) && !levels.merges(key) || terms.level() instanceof Level.Strong
+      if (includesMajority(terms) && !levels.merges(key) || terms.level() == Level.STRONG
           || isStrong(key, true, by)) {
         return false;
       }
@@ -54,7 +54,7 @@ public final class Paths {
   private boolean includesMajority(Terms terms) {
     var level = terms.level();
     int replicas = requests.replicas(terms);
-    return !level.isLocal() && !(level instanceof Level.Any) && 2 * level.required(replicas) > replicas;
+    return !level.isLocal() && level != Level.ANY && 2 * level.required(replicas) > replicas;
   }
 
   /** Whether the level of each key can be reached without a majority of its replicas. */
@@ -68,7 +68,7 @@ public final class Paths {
     for (int i = 0; i < keys.size(); i++) {
       var terms = terms(keys.get(i).bytes(), onlyReads, by);
       int replicas = requests.replicas(terms);
-      if (terms.level() instanceof Level.EachQuorum
+      if (terms.level() == Level.EACH_QUORUM
           || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
         return terms.level();
       }
