@@ -37,10 +37,6 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
   private static final String END = "end";
   private static final String UNCHECKED = "-";
 
-  public Backup(Path directory, NodeId node, long takenMillis) {
-    this(directory, node, takenMillis, "", "");
-  }
-
   /** Writes the list, without which the copy is not complete. */
   void seal() throws IOException {
     var list = new StringBuilder((FORMAT + " " + node + " " + takenMillis + " " + name + " " + id).strip() + "\n");

@@ -98,16 +98,6 @@ public final class BackupSteps {
     requireHold();
   }
 
-  /**
-   * Called only if no hold has ended before the last copy was made.
-   *
-   * @param policies all that apply, as a file
-   * @return the directory of the copy
-   */
-  public Path finish(String name, byte[] policies) {
-    return finish(name, "", policies);
-  }
-
   /** @param id the same word for all nodes, and another one for each backup */
   public Path finish(String name, String id, byte[] policies) {
     database.keepAll(0);

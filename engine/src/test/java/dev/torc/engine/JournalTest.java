@@ -238,7 +238,7 @@ class JournalTest {
       database.write(tables -> tables.copyTo(copy.resolve(Backup.DATABASE)));
     }
     var found = new TreeMap<String, String>();
-    try (var reader = BackupReader.open(List.of(new Backup(copy, new NodeId(1), 0)), 64 << 20)) {
+    try (var reader = BackupReader.open(List.of(new Backup(copy, new NodeId(1), 0, "", "")), 64 << 20)) {
       reader.read((node, key) -> true,
           (key, copies) -> found.put(key.bytes().text(), text(RecordCodec.encode(copies.record()))));
     }

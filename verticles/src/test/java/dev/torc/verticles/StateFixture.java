@@ -21,12 +21,14 @@ import dev.torc.verticles.loop.EventCounts;
 import dev.torc.verticles.loop.PendingHints;
 import dev.torc.verticles.loop.ReplicaRounds;
 import dev.torc.verticles.loop.UpkeepFigures;
+import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -43,7 +45,7 @@ public final class StateFixture implements AutoCloseable {
     var engine = RocksEngine.open(NodeSettings.engine(config),
         EngineHost.ofThisMachine(SystemClock::now, new SecureRandom(), broken -> {}));
     var clients = new ClientRegistry(10, 1_000_000, 2_000);
-    var shared = new SharedView(view());
+    var shared = new SharedView(view(), ClusterKey.none(Optional.empty()));
     state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients,
         new RuntimeSettings(config, clients, shared::current),
         new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked())),

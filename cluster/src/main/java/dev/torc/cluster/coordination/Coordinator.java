@@ -337,10 +337,6 @@ public final class Coordinator {
 
   // Answers of this node's store.
 
-  public List<Effect> onStored(long ticket, StoreAnswer answer, Moment now) {
-    return onStored(new long[] {ticket}, List.of(answer), now);
-  }
-
   /** Several answers in one event, so that each peer gets one message for all of them. */
   public List<Effect> onStored(long[] tickets, List<StoreAnswer> answers, Moment now) {
     var event = event(now);

@@ -31,11 +31,7 @@ public sealed interface Effect {
   record Reply(long request, Outcome outcome) implements Effect {}
 
   /** A request for this node's coordinator, as from a client. The ticket names it when it has ended. */
-  record Begin(Request request, long ticket) implements Effect {
-    public Begin(Request request) {
-      this(request, Store.UNANSWERED);
-    }
-  }
+  record Begin(Request request, long ticket) implements Effect {}
 
   /** An event for the metrics. */
   record Announce(Event event) implements Effect {}

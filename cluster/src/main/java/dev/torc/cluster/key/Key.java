@@ -92,11 +92,6 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
     return (int) position & LAST_PLACE;
   }
 
-  /** The name of the key whose element this is. */
-  public Bytes collectionName() {
-    return Bytes.of(Arrays.copyOf(bytes.array(), nameLength(bytes)));
-  }
-
   /** The id of this element in its collection. */
   public Bytes elementId() {
     return id(bytes);

@@ -9,16 +9,12 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
-import dev.torc.cluster.version.ItemName;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -135,45 +131,29 @@ public sealed interface Request {
    *
    * @param writes no element twice. Without any, the request only looks whether the collection is empty
    * @param replaces whether they replace the key, whatever its type is. Readers see the old value or the new one
-   * @param push if present, the writes are new items of a list. Their ids only say in which order they are pushed, and
-   *   the coordinator gives them names
    * @param expiresAtMillis of the key, if the writes replace it
    * @param after the values of the elements that the writes supersede; if it is empty, they supersede all
    */
-  record WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, Optional<Push> push,
+  record WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces,
       Terms terms, long expiresAtMillis, Optional<Context> after) implements Request {
     public WriteElements {
       writes = ElementWrite.checked(writes.stream().sorted(Comparator.comparing(ElementWrite::id)).toList());
     }
 
     public WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, Terms terms) {
-      this(key, type, writes, replaces, Optional.empty(), terms, Content.NEVER, Optional.empty());
+      this(key, type, writes, replaces, terms, Content.NEVER, Optional.empty());
     }
 
     /** The same with another expiry. */
     public WriteElements expiring(long atMillis) {
-      return new WriteElements(key, type, writes, replaces, push, terms, atMillis, after);
+      return new WriteElements(key, type, writes, replaces, terms, atMillis, after);
     }
 
     /** The same by a client that has seen only what the context covers. */
     public WriteElements after(Context context) {
-      return new WriteElements(key, type, writes, replaces, push, terms, expiresAtMillis, Optional.of(context));
-    }
-
-    /** Adds items to one end of a list. The last one is then the outermost. */
-    public static WriteElements push(Key key, List<Content> items, boolean replaces, Push push, Terms terms) {
-      var writes = new ArrayList<ElementWrite>(items.size());
-      for (var item : items) {
-        var place = BigEndian.of(writes.size());
-        writes.add(new ElementWrite(Element.id(ValueType.LIST, place), item));
-      }
-      return new WriteElements(key, ValueType.LIST, writes, replaces, Optional.of(push), terms, Content.NEVER,
-          Optional.empty());
+      return new WriteElements(key, type, writes, replaces, terms, expiresAtMillis, Optional.of(context));
     }
   }
-
-  /** @param random as in {@link ItemName#pushed} */
-  record Push(Side side, long random) {}
 
   /**
    * @param keepsExpiry whether the new value keeps the expiry of the old one

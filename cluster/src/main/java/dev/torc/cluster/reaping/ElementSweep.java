@@ -41,10 +41,6 @@ public final class ElementSweep implements BackgroundTask {
   private int open;
   private boolean hasDeleted;
 
-  public ElementSweep() {
-    this(0);
-  }
-
   /** @param patienceMillis how long after a deletion it leaves the elements to the store, from format 3 on */
   public ElementSweep(long patienceMillis) {
     this.patienceMillis = patienceMillis;

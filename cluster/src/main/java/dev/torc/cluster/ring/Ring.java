@@ -164,10 +164,6 @@ public final class Ring {
     return table;
   }
 
-  public List<Vnode> vnodes() {
-    return walk.vnodes();
-  }
-
   public PreferenceList preferenceList(int slot) {
     return lists[slot];
   }

@@ -85,10 +85,6 @@ final class Walk {
     }
   }
 
-  List<Vnode> vnodes() {
-    return List.copyOf(vnodes);
-  }
-
   /** How many replicas a key gets. A data centre may have fewer nodes than it is to have replicas. */
   int replicas(Copies wanted) {
     int sum = 0;

@@ -42,11 +42,6 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound));
   }
 
-  /** The same for the first key of a request that needs it; empty for a request that is not ordered. */
-  public Optional<Request.Read> before(Request request) {
-    return orderedKeys(request).stream().flatMap(key -> before(key, termsOf(request)).stream()).findFirst();
-  }
-
   /** The keys that an ordered request names; empty for other requests. */
   public static List<Key> orderedKeys(Request request) {
     return switch (request) {

@@ -102,10 +102,6 @@ public sealed interface HintStep extends StoreStep {
       owners = List.copyOf(owners);
     }
 
-    public PutKept(List<NodeId> owners, StoreStep.Put put) {
-      this(owners, put, StoredRecord.EMPTY);
-    }
-
     @Override
     public Key key() {
       return put.key();
@@ -145,10 +141,6 @@ public sealed interface HintStep extends StoreStep {
     public FetchKept {
       owners = List.copyOf(owners);
       elements = List.copyOf(elements);
-    }
-
-    public FetchKept(Key key, List<NodeId> owners, int valueLimitBytes) {
-      this(key, owners, valueLimitBytes, List.of());
     }
 
     @Override

@@ -7,9 +7,6 @@ import java.util.List;
 
 /** The answers to a {@link SlotStep.Records}. */
 public sealed interface SlotAnswer extends StoreAnswer {
-  /** Where the next page starts; {@link ScanPoint#END} if nothing is left in the range. */
-  ScanPoint next();
-
   record Records(List<Kept> records, ScanPoint next) implements SlotAnswer {}
 
   /** @param record in its binary form, as on disk; the store does not need to decode it */

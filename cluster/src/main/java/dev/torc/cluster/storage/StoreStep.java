@@ -479,10 +479,6 @@ public sealed interface StoreStep
    * @param synced whether the record must also be on disk
    */
   record Confirm(Key key, VersionVector version, boolean synced) implements OnKey {
-    public Confirm(Key key, Dot dot, boolean synced) {
-      this(key, VersionVector.of(dot), synced);
-    }
-
     @Override
     public Applied apply(StoredRecord current, StepContext at) {
       return new Applied(current, new StoreAnswer.Confirmed(current.version().covers(version)));

@@ -242,15 +242,6 @@ public final class Agreement {
     effects.add(new SaveVotes(changed));
   }
 
-  /**
-   * An operator has this node decide alone, because the council is lost for good. This node does so only if no majority
-   * of the council can vote. Members that have lost their votes are up, and say so only if they are asked. So this node
-   * asks first. If a majority answers, the recovery ends as a change that is done, and nothing has changed.
-   */
-  public List<TopologyEffect> recover(long id, List<NodeId> lost, long timeoutMillis, Moment now) {
-    return recover(id, new ForcedTopology.Loss(lost, List.of(), List.of(0)), timeoutMillis, now);
-  }
-
   /** The same, with all that is known of the loss. */
   public List<TopologyEffect> recover(long id, ForcedTopology.Loss loss, long timeoutMillis, Moment now) {
     wishes.add(new Wish(id, Optional::of, Optional.of(loss), now.steadyMillis() + timeoutMillis));

@@ -44,11 +44,6 @@ public record ForcedTopology(Topology topology, int slotsInDoubt) {
     }
   }
 
-  /** For a cluster that has lost these members, and whose keys all have its N. */
-  public static ForcedTopology of(Topology present, List<NodeId> lost, Seat seat) {
-    return of(present, new Loss(lost, List.of(), List.of(0)), seat);
-  }
-
   /** @param seat of the node that makes the topology; it alone is the next council */
   public static ForcedTopology of(Topology present, Loss loss, Seat seat) {
     var lost = loss.lost();

@@ -37,10 +37,7 @@ public interface TaskContext {
    */
   void ask(NodeId node, StoreStep step, long timeoutMillis, AnswerHandler then);
 
-  /** Starts an operation on this node's coordinator. Its outcome is ignored. */
-  void begin(Request request);
-
-  /** As {@link #begin(Request)}. The handler gets the outcome, at the latest after the timeout of the request. */
+  /** Starts an operation on this node's coordinator. The handler gets the outcome by the timeout of the request. */
   void begin(Request request, BiConsumer<Outcome, TaskContext> then);
 
   void announce(Effect.Event event);

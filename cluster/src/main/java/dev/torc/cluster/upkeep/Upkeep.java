@@ -114,20 +114,8 @@ public final class Upkeep {
   }
 
   private void take(PeerMessage.Single message, Event event) {
-    switch (message) {
-      case PeerMessage.Performed done -> answered(done.id(), done.answer(), event);
-      case PeerMessage.Perform other -> {
-      }
-      case PeerMessage.Spread other -> {
-      }
-      case PeerMessage.Forward other -> {
-      }
-      case PeerMessage.Forwarded other -> {
-      }
-      case PeerMessage.Retired other -> {
-      }
-      case PeerMessage.OfTopology other -> {
-      }
+    if (message instanceof PeerMessage.Performed done) {
+      answered(done.id(), done.answer(), event);
     }
   }
 
@@ -224,11 +212,6 @@ public final class Upkeep {
           : new Effect.Send(node,
               new PeerMessage.Perform(id, now.wallMillis() + timeoutMillis, clock.last(),
                   EpochStep.of(ring.epoch(), step))));
-    }
-
-    @Override
-    public void begin(Request request) {
-      effects.add(new Effect.Begin(request));
     }
 
     @Override

@@ -94,11 +94,6 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
     return isTombstone && expiresAtMillis == NEVER;
   }
 
-  /** The value alone, for another key. */
-  public Content detached() {
-    return isCount() ? of(value, expiresAtMillis) : this;
-  }
-
   /** The same value with another expiry, or with none ({@link #NEVER}). */
   public Content withExpiry(long atMillis, long wallMillis) {
     return new Content(isTombstone, value, atMillis, isCollection()
@@ -117,23 +112,6 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
             ? collection.join(other.collection)
             : collection.join(other.collection.ended(VersionVector.EMPTY)),
         counter);
-  }
-
-  /** This content without what it says of the writes of one actor. */
-  public Content without(long actor) {
-    return collection == CollectionState.NOTHING
-        ? this
-        : new Content(isTombstone, value, expiresAtMillis, new CollectionState(collection.type(),
-            collection.deleted().without(actor), collection.strong().without(actor), collection.expirySetMillis(),
-            collection.origin()));
-  }
-
-  /** This content of a collection's key, which also knows these strong writes of elements. */
-  public Content knowing(VersionVector strong) {
-    return isCollection()
-        ? new Content(isTombstone, value, expiresAtMillis, new CollectionState(collection.type(), collection.deleted(),
-            collection.strong().merge(strong), collection.expirySetMillis(), collection.origin()))
-        : this;
   }
 
   /** This content, which deletes all elements that were written up to {@code past}. */

@@ -218,12 +218,6 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return written;
   }
 
-  /** The record of a collection's key, which also knows these strong writes of elements. */
-  public StoredRecord knowing(VersionVector strong) {
-    return new StoredRecord(version,
-        siblings.stream().map(it -> it.with(it.content().knowing(strong))).toList(), elements);
-  }
-
   /** Whether the key has a value that is no collection of this type. */
   public boolean isOfOtherType(ValueType type, long wallMillis) {
     return latestLive(wallMillis).filter(it -> it.content().collection().type() != type).isPresent();

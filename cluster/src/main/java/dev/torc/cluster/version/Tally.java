@@ -16,8 +16,6 @@ public record Tally(long actor, long first, long last, long total, long deleted,
     implements
       Comparable<Tally> {
   static final long UNSTAMPED = 0;
-  /** Counts for all ordered commands of the key, because each of them has seen the one before. */
-  public static final long STRONG = Dot.BATCHES;
 
   public Tally {
     if (last < first || deleted != 0 && deleted < first || deleted > last || deleted == 0 && deletedTotal != 0) {

@@ -169,7 +169,7 @@ final class ThreeNodes {
   private void store(int node, Effect.Store store) {
     if (!isDead[node] && !dropped.test(store.step())) {
       var answer = stores.get(node).perform(List.of(store.step()), now).getFirst();
-      perform(node, coordinators.get(node).onStored(store.ticket(), answer, now));
+      perform(node, coordinators.get(node).onStored(new long[] {store.ticket()}, List.of(answer), now));
     }
   }
 

@@ -210,7 +210,7 @@ public abstract class Transcript {
   }
 
   public List<Effect> stores(long id, StoreAnswer answer) {
-    return coordinator.onStored(FIRST + id, answer, now);
+    return coordinator.onStored(new long[] {FIRST + id}, List.of(answer), now);
   }
 
   /** A replica answers. The id says which one it is. */

@@ -111,11 +111,6 @@ class ExpiryWatchTest {
 
     @Override
     public void begin(Request request, BiConsumer<Outcome, TaskContext> then) {
-      begin(request);
-    }
-
-    @Override
-    public void begin(Request request) {
       throw new AssertionError(request);
     }
 

@@ -50,17 +50,17 @@ class SessionRulesTest {
   @Test
   void aSloppyWriteIsOneOfAQuorumIfTheReplicasThemselvesAreOne() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
-    assertThat(rules.before(strong())).isEmpty();
+    assertThat(rules.before(KEY, Terms.of(Level.STRONG))).isEmpty();
   }
 
   @Test
   void aWriteAtFallbacksIsReadAtAQuorumBeforeAStrongOperation() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 1));
-    var before = rules.before(strong()).orElseThrow();
+    var before = rules.before(KEY, Terms.of(Level.STRONG)).orElseThrow();
     assertThat(before.level()).isEqualTo(Level.QUORUM);
     assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3));
     rules.learn(before, found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT, Content.of(Bytes.of("v"))), 2));
-    assertThat(rules.before(strong())).isEmpty();
+    assertThat(rules.before(KEY, Terms.of(Level.STRONG))).isEmpty();
   }
 
   /** The outcome does not contain the versions of all keys, so a later read asks a quorum. */
@@ -72,10 +72,6 @@ class SessionRulesTest {
     for (var key : List.of(KEY, OTHER)) {
       assertThat(rules.read(new Request.Read(key, Level.ONE)).level()).isEqualTo(Level.QUORUM);
     }
-  }
-
-  private static Request strong() {
-    return new Request.Read(KEY, Level.STRONG);
   }
 
   private static Outcome found(StoredRecord record, int replicas) {

@@ -98,9 +98,9 @@ public abstract class DatabaseContract extends ReapContract {
     var store = store();
     var owner = new NodeId(9);
     one(store, new HintStep.Keep(owner, key(1, "a"), foreign("1", 1)));
-    assertThat(one(store, new HintStep.FetchKept(key("a"), List.of(owner), 100)))
+    assertThat(one(store, new HintStep.FetchKept(key("a"), List.of(owner), 100, List.of())))
         .isEqualTo(new Held(StoredRecord.EMPTY));
-    assertThat(one(store, new HintStep.FetchKept(key(1, "a"), List.of(owner), 100)))
+    assertThat(one(store, new HintStep.FetchKept(key(1, "a"), List.of(owner), 100, List.of())))
         .isEqualTo(new Held(foreign("1", 1)));
   }
 

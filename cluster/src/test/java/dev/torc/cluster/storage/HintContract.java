@@ -54,7 +54,7 @@ public abstract class HintContract extends MoveContract {
         .containsExactly(theirs("1", 1).merge(theirs("2", 2)));
     assertThat(listed(store, BEN)).extracting(pending -> pending.hint().record()).containsExactly(theirs("3", 3));
     assertThat(kept(store, "a")).isEqualTo(theirs("1", 1).merge(theirs("2", 2)).merge(theirs("3", 3)));
-    assertThat(one(store, new HintStep.FetchKept(key("a"), List.of(BEN, CARL), StoreStep.Fetch.NO_LIMIT)))
+    assertThat(one(store, new HintStep.FetchKept(key("a"), List.of(BEN, CARL), StoreStep.Fetch.NO_LIMIT, List.of())))
         .isEqualTo(new Held(theirs("3", 3)));
   }
 
@@ -62,7 +62,7 @@ public abstract class HintContract extends MoveContract {
   void ofLargeHintsOnlyTheVersionIsGivenWhenOnlyThatIsWanted() {
     var store = store();
     one(store, keep(ANNE, "a", theirs("x".repeat(100), 1)));
-    assertThat(one(store, new HintStep.FetchKept(key("a"), OWNERS, 99)))
+    assertThat(one(store, new HintStep.FetchKept(key("a"), OWNERS, 99, List.of())))
         .isEqualTo(new HeldVersion(theirs("", 1).version(), 1));
   }
 
@@ -122,7 +122,7 @@ public abstract class HintContract extends MoveContract {
     assertThat(written.record().siblings()).hasSize(1);
     assertThat(written.record().version().covers(theirs("1", 1).version())).isTrue();
     assertThat(one(store, new HintStep.PutKept(OWNERS, new StoreStep.Put(key("a"), content("3"),
-        Causality.after(Context.of(VersionVector.of(new Dot(5, Long.MAX_VALUE)))), 0))))
+        Causality.after(Context.of(VersionVector.of(new Dot(5, Long.MAX_VALUE)))), 0), StoredRecord.EMPTY)))
         .isInstanceOf(StoreAnswer.Failed.class);
     assertThat(kept(store, "a").merge(theirs("1", 1))).isEqualTo(written.record());
   }
@@ -248,11 +248,12 @@ public abstract class HintContract extends MoveContract {
   }
 
   private static HintStep putKept(String key, String value) {
-    return new HintStep.PutKept(OWNERS, new StoreStep.Put(key(key), content(value), Causality.BLIND, 0));
+    return new HintStep.PutKept(OWNERS, new StoreStep.Put(key(key), content(value), Causality.BLIND, 0),
+        StoredRecord.EMPTY);
   }
 
   private static HintStep fetchKept(String key) {
-    return new HintStep.FetchKept(key(key), OWNERS, StoreStep.Fetch.NO_LIMIT);
+    return new HintStep.FetchKept(key(key), OWNERS, StoreStep.Fetch.NO_LIMIT, List.of());
   }
 
   private static StoredRecord kept(ReplicaStore store, String key) {

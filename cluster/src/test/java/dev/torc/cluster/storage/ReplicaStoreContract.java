@@ -101,10 +101,10 @@ public abstract class ReplicaStoreContract extends LookContract {
     var store = store();
     var first = (Stored) one(store, put("a", "1"));
     for (boolean synced : new boolean[] {false, true}) {
-      var asked = new StoreStep.Confirm(key("a"), first.dot(), synced);
+      var asked = new StoreStep.Confirm(key("a"), VersionVector.of(first.dot()), synced);
       assertThat(store.perform(List.of(asked, put("a", "2"), asked), NOW)).first().isEqualTo(new Confirmed(true));
       assertThat(one(store, asked)).isEqualTo(new Confirmed(true));
-      var other = new StoreStep.Confirm(key("b"), first.dot(), synced);
+      var other = new StoreStep.Confirm(key("b"), VersionVector.of(first.dot()), synced);
       assertThat(one(store, other)).isEqualTo(new Confirmed(false));
       assertThat(asked.isSynced()).isEqualTo(synced);
     }

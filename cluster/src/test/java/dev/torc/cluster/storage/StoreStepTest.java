@@ -228,7 +228,7 @@ class StoreStepTest {
     assertThat(List.of(new HintStep.CountKept(), new HintStep.ReportMissed(), new ReapStep.Inspect(key, 1),
         new SlotStep.Records(new SlotRange(0, 1), ScanPoint.START, 1),
         new StoreStep.Leftovers(List.of(), ScanPoint.START, 0, 1))).allMatch(StoreStep::isBackground);
-    assertThat(List.of(new StoreStep.Fetch(key, 1), new HintStep.FetchKept(key, List.of(), 1),
+    assertThat(List.of(new StoreStep.Fetch(key, 1), new HintStep.FetchKept(key, List.of(), 1, List.of()),
         new StoreStep.Scan(0, List.of(), ScanPoint.START, 1))).noneMatch(StoreStep::isBackground);
   }
 }

@@ -122,7 +122,9 @@ class AgreementTest {
   private static List<TopologyEffect> recoveredBy(long id, Map<NodeId, Agreement> nodes) {
     var node = new NodeId(id);
     var effects = new ArrayList<TopologyEffect>();
-    deliver(node, nodes.get(node).recover(7, List.of(), 10_000, new Moment(0, 0)), nodes, effects);
+    deliver(node,
+        nodes.get(node).recover(7, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), 10_000, new Moment(0, 0)),
+        nodes, effects);
     deliver(node, nodes.get(node).onTick(new Moment(100, 100)), nodes, effects);
     return effects.stream().filter(it -> it instanceof TopologyEffect.Ended || it instanceof TopologyEffect.Recovered)
         .toList();

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 class ForcedTopologyTest {
 
   private static ForcedTopology recovery(Topology present, int survivor, Integer... lost) {
-    return ForcedTopology.of(present, List.of(lost).stream().map(TopologyExamples::node).toList(),
+    return ForcedTopology.of(present,
+        new ForcedTopology.Loss(List.of(lost).stream().map(TopologyExamples::node).toList(), List.of(), List.of(0)),
         new Seat(node(survivor), 77));
   }
 

@@ -85,11 +85,6 @@ final class StepLog implements TaskContext {
 
   @Override
   public void begin(Request request, BiConsumer<Outcome, TaskContext> then) {
-    begin(request);
-  }
-
-  @Override
-  public void begin(Request request) {
     throw new UnsupportedOperationException("no request expected: " + request);
   }
 

@@ -35,11 +35,6 @@ public final class DiskKey {
     return disk;
   }
 
-  /** Sorts before all keys of database 0 at the point and behind it. */
-  public static byte[] of(ScanPoint point) {
-    return of(point, false);
-  }
-
   /** @param isOutside whether the result sorts among the keys outside database 0, or else among those in it */
   static byte[] of(ScanPoint point, boolean isOutside) {
     var disk = new byte[HEAD];

@@ -103,7 +103,8 @@ class ModelTest {
     int first = random.nextInt(16_000);
     var ranges = List.of(new SlotRange(first / 2, first), new SlotRange(first + 2, 16_383));
     return switch (random.nextInt(18)) {
-      case 16 -> new StoreStep.Confirm(key, new Dot(random.nextInt(1, 4), hlc(random, now)), random.nextBoolean());
+      case 16 -> new StoreStep.Confirm(key, VersionVector.of(new Dot(random.nextInt(1, 4), hlc(random, now))),
+          random.nextBoolean());
       case 0, 1, 2 -> new StoreStep.Put(key, content(random, now), Causality.BLIND, 0);
       case 3 -> new StoreStep.Put(key, content(random, now), Causality.after(Context.of(version(random, now))), 0);
       case 4, 5 -> new StoreStep.Merge(key, foreign(random, now));

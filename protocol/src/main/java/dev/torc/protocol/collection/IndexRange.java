@@ -1,7 +1,5 @@
 package dev.torc.protocol.collection;
 
-import java.util.List;
-
 /**
  * Elements by their positions, as in LRANGE and ZRANGE.
  *
@@ -9,10 +7,6 @@ import java.util.List;
  * @param stop the last element, included; a negative number counts from the end
  */
 public record IndexRange(long start, long stop) {
-  public <T> List<T> of(List<T> elements) {
-    return elements.subList(from(elements.size()), to(elements.size()));
-  }
-
   /** The position of the first element, at most {@link #to}. */
   public int from(int size) {
     return (int) Math.min(to(size), first(size));

@@ -1,8 +1,6 @@
 package dev.torc.protocol.collection;
 
 import dev.torc.protocol.Bytes;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Finds an element in a list, as LPOS, LREM and LINSERT do.
@@ -27,19 +25,5 @@ public record PositionSearch(Bytes element, long rank, long count, long longest)
   public static PositionSearch removal(Bytes element, long count) {
     return new PositionSearch(element, count < 0 ? -1 : 1, count == Long.MIN_VALUE ? Long.MAX_VALUE : Math.abs(count),
         0);
-  }
-
-  /** The positions of the matches, from the side where the search begins. */
-  public List<Integer> of(List<Bytes> elements) {
-    var found = new ArrayList<Integer>();
-    long end = longest == 0 ? elements.size() : Math.min(longest, elements.size());
-    long skipped = Math.abs(rank) - 1;
-    for (int i = 0; i < end && (count == 0 || found.size() < count); i++) {
-      int at = rank > 0 ? i : elements.size() - 1 - i;
-      if (elements.get(at).equals(element) && skipped-- <= 0) {
-        found.add(at);
-      }
-    }
-    return found;
   }
 }

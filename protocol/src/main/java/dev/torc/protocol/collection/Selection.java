@@ -1,7 +1,5 @@
 package dev.torc.protocol.collection;
 
-import java.util.List;
-
 /**
  * The members that ZRANGE and its relatives return.
  *
@@ -14,17 +12,5 @@ public record Selection(MemberRange range, boolean isReversed, long offset, long
   /** All members of the range. */
   public Selection(MemberRange range, boolean isReversed) {
     this(range, isReversed, 0, -1);
-  }
-
-  /** @param members all members, sorted */
-  public List<ScoredMember> of(List<ScoredMember> members) {
-    var found = isReversed
-        ? range instanceof MemberRange.ByIndex ? range.of(members.reversed()) : range.of(members).reversed()
-        : range.of(members);
-    if (offset < 0 || offset >= found.size()) {
-      return List.of();
-    }
-    var rest = found.subList((int) offset, found.size());
-    return count < 0 || count >= rest.size() ? rest : rest.subList(0, (int) count);
   }
 }

@@ -22,24 +22,24 @@ public sealed interface DataCommand extends Command {
     return Access.READ;
   }
 
-  /** <a href="https://redis.io/commands/get">GET</a>: the value, or nil. */
-  record Get(Bytes key) implements DataCommand {
+  /** A command about one key. */
+  sealed interface OfOneKey extends DataCommand {
+    Bytes key();
+
     @Override
-    public List<Bytes> keys() {
-      return List.of(key);
+    default List<Bytes> keys() {
+      return List.of(key());
     }
   }
 
+  /** <a href="https://redis.io/commands/get">GET</a>: the value, or nil. */
+  record Get(Bytes key) implements OfOneKey {}
+
   /** SET, SETEX, PSETEX: OK. */
-  record Set(Bytes key, Bytes value, Expiry expiry) implements DataCommand {
+  record Set(Bytes key, Bytes value, Expiry expiry) implements OfOneKey {
     @Override
     public Access access() {
       return Access.WRITE;
-    }
-
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
     }
   }
 
@@ -77,12 +77,7 @@ public sealed interface DataCommand extends Command {
   record Touch(List<Bytes> keys) implements DataCommand {}
 
   /** STRLEN: the size of the value in bytes; 0 if the key does not exist. */
-  record StrLen(Bytes key) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-  }
+  record StrLen(Bytes key) implements OfOneKey {}
 
   /**
    * GETRANGE, SUBSTR: a part of the value; empty if the key does not exist.
@@ -90,12 +85,7 @@ public sealed interface DataCommand extends Command {
    * @param start the first byte; a negative number counts from the end, so -1 is the last byte
    * @param end the last byte, included; a negative number counts from the end
    */
-  record GetRange(Bytes key, long start, long end) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-
+  record GetRange(Bytes key, long start, long end) implements OfOneKey {
     /** The requested part of the value. */
     public Bytes of(Bytes value) {
       long size = value.size();
@@ -109,36 +99,16 @@ public sealed interface DataCommand extends Command {
   }
 
   /** TTL, PTTL, EXPIRETIME, PEXPIRETIME: the time; -1 if the key does not expire, -2 if it does not exist. */
-  record Ttl(Bytes key, TtlForm form) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-  }
+  record Ttl(Bytes key, TtlForm form) implements OfOneKey {}
 
   /** TYPE: the name of the type, such as {@code string}, or {@code none}. */
-  record Type(Bytes key) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-  }
+  record Type(Bytes key) implements OfOneKey {}
 
   /** MEMORY USAGE: the size of the key and its value in bytes, or nil. */
-  record MemoryUsage(Bytes key) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-  }
+  record MemoryUsage(Bytes key) implements OfOneKey {}
 
   /** OBJECT ENCODING: for a string {@code int}, {@code embstr} or {@code raw}; nil if the key does not exist. */
-  record ObjectEncoding(Bytes key) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-
+  record ObjectEncoding(Bytes key) implements OfOneKey {
     /**
      * Redis's name for the encoding of a value: {@code int} for an integer, {@code embstr} for up to 44 bytes, else
      * {@code raw}.
@@ -150,24 +120,12 @@ public sealed interface DataCommand extends Command {
   }
 
   /** DIGEST: the value's {@link dev.torc.protocol.Xxh3} as 16 hexadecimal digits in lower case, or nil. */
-  record Digest(Bytes key) implements DataCommand {
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
-    }
-  }
+  record Digest(Bytes key) implements OfOneKey {}
 
   /** A command that reads one key, and whose reply depends only on the value. */
-  sealed interface OfValue extends DataCommand {
-    Bytes key();
-
+  sealed interface OfValue extends OfOneKey {
     /** @param value empty if the key does not exist */
     RespValue reply(Optional<Bytes> value);
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
   }
 
   /**

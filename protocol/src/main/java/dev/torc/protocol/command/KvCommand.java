@@ -36,24 +36,25 @@ public sealed interface KvCommand extends Command {
     public static final WriteTerms NONE = new WriteTerms(Optional.empty(), OptionalLong.empty());
   }
 
+  /** A command about one key. */
+  sealed interface OfOneKey extends KvCommand {
+    Bytes key();
+
+    @Override
+    default List<Bytes> keys() {
+      return List.of(key());
+    }
+  }
+
   /**
    * KV.GET: all siblings and their context.
    *
    * @param field of a hash; empty for the value of the key
    */
-  record Get(Bytes key, Optional<Bytes> field, ReadTerms terms) implements KvCommand {
-    public Get(Bytes key, ReadTerms terms) {
-      this(key, Optional.empty(), terms);
-    }
-
+  record Get(Bytes key, Optional<Bytes> field, ReadTerms terms) implements OfOneKey {
     @Override
     public Access access() {
       return Access.READ;
-    }
-
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
     }
   }
 
@@ -66,32 +67,18 @@ public sealed interface KvCommand extends Command {
    */
   record Set(Bytes key, Bytes value, Optional<Bytes> field, Optional<Bytes> context, Expiry expiry, WriteTerms terms)
       implements
-        KvCommand {
-    public Set(Bytes key, Bytes value, Optional<Bytes> context, Expiry expiry, WriteTerms terms) {
-      this(key, value, Optional.empty(), context, expiry, terms);
-    }
-
+        OfOneKey {
     @Override
     public Access access() {
       return Access.WRITE;
-    }
-
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
     }
   }
 
   /** KV.DEL. */
-  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms) implements KvCommand {
+  record Del(Bytes key, Optional<Bytes> context, WriteTerms terms) implements OfOneKey {
     @Override
     public Access access() {
       return Access.WRITE;
-    }
-
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
     }
   }
 
@@ -117,15 +104,10 @@ public sealed interface KvCommand extends Command {
   }
 
   /** KV.EXPLAIN: the replicas of a key, its policy, and the versions that each replica has. */
-  record Explain(Bytes key) implements KvCommand {
+  record Explain(Bytes key) implements OfOneKey {
     @Override
     public Access access() {
       return Access.READ;
-    }
-
-    @Override
-    public List<Bytes> keys() {
-      return List.of(key);
     }
   }
 
@@ -196,11 +178,7 @@ public sealed interface KvCommand extends Command {
    * @param name of its directory
    * @param id the same word for all nodes, and another one for each backup; empty if there is none
    */
-  record BackupFinish(String name, String id) implements Backup {
-    public BackupFinish(String name) {
-      this(name, "");
-    }
-  }
+  record BackupFinish(String name, String id) implements Backup {}
 
   /** KV.POLICY GET: the policy of exactly this prefix. */
   record PolicyGet(Bytes prefix) implements KvCommand {}

@@ -27,22 +27,13 @@ public sealed interface ListCommand extends CollectionCommand {
   /** An end of a list. */
   enum Side {
     LEFT,
-    RIGHT;
-
-    /** The elements that a pop removes, in the order in which it returns them. */
-    public List<Bytes> of(List<Bytes> elements, long count) {
-      var ordered = this == LEFT ? elements : elements.reversed();
-      return ordered.subList(0, (int) Math.min(count, ordered.size()));
-    }
+    RIGHT
   }
 
   // ---- reads
 
-  /** A command that reads all elements, and whose reply depends only on them. */
-  sealed interface OfList extends OfOneKey {
-    /** @param elements from the left; empty if the key does not exist */
-    RespValue reply(List<Bytes> elements);
-
+  /** A command that only reads. */
+  sealed interface Read extends OfOneKey {
     @Override
     default Access access() {
       return Access.READ;
@@ -50,46 +41,24 @@ public sealed interface ListCommand extends CollectionCommand {
   }
 
   /** LRANGE: the elements in the range. */
-  record Range(Bytes key, IndexRange range) implements OfList {
-    @Override
-    public RespValue reply(List<Bytes> elements) {
-      return array(range.of(elements));
-    }
-  }
+  record Range(Bytes key, IndexRange range) implements Read {}
 
   /**
    * LINDEX: the element, or nil.
    *
    * @param index a negative number counts from the end, so -1 is the last element
    */
-  record Index(Bytes key, long index) implements OfList {
-    @Override
-    public RespValue reply(List<Bytes> elements) {
-      int position = position(index, elements.size());
-      return position < 0 ? RespValue.NIL : RespValue.bulk(elements.get(position));
-    }
-  }
+  record Index(Bytes key, long index) implements Read {}
 
   /**
    * LPOS: the positions of an element.
    *
    * @param isArray whether COUNT is given. Otherwise the reply is one number or nil
    */
-  record Position(Bytes key, PositionSearch search, boolean isArray) implements OfList {
-    @Override
-    public RespValue reply(List<Bytes> elements) {
-      var found = search.of(elements).stream().map(RespValue::integer).toList();
-      return isArray ? RespValue.array(found) : found.isEmpty() ? RespValue.NIL : found.getFirst();
-    }
-  }
+  record Position(Bytes key, PositionSearch search, boolean isArray) implements Read {}
 
   /** LLEN: the number of elements. */
-  record Len(Bytes key) implements OfOneKey {
-    @Override
-    public Access access() {
-      return Access.READ;
-    }
-  }
+  record Len(Bytes key) implements Read {}
 
   // ---- writes
 
@@ -106,13 +75,7 @@ public sealed interface ListCommand extends CollectionCommand {
    *
    * @param isBefore whether the element is inserted to the left of the pivot
    */
-  record Insert(Bytes key, boolean isBefore, Bytes pivot, Bytes element) implements OfOneKey {
-    /** The position of the new element; -1 if the pivot does not exist. */
-    public int position(List<Bytes> elements) {
-      var found = PositionSearch.first(pivot).of(elements);
-      return found.isEmpty() ? -1 : isBefore ? found.getFirst() : found.getFirst() + 1;
-    }
-  }
+  record Insert(Bytes key, boolean isBefore, Bytes pivot, Bytes element) implements OfOneKey {}
 
   /**
    * LSET: OK. {@link dev.torc.protocol.command.error.Errors#NO_SUCH_KEY} if the key does not exist,
@@ -120,12 +83,7 @@ public sealed interface ListCommand extends CollectionCommand {
    *
    * @param index a negative number counts from the end, so -1 is the last element
    */
-  record Set(Bytes key, long index, Bytes element) implements OfOneKey {
-    /** The position from the left; -1 if there is no such element. */
-    public int position(int size) {
-      return ListCommand.position(index, size);
-    }
-  }
+  record Set(Bytes key, long index, Bytes element) implements OfOneKey {}
 
   /** LTRIM: OK. Removes all elements outside of the range. */
   record Trim(Bytes key, IndexRange kept) implements OfOneKey {}
@@ -230,10 +188,6 @@ public sealed interface ListCommand extends CollectionCommand {
     public RespValue nothing() {
       return timeoutMillis.isPresent() ? RespValue.NIL_ARRAY : RespValue.NIL;
     }
-  }
-
-  private static int position(long index, int size) {
-    return index >= size || index < -size ? -1 : (int) (index < 0 ? size + index : index);
   }
 
   private static RespValue array(List<Bytes> elements) {

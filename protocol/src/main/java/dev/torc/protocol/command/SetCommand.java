@@ -93,25 +93,14 @@ public sealed interface SetCommand extends CollectionCommand {
   }
 
   /** SINTER, SUNION, SDIFF: the members of the result. */
-  record Combine(SetOperation operation, List<Bytes> keys) implements SetCommand {
-    /** @param sets the members of each key, in the order of the keys */
-    public RespValue reply(List<List<Bytes>> sets) {
-      return set(operation.of(sets));
-    }
-  }
+  record Combine(SetOperation operation, List<Bytes> keys) implements SetCommand {}
 
   /**
    * SINTERCARD: the number of members that are in all sets.
    *
    * @param limit the greatest number that matters; 0 for none
    */
-  record InterCard(List<Bytes> keys, long limit) implements SetCommand {
-    /** @param sets the members of each key, in the order of the keys */
-    public RespValue reply(List<List<Bytes>> sets) {
-      long size = SetOperation.INTERSECTION.of(sets).size();
-      return RespValue.integer(limit == 0 ? size : Math.min(limit, size));
-    }
-  }
+  record InterCard(List<Bytes> keys, long limit) implements SetCommand {}
 
   // ---- writes
 
@@ -137,11 +126,6 @@ public sealed interface SetCommand extends CollectionCommand {
   record Pop(Bytes key, OptionalLong count) implements OfOneKey, Update {
     public Draw draw() {
       return new Draw(count.orElse(1));
-    }
-
-    /** The members to remove. */
-    public List<Bytes> choose(List<Bytes> members, RandomGenerator random) {
-      return draw().from(members, random);
     }
 
     /** @param removed at most the requested number */

@@ -116,24 +116,14 @@ public sealed interface SortedSetCommand extends CollectionCommand {
   }
 
   /** ZINTER, ZUNION, ZDIFF: the members of the result. The keys may be plain sets, too. */
-  record Combine(ScoredCombination combination, List<Bytes> keys, boolean withScores) implements SortedSetCommand {
-    /** @param sets the members of each key, in the order of the keys */
-    public RespValue reply(List<List<ScoredMember>> sets) {
-      return members(combination.of(sets), withScores);
-    }
-  }
+  record Combine(ScoredCombination combination, List<Bytes> keys, boolean withScores) implements SortedSetCommand {}
 
   /**
    * ZINTERCARD: the number of members that are in all keys. The keys may be plain sets, too.
    *
    * @param limit the greatest number that matters; 0 for none
    */
-  record InterCard(List<Bytes> keys, long limit) implements SortedSetCommand {
-    /** @param sets the members of each key, in the order of the keys */
-    public RespValue reply(List<List<Bytes>> sets) {
-      return new SetCommand.InterCard(keys, limit).reply(sets);
-    }
-  }
+  record InterCard(List<Bytes> keys, long limit) implements SortedSetCommand {}
 
   // ---- writes
 
@@ -202,13 +192,7 @@ public sealed interface SortedSetCommand extends CollectionCommand {
     /** The lowest scores. */
     MIN,
     /** The highest scores. */
-    MAX;
-
-    /** @param members sorted */
-    public List<ScoredMember> of(List<ScoredMember> members, long count) {
-      var ordered = this == MIN ? members : members.reversed();
-      return ordered.subList(0, (int) Math.min(count, ordered.size()));
-    }
+    MAX
   }
 
   /**

@@ -76,11 +76,6 @@ public final class ReplyPipeline {
 
   public boolean isFull() { return tail - head >= bound; }
 
-  /** Writes all replies up to the first one that is not ready. True if there was one. */
-  public boolean drainTo(RespBuffer out) {
-    return drainTo(out, Integer.MAX_VALUE);
-  }
-
   /**
    * As {@link #drainTo(RespBuffer)}, but stops when the buffer has at least {@code enoughBytes}. True if at least one
    * place was freed.

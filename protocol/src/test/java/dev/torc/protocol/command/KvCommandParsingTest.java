@@ -56,28 +56,30 @@ class KvCommandParsingTest {
   }
 
   static Stream<Arguments> reads() {
-    return Stream.of(of("KV.GET k", new KvCommand.Get(K, ReadTerms.NONE)),
-        of("kv.get k level Quorum", new KvCommand.Get(K, at(Level.QUORUM))),
-        of("KV.GET k LEVEL LOCAL_QUORUM", new KvCommand.Get(K, at(Level.LOCAL_QUORUM))),
-        of("KV.GET k LEVEL strong", new KvCommand.Get(K, at(Level.STRONG))),
-        of("KV.GET k LEVEL 2", new KvCommand.Get(K, at(new Level.Count(2)))),
-        of("KV.GET k R 16", new KvCommand.Get(K, at(new Level.Count(16)))),
-        of("KV.GET k R 1 R 2", new KvCommand.Get(K, at(new Level.Count(2)))),
+    return Stream.of(of("KV.GET k", new KvCommand.Get(K, Optional.empty(), ReadTerms.NONE)),
+        of("kv.get k level Quorum", new KvCommand.Get(K, Optional.empty(), at(Level.QUORUM))),
+        of("KV.GET k LEVEL LOCAL_QUORUM", new KvCommand.Get(K, Optional.empty(), at(Level.LOCAL_QUORUM))),
+        of("KV.GET k LEVEL strong", new KvCommand.Get(K, Optional.empty(), at(Level.STRONG))),
+        of("KV.GET k LEVEL 2", new KvCommand.Get(K, Optional.empty(), at(new Level.Count(2)))),
+        of("KV.GET k R 16", new KvCommand.Get(K, Optional.empty(), at(new Level.Count(16)))),
+        of("KV.GET k R 1 R 2", new KvCommand.Get(K, Optional.empty(), at(new Level.Count(2)))),
         of("KV.GET k TIMEOUT 600000 MAXSTALE 0 AFTER c LEVEL one",
-            new KvCommand.Get(K, new ReadTerms(Optional.of(Level.ONE), Optional.of(C), OptionalLong.of(0),
-                OptionalLong.of(600_000)))),
+            new KvCommand.Get(K, Optional.empty(),
+                new ReadTerms(Optional.of(Level.ONE), Optional.of(C), OptionalLong.of(0),
+                    OptionalLong.of(600_000)))),
         of("KV.MGET 2 k l", new KvCommand.MGet(List.of(K, L), ReadTerms.NONE)),
         of("KV.MGET 1 LEVEL LEVEL all", new KvCommand.MGet(List.of(Bytes.of("LEVEL")), at(Level.ALL))),
         of("KV.EXPLAIN k", new KvCommand.Explain(K)));
   }
 
   static Stream<Arguments> writes() {
-    return Stream.of(of("KV.SET k v", new KvCommand.Set(K, V, Optional.empty(), Expiry.NONE, WriteTerms.NONE)),
+    return Stream.of(
+        of("KV.SET k v", new KvCommand.Set(K, V, Optional.empty(), Optional.empty(), Expiry.NONE, WriteTerms.NONE)),
         of("KV.SET k v CONTEXT c LEVEL any EX 1 TIMEOUT 5",
-            new KvCommand.Set(K, V, Optional.of(C), new Expiry.In(1000),
+            new KvCommand.Set(K, V, Optional.empty(), Optional.of(C), new Expiry.In(1000),
                 new WriteTerms(Optional.of(Level.ANY), OptionalLong.of(5)))),
         of("KV.SET k v KEEPTTL W 2",
-            new KvCommand.Set(K, V, Optional.empty(), Expiry.KEEP_TTL, to(new Level.Count(2)))),
+            new KvCommand.Set(K, V, Optional.empty(), Optional.empty(), Expiry.KEEP_TTL, to(new Level.Count(2)))),
         of("KV.DEL k", new KvCommand.Del(K, Optional.empty(), WriteTerms.NONE)),
         of("KV.DEL k context c W 1", new KvCommand.Del(K, Optional.of(C), to(new Level.Count(1)))),
         of("KV.MSET 1 k v", new KvCommand.MSet(List.of(KV), Expiry.NONE, WriteTerms.NONE)),

@@ -12,7 +12,7 @@ class ReplyPipelineTest {
   private final RespBuffer out = new RespBuffer();
 
   private String drained(ReplyPipeline pipeline) {
-    pipeline.drainTo(out);
+    pipeline.drainTo(out, Integer.MAX_VALUE);
     return new String(out.take(), StandardCharsets.UTF_8).replace("\r\n", " ").trim();
   }
 
@@ -22,7 +22,7 @@ class ReplyPipelineTest {
     long first = pipeline.open(RespVersion.RESP2);
     long second = pipeline.open(RespVersion.RESP2);
     pipeline.complete(second, RespValue.integer(2));
-    assertThat(pipeline.drainTo(out)).isFalse();
+    assertThat(pipeline.drainTo(out, Integer.MAX_VALUE)).isFalse();
     pipeline.complete(first, RespValue.integer(1));
     assertThat(drained(pipeline)).isEqualTo(":1 :2");
     assertThat(pipeline.isEmpty()).isTrue();

@@ -102,11 +102,6 @@ public final class Prototype extends Tracked {
     return lines[at];
   }
 
-  /** Whether this is the main part of a text, not one of its functions. */
-  public boolean isMain() {
-    return firstLine == 0;
-  }
-
   /** With a mark in front: {@code @user_script}, or {@code =(load)}, or the text itself. */
   public String source() {
     return source;

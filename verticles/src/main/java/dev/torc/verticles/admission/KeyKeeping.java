@@ -46,10 +46,6 @@ public final class KeyKeeping {
     this.isProtected = isProtected;
   }
 
-  public ClusterKey key() {
-    return key;
-  }
-
   /**
    * Called before other threads see these members and users. So the node is closed before a client hears that its new
    * password is set.

@@ -2,7 +2,6 @@ package dev.torc.verticles.config;
 
 import dev.torc.verticles.config.file.Settings;
 import dev.torc.verticles.config.memory.HeapPlan;
-import dev.torc.verticles.config.memory.MemoryPlan;
 import dev.torc.verticles.config.memory.MemorySettings;
 import java.lang.management.ManagementFactory;
 
@@ -20,11 +19,6 @@ public record Hardware(int cores, long memoryBytes, long heapBytes) {
     long memoryBytes = MemorySettings.launchedBytes().orElseGet(
         () -> ManagementFactory.getPlatformMXBean(com.sun.management.OperatingSystemMXBean.class).getTotalMemorySize());
     return new Hardware(Runtime.getRuntime().availableProcessors(), memoryBytes, Runtime.getRuntime().maxMemory());
-  }
-
-  /** The block cache of each node, if the memory is divided among so many nodes. */
-  public long blockCacheBytes(int nodes) {
-    return new MemoryPlan(memoryBytes / nodes).blockCacheBytes();
   }
 
   MemorySettings memory(Settings settings) {

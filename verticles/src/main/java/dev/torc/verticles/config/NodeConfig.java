@@ -67,18 +67,6 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     }
   }
 
-  /** With the memory of this machine. */
-  public NodeConfig(String name, String bind, Optional<String> announceHost, Path data, String zone, String dataCenter,
-      int weight, int httpPort, ClusterPort clusterPort, long maxClockSkewMillis, ClientSettings client,
-      PeerSettings peer, ClusterSettings cluster, RequestSettings request, HintSettings hint, SiblingSettings siblings,
-      SessionSettings session, GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy,
-      ReapingSettings reaping, EngineSettings engine, LoopSettings loops, LogSettings log, AccessSettings access,
-      TlsSettings tls) {
-    this(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, clusterPort, maxClockSkewMillis, client,
-        peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops, log,
-        access, tls, of(Map.of()).memory);
-  }
-
   /** What the limits of this configuration add up to. */
   public MemorySum memorySum(long directBytes) {
     var heap = memory.heap();

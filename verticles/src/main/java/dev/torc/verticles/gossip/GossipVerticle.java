@@ -46,15 +46,6 @@ public final class GossipVerticle extends VerticleBase {
   private final Topologies topologies;
   private long nextLoadMillis;
 
-  /**
-   * @param socket belongs to an event loop; the end of a worker's socket would be reported after the worker has ended
-   */
-  public GossipVerticle(Gossiper gossiper, SharedView shared, DatagramSocket socket, StateFetch states,
-      Surroundings around) {
-    this(gossiper, shared, socket, states, new KeyKeeping(shared.key(), states.call(), states.cluster(), () -> false),
-        around);
-  }
-
   /** @param keys for the key of {@code shared} */
   public GossipVerticle(Gossiper gossiper, SharedView shared, DatagramSocket socket, StateFetch states, KeyKeeping keys,
       Surroundings around) {

@@ -39,11 +39,6 @@ public final class SharedView {
 
   private record Follower(Context context, Consumer<ClusterView> listener) {}
 
-  /** For a node without a cluster key. */
-  public SharedView(ClusterView first) {
-    this(first, ClusterKey.none(Optional.empty()));
-  }
-
   public SharedView(ClusterView first, ClusterKey key) {
     this.current = first;
     this.key = key;

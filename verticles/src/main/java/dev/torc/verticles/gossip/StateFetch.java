@@ -8,11 +8,7 @@ import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.cluster.wire.gossip.StateRequest;
 import dev.torc.engine.config.EngineException;
 import dev.torc.verticles.admission.PeerCall;
-import dev.torc.verticles.config.PeerSettings;
-import dev.torc.verticles.security.ClusterKey;
-import io.vertx.core.Vertx;
 import java.io.IOException;
-import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -29,11 +25,6 @@ public final class StateFetch {
   private final String cluster;
   private final PeerCall call;
 
-  /** For a node without a cluster key. */
-  public StateFetch(Vertx vertx, String cluster, PeerSettings settings) {
-    this(cluster, new PeerCall(settings, ClusterKey.none(Optional.empty())));
-  }
-
   public StateFetch(String cluster, PeerCall call) {
     this.cluster = cluster;
     this.call = call;
@@ -49,13 +40,5 @@ public final class StateFetch {
         LOG.debug("{}:{} did not answer which members it knows: {}", from.host(), from.port(), failed.toString());
       }
     });
-  }
-
-  PeerCall call() {
-    return call;
-  }
-
-  String cluster() {
-    return cluster;
   }
 }

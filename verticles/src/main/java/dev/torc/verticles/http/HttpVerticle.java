@@ -29,11 +29,6 @@ public final class HttpVerticle extends VerticleBase {
   private final SequencedSet<HttpConnection> connections = new LinkedHashSet<>();
   private HttpServer server;
 
-  /** @param metrics returns the present figures; may block */
-  public HttpVerticle(NodeState node, Callable<String> metrics) {
-    this(node, () -> Future.succeededFuture(Optional.empty()), metrics);
-  }
-
   /** @param reads returns why reads fail; empty if they work */
   public HttpVerticle(NodeState node, Supplier<Future<Optional<String>>> reads, Callable<String> metrics) {
     this.reads = reads;

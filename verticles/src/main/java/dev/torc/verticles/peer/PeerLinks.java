@@ -63,12 +63,6 @@ public final class PeerLinks implements Peers {
    */
   private record Origin(NodeId node, int format, FrameSocket socket, Runnable demandKey) {}
 
-  /** For a node without a cluster key. */
-  public PeerLinks(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
-      LoopTurn turn) {
-    this(vertx, hello, settings, ClusterKey.none(Optional.empty()), memory, machines, turn);
-  }
-
   public PeerLinks(Vertx vertx, PeerHello hello, PeerSettings settings, ClusterKey key, NodeMemory memory,
       PeerEvents machines, LoopTurn turn) {
     this.key = key;

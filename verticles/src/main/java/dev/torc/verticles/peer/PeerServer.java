@@ -60,12 +60,6 @@ public final class PeerServer {
     void ask(JoinRequest request, BooleanSupplier isWaiting, Consumer<JoinRequest.Answer> answer);
   }
 
-  public PeerServer(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
-      LoopTurn turn,
-      PeerLinks links, Joins joins) {
-    this(vertx, hello, settings, memory, machines, turn, links, joins, address -> false);
-  }
-
   /** @param needsPassword whether the protected mode refuses a login without a password from an address */
   public PeerServer(Vertx vertx, PeerHello hello, PeerSettings settings, NodeMemory memory, PeerEvents machines,
       LoopTurn turn, PeerLinks links, Joins joins, Predicate<SocketAddress> needsPassword) {

@@ -66,10 +66,6 @@ public final class SealedDatagrams {
     }
   }
 
-  public SealedDatagrams(Secrets secrets, SecureRandom random) {
-    this(secrets::current, random);
-  }
-
   /** @param secrets the first one seals, and all are accepted. With none, nothing can be sealed or opened */
   public SealedDatagrams(Supplier<List<String>> secrets, SecureRandom random) {
     this.secrets = secrets;

@@ -22,6 +22,7 @@ import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.Pulse;
 import dev.torc.verticles.loop.ValueSizes;
+import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.PeerTls;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -68,7 +69,8 @@ final class LinkFixture implements AutoCloseable {
         Math.max(10, pauseMillis / 2),
         pauseMillis, PeerTls.NONE);
     onLoop(() -> {
-      links = new PeerLinks(vertx, new PeerHello("torc", SELF, Format.CURRENT), settings, memory, shell, turn);
+      links = new PeerLinks(vertx, new PeerHello("torc", SELF, Format.CURRENT), settings,
+          ClusterKey.none(Optional.empty()), memory, shell, turn);
       var pulse = Pulse.of(vertx, shell::onTick, () -> true);
       shell.connect(links, pulse);
       pulse.quicken();
@@ -108,7 +110,7 @@ final class LinkFixture implements AutoCloseable {
     int port = OneNode.freePorts(1)[0];
     OneNode.await(onLoop(
         () -> new PeerServer(vertx, new PeerHello("torc", SELF, Format.CURRENT), settings, memory, shell, turn, links,
-            (request, isWaiting, answer) -> {}).listen(port, "127.0.0.1")));
+            (request, isWaiting, answer) -> {}, address -> false).listen(port, "127.0.0.1")));
     return port;
   }
 

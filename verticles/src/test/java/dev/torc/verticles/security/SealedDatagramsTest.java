@@ -25,7 +25,7 @@ class SealedDatagramsTest {
   Path directory;
 
   private static SealedDatagrams node(String... secrets) {
-    return new SealedDatagrams(new Secrets(List.of(secrets), Optional.empty()), new SecureRandom());
+    return new SealedDatagrams(new Secrets(List.of(secrets), Optional.empty())::current, new SecureRandom());
   }
 
   @Test
@@ -73,7 +73,7 @@ class SealedDatagramsTest {
       Files.writeString(file, SECRET + "\n");
     }
     var secrets = files.stream().map(file -> new Secrets(List.of(), Optional.of(file))).toList();
-    var nodes = secrets.stream().map(it -> new SealedDatagrams(it, new SecureRandom())).toList();
+    var nodes = secrets.stream().map(it -> new SealedDatagrams(it::current, new SecureRandom())).toList();
     for (var step : List.of(SECRET + "\n" + OTHER, OTHER + "\n" + SECRET + "\n", "# the new one\r\n" + OTHER)) {
       for (int changed = 0; changed < 2; changed++) {
         Files.writeString(files.get(changed), step);

@@ -14,12 +14,12 @@ final class StrangerCost {
   private StrangerCost() {}
 
   public static void main(String[] arguments) {
-    var node = new SealedDatagrams(new Secrets(List.of("a-secret-of-the-cluster"), Optional.empty()),
+    var node = new SealedDatagrams(new Secrets(List.of("a-secret-of-the-cluster"), Optional.empty())::current,
         new SecureRandom());
     var forged = new byte[DATAGRAMS][];
     long now = System.currentTimeMillis();
     for (int i = 0; i < DATAGRAMS; i++) {
-      forged[i] = new SealedDatagrams(new Secrets(List.of("another-secret-of-the-cluster"), Optional.empty()),
+      forged[i] = new SealedDatagrams(new Secrets(List.of("another-secret-of-the-cluster"), Optional.empty())::current,
           new SecureRandom())
           .seal(new byte[BYTES], now);
     }

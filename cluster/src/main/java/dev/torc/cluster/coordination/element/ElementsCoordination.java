@@ -12,16 +12,10 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
-import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
-import dev.torc.cluster.version.ItemName;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.command.option.Level;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -53,9 +47,7 @@ public final class ElementsCoordination extends CompositeCoordination {
       finish(Refusals.strongElements(), context);
       return;
     }
-    var ids = new Selected.Ids(asked.push().isPresent()
-        ? List.of()
-        : asked.writes().stream().map(ElementWrite::id).toList());
+    var ids = new Selected.Ids(asked.writes().stream().map(ElementWrite::id).toList());
     context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), ReadBound.NONE, ids),
         new ReplyTarget.Part(this, READ));
   }
@@ -85,10 +77,8 @@ public final class ElementsCoordination extends CompositeCoordination {
       return;
     }
     var deleted = found.record().deleted(wall);
-    var writes = asked.push().isPresent()
-        ? named(asked.push().get(), found.record())
-        : asked.writes().stream().filter(write -> !write.content().isTombstone()
-            || found.record().find(write.id(), deleted, wall).isPresent()).toList();
+    var writes = asked.writes().stream().filter(write -> !write.content().isTombstone()
+        || found.record().find(write.id(), deleted, wall).isPresent()).toList();
     replaced = new Outcome.Replaced(found.record(), Optional.empty());
     if (writes.isEmpty()) {
       finishOrLook(asked.writes().isEmpty(), context);
@@ -98,27 +88,12 @@ public final class ElementsCoordination extends CompositeCoordination {
     var content = asked.replaces()
         ? found.record().replacement(state.replacing(), asked.expiresAtMillis(), wall)
         : Content.of(state.deleting(deleted));
-    var seen = asked.push().isPresent() ? latest(found.record()) : seen(found.record(), deleted);
+    var seen = seen(found.record(), deleted);
     var causality = asked.after().isPresent()
         ? Causality.after(asked.after().get())
         : new Causality(Optional.empty(), Context.of(seen), false);
     context.open(new Request.Write(asked.key(), content, false, causality,
         asked.terms(), Request.Write.NO_LINE, writes), new ReplyTarget.Part(this, WRITE));
-  }
-
-  /** Each item gets a name behind all items whose push was acknowledged before. */
-  private List<ElementWrite> named(Request.Push push, StoredRecord before) {
-    var named = new ArrayList<ElementWrite>(asked.writes().size());
-    for (var write : asked.writes()) {
-      var name = ItemName.pushed(push.side(), before.version().greatestHlc(), push.random(), named.size());
-      named.add(new ElementWrite(Element.id(ValueType.LIST, name), write.content()));
-    }
-    return push.side() == Side.LEFT ? named.reversed() : named;
-  }
-
-  /** Only the latest write. The dot of the push must be above it, because the names of the items are. */
-  private static VersionVector latest(StoredRecord before) {
-    return before.version().size() == 0 ? VersionVector.EMPTY : VersionVector.of(before.version().greatest());
   }
 
   private static VersionVector seen(StoredRecord record, VersionVector deleted) {

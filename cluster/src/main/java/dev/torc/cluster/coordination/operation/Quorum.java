@@ -58,14 +58,6 @@ public final class Quorum {
     return places == Long.SIZE ? -1 : (1L << places) - 1;
   }
 
-  /**
-   * @param level one that counts all data centres together
-   * @return a quorum whose places are those of the list
-   */
-  public static Quorum of(Level level, PreferenceList replicas) {
-    return of(level, replicas, Ring.empty());
-  }
-
   /** @return a quorum whose places are those of the list */
   public static Quorum of(Level level, PreferenceList replicas, Ring ring) {
     return of(level, replicas.nodes(), replicas, ring);
@@ -139,10 +131,6 @@ public final class Quorum {
 
   public boolean hasSucceeded(int replica) {
     return (succeeded & 1L << replica) != 0;
-  }
-
-  public boolean hasFailed(int replica) {
-    return (failed & 1L << replica) != 0;
   }
 
   /** How many have succeeded. While the slot is moving, this is the smaller number of both sets. */

@@ -272,12 +272,6 @@ public final class Detector {
     return List.copyOf(away);
   }
 
-  /** Whether this node is one of the peer's monitors. */
-  public boolean isWatched(NodeId id) {
-    Peer peer = peers.get(id);
-    return peer != null && peer.isWatched;
-  }
-
   /** Whether the peer was heard and is neither down nor unreached. */
   public boolean isUp(NodeId id) {
     Peer peer = peers.get(id);

@@ -3,7 +3,6 @@ package dev.torc.cluster.storage.element;
 import dev.torc.cluster.key.Key;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -40,12 +39,6 @@ public final class RecentElements {
     keys[next] = element;
     changedMillis[next] = steadyMillis;
     next = (next + 1) % KEPT;
-  }
-
-  public void clear() {
-    Arrays.fill(keys, null);
-    size = 0;
-    bytes = 0;
   }
 
   /** The ids of the elements of a collection that have changed last, ascending. */

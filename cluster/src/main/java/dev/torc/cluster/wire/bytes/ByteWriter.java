@@ -118,13 +118,6 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Overwrites the four bytes at {@code position} with a length that is known only now. */
-  public void patchI32(int position, int value) {
-    for (int i = 0; i < 4; i++) {
-      buffer[position + i] = (byte) (value >>> (24 - 8 * i));
-    }
-  }
-
   public byte[] toArray() {
     return Arrays.copyOf(buffer, size);
   }

@@ -213,11 +213,6 @@ public final class GossipCodec {
     return (Long.SIZE - 1 - Long.numberOfLeadingZeros(value | 1)) / 7 + 1;
   }
 
-  /** The size of one id in a message. */
-  public static int sizeBytes(NodeId id) {
-    return ID_BYTES;
-  }
-
   /** The size of one suspicion in a message. */
   public static int sizeBytes(Suspicion suspicion) {
     return 2 * ID_BYTES + varintBytes(suspicion.generation()) + varintBytes(suspicion.heartbeat());

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -74,7 +75,7 @@ class QuorumTest {
 
   /** The owners are 1, 2 and 3. The next owners are 2, 3 and 4, or others. */
   private static Quorum moving(Level level, long... next) {
-    return Quorum.of(level, PreferenceList.moving(nodes(1, 2, 3), nodes(next)));
+    return Quorum.of(level, PreferenceList.moving(nodes(1, 2, 3), nodes(next)), Ring.empty());
   }
 
   private static List<NodeId> nodes(long... numbers) {

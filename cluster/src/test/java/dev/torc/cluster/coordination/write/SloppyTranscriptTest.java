@@ -156,15 +156,16 @@ class SloppyTranscriptTest extends Transcript {
         "write level one needs 1 of the key's 3 replicas, 0 can be reached")));
     var replicas = OUTSIDE.preferenceList(KEY.slot()).nodes();
     var other = OUTSIDE.fallbacks(KEY.slot()).stream().filter(node -> !node.equals(SELF)).findFirst().orElseThrow();
-    says(ask(write("v", Level.SLOPPY)), store(3, new HintStep.PutKept(replicas, (StoreStep.Put) put("v"))));
+    says(ask(write("v", Level.SLOPPY)),
+        store(3, new HintStep.PutKept(replicas, (StoreStep.Put) put("v"), StoredRecord.EMPTY)));
     says(stores(3, stored(MINE)), send(other, 4, HLC, keep(replicas.get(1), MINE)),
         store(5, keep(replicas.get(2), MINE)));
     says(answers(4, merged()), reply(written(MINE, 0)));
     stores(5, merged());
     nothingIsOpen();
-    says(ask(write("v", Level.ANY)), store(8, new HintStep.PutKept(replicas,
-        new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC,
-            ((StoreStep.Put) put("v")).limits()))));
+    says(ask(write("v", Level.ANY)),
+        store(8, new HintStep.PutKept(replicas, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC,
+            ((StoreStep.Put) put("v")).limits()), StoredRecord.EMPTY)));
   }
 
   @Test
@@ -282,6 +283,6 @@ class SloppyTranscriptTest extends Transcript {
   }
 
   private static StoreStep fetchKept(List<NodeId> replicas, int limit) {
-    return new HintStep.FetchKept(KEY, replicas, limit);
+    return new HintStep.FetchKept(KEY, replicas, limit, List.of());
   }
 }

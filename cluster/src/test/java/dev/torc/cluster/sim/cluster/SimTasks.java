@@ -40,7 +40,7 @@ final class SimTasks {
         catchUp, new LedgerWatch(disk.ledger()),
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
     if (!cluster.oracle().followsAll()) {
-      tasks.add(new ElementSweep());
+      tasks.add(new ElementSweep(0));
     }
     if (cluster.moves()) {
       tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), key -> 0, MOST_ENTRIES, 1 << 20));

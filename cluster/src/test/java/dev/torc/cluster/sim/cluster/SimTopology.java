@@ -11,6 +11,7 @@ import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.topology.Agreement;
+import dev.torc.cluster.topology.ForcedTopology;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.topology.Rebalancer;
@@ -141,7 +142,8 @@ public final class SimTopology {
 
   /** An operator has this node decide alone, if the council cannot decide any more. */
   public void recover() {
-    perform(agreement.recover(BY_ITSELF, List.of(), CHANGE_MILLIS, node.moment()));
+    perform(agreement.recover(BY_ITSELF, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), CHANGE_MILLIS,
+        node.moment()));
   }
 
   private void perform(List<TopologyEffect> effects) {

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.execution.MergedRun;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
@@ -18,13 +19,18 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Element;
+import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.run.CommandInput;
+import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.ListCommand.Side;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -34,6 +40,7 @@ class ListOrderTest {
   /** Two clocks differ by twice this. */
   private static final long OFFSET_MILLIS = SimConfig.SKEW_MILLIS * 4 / 10;
 
+  private final CommandInterpreter interpreter = new CommandInterpreter(new CommandLimits(1 << 20, 1 << 20));
   private SimCluster cluster;
   private int pushed;
 
@@ -98,10 +105,18 @@ class ListOrderTest {
     return new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, selected);
   }
 
+  /** As on the merged path: the command runs on what reads have found, and its writes are plain ones. */
   private void push(int node, Side side) {
-    var item = Content.of(Bytes.of("" + pushed));
-    ask(node, Request.WriteElements.push(KEY, List.of(item), false, new Request.Push(side, -pushed),
-        Terms.of(Level.QUORUM)));
+    var command = new ListCommand.Push(KEY.bytes(), side, List.of(Bytes.of("" + pushed)), false);
+    long wall = cluster.node(node).moment().wallMillis();
+    var input = new CommandInput(0, wall, new SplittableRandom(pushed), false);
+    var run = new MergedRun(wall, -pushed);
+    while (run.run(keyspace -> interpreter.execute(command, keyspace, input)).isEmpty()) {
+      run.needs().forEach(look -> run.onFound(look, (Outcome.Found) ask(node, read(look.selected()))));
+    }
+    cluster.node(node).onSeen(run.greatestHlc());
+    var write = (MergedRun.OfElements) run.writes().getFirst();
+    ask(node, new Request.WriteElements(KEY, ValueType.LIST, write.writes(), write.replaces(), Terms.of(Level.QUORUM)));
     pushed++;
   }
 

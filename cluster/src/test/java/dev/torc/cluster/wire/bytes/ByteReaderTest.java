@@ -120,16 +120,6 @@ class ByteReaderTest {
     assertMalformed(new byte[1], ByteReader::end);
   }
 
-  @Test
-  void aLengthIsPatchedWhereItsPlaceWasLeft() {
-    var out = new ByteWriter(0).u8(7).i32(0).text("abc");
-    out.patchI32(1, 0xcafe_babe);
-    var in = reader(out);
-    in.u8();
-    assertThat(in.i32()).isEqualTo(0xcafe_babe);
-    assertThat(in.text()).isEqualTo("abc");
-  }
-
   private static ByteReader reader(ByteWriter written) {
     return new ByteReader(written.toArray());
   }

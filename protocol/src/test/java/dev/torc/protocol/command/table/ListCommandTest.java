@@ -27,7 +27,6 @@ class ListCommandTest {
   private static final Bytes K = Bytes.of("k");
   private static final Bytes A = Bytes.of("a");
   private static final Bytes B = Bytes.of("b");
-  private static final List<Bytes> ELEMENTS = List.of(A, B, A);
   private static final OptionalLong NO_WAIT = OptionalLong.empty();
 
   private static Arguments of(String line, Command command) {
@@ -89,30 +88,6 @@ class ListCommandTest {
         .isEqualTo("-ERR value is not an integer or out of range");
   }
 
-  @ParameterizedTest
-  @CsvSource({"0,0,$1 a", "1,1,$1 b", "-1,2,$1 a", "-3,0,$1 a", "3,-1,$-1", "-4,-1,$-1",
-      "-9223372036854775808,-1,$-1"})
-  void aNegativeIndexCountsFromTheEnd(long index, int position, String reply) {
-    assertThat(resp2(new ListCommand.Index(K, index).reply(ELEMENTS))).isEqualTo(reply);
-    assertThat(new ListCommand.Set(K, index, A).position(ELEMENTS.size())).isEqualTo(position);
-  }
-
-  @Test
-  void anElementIsInsertedBesideTheFirstPivot() {
-    assertThat(new ListCommand.Insert(K, true, A, K).position(ELEMENTS)).isZero();
-    assertThat(new ListCommand.Insert(K, false, B, K).position(ELEMENTS)).isEqualTo(2);
-    assertThat(new ListCommand.Insert(K, false, K, A).position(ELEMENTS)).isEqualTo(-1);
-  }
-
-  @Test
-  void positionsAreOneNumberOrAnArray() {
-    assertThat(resp2(Parsed.of("LPOS k a") instanceof ListCommand.Position one ? one.reply(ELEMENTS) : null))
-        .isEqualTo(":0");
-    assertThat(resp2(new ListCommand.Position(K, PositionSearch.first(K), false).reply(ELEMENTS))).isEqualTo("$-1");
-    assertThat(resp2(new ListCommand.Position(K, new PositionSearch(A, -1, 0, 0), true).reply(ELEMENTS)))
-        .isEqualTo("*2 :2 :0");
-  }
-
   @Test
   void aPopTellsAnEmptyAnswerFromNoList() {
     var one = new ListCommand.Pop(K, Side.LEFT, OptionalLong.empty());
@@ -121,7 +96,6 @@ class ListCommandTest {
     assertThat(resp2(some.reply(List.of(), false))).isEqualTo("*-1");
     assertThat(resp2(some.reply(List.of(), true))).isEqualTo("*0");
     assertThat(resp3(one.reply(List.of(A), true))).isEqualTo("$1 a");
-    assertThat(Side.RIGHT.of(List.of(A, B, K), 2)).containsExactly(K, B);
   }
 
   @Test

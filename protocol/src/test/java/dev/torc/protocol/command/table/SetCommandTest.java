@@ -78,18 +78,9 @@ class SetCommandTest {
   void aPopReturnsOneMemberOrASet() {
     var one = new SetCommand.Pop(K, OptionalLong.empty());
     var two = new SetCommand.Pop(K, OptionalLong.of(2));
-    assertThat(one.choose(List.of(A, B, C), new SplittableRandom(1))).hasSize(1);
-    assertThat(two.choose(List.of(A, B, C), new SplittableRandom(1))).hasSize(2).doesNotHaveDuplicates();
     assertThat(resp3(one.reply(List.of(A)))).isEqualTo("$1 a");
     assertThat(resp3(one.reply(List.of()))).isEqualTo("_");
     assertThat(resp3(two.reply(List.of(A)))).isEqualTo("~1 $1 a");
     assertThat(resp3(two.reply(List.of()))).isEqualTo("~0");
-  }
-
-  @Test
-  void theSizeOfAnIntersectionIsLimited() {
-    var sets = List.of(List.of(A, B, C), List.of(C, B));
-    assertThat(resp2(new SetCommand.InterCard(List.of(K, K), 0).reply(sets))).isEqualTo(":2");
-    assertThat(resp2(new SetCommand.InterCard(List.of(K, K), 1).reply(sets))).isEqualTo(":1");
   }
 }

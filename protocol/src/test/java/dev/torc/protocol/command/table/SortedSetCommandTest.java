@@ -141,8 +141,6 @@ class SortedSetCommandTest {
         .isEqualTo("*2 $1 k *1 *2 $1 a $1 1");
     assertThat(resp3(new SortedSetCommand.BlockingPop(List.of(K), End.MIN, 0).reply(K, MEMBERS.get(0))))
         .isEqualTo("*3 $1 k $1 a ,1");
-    assertThat(End.MAX.of(MEMBERS, 1)).containsExactly(MEMBERS.get(1));
-    assertThat(End.MIN.of(MEMBERS, Long.MAX_VALUE)).isEqualTo(MEMBERS);
   }
 
   @Test

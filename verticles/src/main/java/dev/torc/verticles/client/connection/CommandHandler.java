@@ -17,9 +17,6 @@ import java.util.function.Consumer;
 
 /** Runs the commands of the connections of one event loop. */
 public interface CommandHandler {
-  /** Some of the commands on which later ones depend before they run. */
-  List<String> AWAITED = List.of("SELECT", "ACL", "CONFIG", "AUTH", "HELLO");
-
   /**
    * The reply follows once, now or later, on this loop.
    *

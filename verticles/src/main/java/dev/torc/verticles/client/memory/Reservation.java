@@ -135,10 +135,6 @@ public final class Reservation implements AutoCloseable {
     return bytes;
   }
 
-  public long mostBytes() {
-    return mostBytes;
-  }
-
   @Override
   public void close() {
     if (this != NONE) {

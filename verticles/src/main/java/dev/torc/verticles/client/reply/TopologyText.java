@@ -14,11 +14,6 @@ public final class TopologyText {
 
   private TopologyText() {}
 
-  /** @param bytesPerSecond how much a node copies at most, unless the topology says otherwise */
-  public static String of(ClusterView view, long bytesPerSecond) {
-    return of(view, Optional.empty(), bytesPerSecond);
-  }
-
   /** @param council why the council cannot vote; empty if it can */
   public static String of(ClusterView view, Optional<String> council, long bytesPerSecond) {
     if (view.ring().topology().isEmpty()) {

@@ -30,13 +30,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
-import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 
 /**
@@ -72,10 +70,6 @@ public final class KeyRequests {
     return shell.format();
   }
 
-  public RandomGenerator random() {
-    return ThreadLocalRandom.current();
-  }
-
   /** As in {@link Requests#onSeen}. */
   public void onSeen(long hlc) {
     shell.onSeen(hlc);
@@ -83,10 +77,6 @@ public final class KeyRequests {
 
   public KeyEvents events() {
     return events;
-  }
-
-  public NodeMemory memory() {
-    return memory;
   }
 
   public Levels levels() {
@@ -120,11 +110,6 @@ public final class KeyRequests {
     var bound = new ReadBound(after, maxStaleMillis, levels.latestOnly(key));
     var read = new Request.Read(by.key(key), terms, bound);
     return by.session().isEmpty() ? read : sessions.read(read, by.session().get());
-  }
-
-  /** A read of a collection. Its concurrent values are one, so there is no latest one. */
-  public Request.Read read(Bytes key, Selected selected, ConnectionTerms by) {
-    return read(by.key(key), levels.read(key, by), selected, by);
   }
 
   public Request.Read read(Key key, Terms terms, Selected selected, ConnectionTerms by) {

@@ -48,11 +48,6 @@ public final class Functions {
     public boolean isOver() { return SystemClock.nanos() - endNanos > 0; }
   }
 
-  /** With 64 MiB for the code that loads a library. */
-  public Functions() {
-    this(64 << 20);
-  }
-
   Functions(long scriptBytes) {
     this.scriptBytes = scriptBytes;
   }

@@ -22,11 +22,6 @@ public final class Scripts {
   private long bytes;
   private long latestMarkHlc;
 
-  /** With 64 MiB. */
-  public Scripts() {
-    this(64 << 20);
-  }
-
   public Scripts(long mostBytes) {
     this.mostBytes = mostBytes;
   }

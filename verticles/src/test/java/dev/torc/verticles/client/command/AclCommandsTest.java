@@ -10,10 +10,12 @@ import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.StateFixture;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.security.ClusterKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -174,8 +176,9 @@ class AclCommandsTest extends SharedNode {
 
   private static String refusal(ClusterView view, StateFixture fixture) {
     var replies = new ArrayList<RespValue>();
-    new AclCommands(new SharedView(view), null, fixture.state.clients().denials()).run(
-        new AclCommand.SetUser(Bytes.of("ann"), List.of(Bytes.of("on"))), null, replies::add);
+    new AclCommands(new SharedView(view, ClusterKey.none(Optional.empty())), null, fixture.state.clients().denials())
+        .run(
+            new AclCommand.SetUser(Bytes.of("ann"), List.of(Bytes.of("on"))), null, replies::add);
     return replies.getFirst() instanceof RespValue.Error error ? error.text() : replies.toString();
   }
 }

@@ -50,7 +50,7 @@ class TopologyTextTest {
     return TopologyText.of(
         new ClusterView(members.getFirst(), members, ring, members.stream().limit(up).map(Member::id).toList(), true,
             PolicyTable.EMPTY, new HealthReport(List.of(), List.of()), () -> balance, UserTable.OPEN),
-        10_000_000);
+        Optional.empty(), 10_000_000);
   }
 
   private static List<String> lines(OperatorChange... changes) {

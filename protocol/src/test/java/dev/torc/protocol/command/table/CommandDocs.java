@@ -1,5 +1,6 @@
 package dev.torc.protocol.command.table;
 
+import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.List;
 import java.util.Locale;
