@@ -20,7 +20,7 @@ import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
-import dev.torc.verticles.client.command.CommandRunner;
+import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.script.NodeInterpreter;

@@ -27,13 +27,13 @@ import java.util.Locale;
 import java.util.function.Consumer;
 
 /** ACL. A change of the users is answered when a majority of the council has it on disk. */
-final class AclCommands {
+public final class AclCommands {
   private final SharedView shared;
   private final Context context;
   private final AclLog denials;
   private final SecureRandom random = new SecureRandom();
 
-  AclCommands(SharedView shared, Context context, AclLog denials) {
+  public AclCommands(SharedView shared, Context context, AclLog denials) {
     this.shared = shared;
     this.context = context;
     this.denials = denials;
@@ -43,7 +43,7 @@ final class AclCommands {
     return shared.current().users();
   }
 
-  void run(AclCommand command, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void run(AclCommand command, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case AclCommand.Cat cat -> reply.accept(AclReplies.categories(cat));
       case AclCommand.DelUser deletion -> delete(deletion.names(), reply);

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** KV.BACKUP. */
-record BackupCommands(Vertx vertx, BackupSteps steps, Supplier<PolicyTable> policies) {
+public record BackupCommands(Vertx vertx, BackupSteps steps, Supplier<PolicyTable> policies) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCommands.class);
-  void run(KvCommand.Backup command, Consumer<RespValue> reply) {
+  public void run(KvCommand.Backup command, Consumer<RespValue> reply) {
     vertx.executeBlocking(() -> perform(command)).onSuccess(reply::accept)
         .onFailure(failed -> {
           LOG.warn("this node makes no copy for a backup: {}", failed.getMessage());

@@ -24,7 +24,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Commands that need only the state of the connection. */
-final class ConnectionCommands {
+public final class ConnectionCommands {
   private static final Bytes AUTH = Bytes.of("AUTH");
   private static final Bytes HELLO = Bytes.of("HELLO");
   /** CLIENT LIST shows the names of all clients in one reply. */
@@ -35,12 +35,12 @@ final class ConnectionCommands {
   private final ClientRegistry clients;
   private final Supplier<UserTable> users;
 
-  ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users) {
+  public ConnectionCommands(ClientRegistry clients, Supplier<UserTable> users) {
     this.clients = clients;
     this.users = users;
   }
 
-  RespValue reply(ConnectionCommand command, ClientConnection connection) {
+  public RespValue reply(ConnectionCommand command, ClientConnection connection) {
     var session = connection.session();
     return switch (command) {
       case ConnectionCommand.Ping ping when connection.mayOnlyListen() ->
@@ -155,7 +155,7 @@ final class ConnectionCommands {
   }
 
   /** KV.LEVEL. Without arguments it returns the present levels. */
-  RespValue levels(KvCommand.Levels change, ClientSession session) {
+  public RespValue levels(KvCommand.Levels change, ClientSession session) {
     var terms = session.terms();
     if (change.read() instanceof LevelChange.Keep && change.write() instanceof LevelChange.Keep) {
       return RespValue.map(RespValue.bulk("read"), level(terms.read()), RespValue.bulk("write"), level(terms.write()));

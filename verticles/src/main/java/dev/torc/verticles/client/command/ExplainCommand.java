@@ -30,20 +30,20 @@ import java.util.function.Supplier;
  * KV.EXPLAIN: the place of a key, and what each of its replicas holds. The reply consists of maps, so a client can
  * ignore fields that it does not know.
  */
-final class ExplainCommand {
+public final class ExplainCommand {
   private static final int MOST_VALUE_BYTES = 64;
 
   private final CoordinatorShell shell;
   private final Levels levels;
   private final Supplier<ClusterView> view;
 
-  ExplainCommand(CoordinatorShell shell, Levels levels, Supplier<ClusterView> view) {
+  public ExplainCommand(CoordinatorShell shell, Levels levels, Supplier<ClusterView> view) {
     this.shell = shell;
     this.levels = levels;
     this.view = view;
   }
 
-  void run(KvCommand.Explain explain, ConnectionTerms by, LocalEnd end, Consumer<RespValue> reply) {
+  public void run(KvCommand.Explain explain, ConnectionTerms by, LocalEnd end, Consumer<RespValue> reply) {
     var key = by.key(explain.key());
     var terms = levels.read(explain.key(), by);
     shell.request(new Request.Explain(key, terms), outcome -> {

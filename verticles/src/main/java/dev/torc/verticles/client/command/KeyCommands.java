@@ -71,7 +71,7 @@ public final class KeyCommands {
     this.crossSlot = node.config().cluster().crossSlot();
   }
 
-  KeyRequests requests() {
+  public KeyRequests requests() {
     return requests;
   }
 
@@ -87,7 +87,7 @@ public final class KeyCommands {
 
   // ---- the choice of a path
 
-  boolean isOrdered(Command command, ConnectionTerms by) {
+  public boolean isOrdered(Command command, ConnectionTerms by) {
     if (command instanceof DataCommand.Get get) {
       return paths.isStrong(get.key(), true, by);
     }
@@ -116,7 +116,7 @@ public final class KeyCommands {
   }
 
   /** Whether a plain command between two ordered ones may be a part of their request. */
-  boolean mayJoin(Command command, ConnectionTerms by) {
+  public boolean mayJoin(Command command, ConnectionTerms by) {
     return PlainCommands.isPlain(command) && command.keys().size() <= MOST_JOINING_KEYS
         && paths.includesMajority(command, by);
   }
@@ -124,7 +124,7 @@ public final class KeyCommands {
   // ---- the paths
 
   /** Runs a command that is not {@link #isOrdered ordered}. */
-  void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     if (command instanceof DataCommand.Get get) {
       plain.get(get, by, reply, words -> runOnHash(words, command, connection, by, reply));
     } else if (command instanceof DataCommand.Set set) {
@@ -138,7 +138,7 @@ public final class KeyCommands {
     }
   }
 
-  void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
+  public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
     if (isRefused(command, connection, by, reply)) {
       return;

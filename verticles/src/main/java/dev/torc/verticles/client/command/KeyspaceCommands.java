@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * with one address expects all keys there. On the port for cluster clients they answer for the slots that the slot map
  * announces at this node, because a cluster client asks each announced node and adds up.
  */
-final class KeyspaceCommands {
+public final class KeyspaceCommands {
   private static final int PAGE = 1000;
   private static final int MOST_PER_SCAN = 10_000;
   private static final int TYPES_AT_ONCE = 16;
@@ -49,7 +49,7 @@ final class KeyspaceCommands {
   private final long keysLimitBytes;
 
   /** @param keysLimitBytes the greatest length of an answer to KEYS */
-  KeyspaceCommands(CoordinatorShell shell, Supplier<ClusterView> view, WaitCommands waits, long keysLimitBytes) {
+  public KeyspaceCommands(CoordinatorShell shell, Supplier<ClusterView> view, WaitCommands waits, long keysLimitBytes) {
     this.shell = shell;
     this.view = view;
     this.waits = waits;
@@ -60,7 +60,7 @@ final class KeyspaceCommands {
    * @param scope the scope of the port by which the client connected
    * @param isLeaving whether the client disconnects, so that it needs no answer any more
    */
-  void run(KeyspaceCommand command, KeyspaceScope scope, ConnectionTerms by, BooleanSupplier isLeaving,
+  public void run(KeyspaceCommand command, KeyspaceScope scope, ConnectionTerms by, BooleanSupplier isLeaving,
       Consumer<RespValue> reply) {
     int database = by.database();
     switch (command) {

@@ -33,17 +33,17 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** Torc's own commands about keys. Their replies include the context, the level and the siblings. */
-final class KvCommands {
+public final class KvCommands {
   private static final RespValue CAS_INSTEAD = RespValue
       .error("ERR CONTEXT is not allowed at level strong, use KV.CAS");
 
   private final KeyRequests requests;
 
-  KvCommands(KeyRequests requests) {
+  public KvCommands(KeyRequests requests) {
     this.requests = requests;
   }
 
-  void get(KvCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void get(KvCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply) {
     if (get.field().isPresent()) {
       getField(get, Element.id(ValueType.HASH, get.field().get()), by, reply);
       return;
@@ -60,12 +60,12 @@ final class KvCommands {
     requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome));
   }
 
-  void getAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void getAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
     var reads = get.keys().stream().map(key -> read(key, get.terms(), Context.NOTHING, by)).toList();
     requests.gather(reads, by, outcomes -> reply.accept(each(outcomes, i -> found(reads.get(i), outcomes[i]))));
   }
 
-  void set(KvCommand.Set set, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void set(KvCommand.Set set, ConnectionTerms by, Consumer<RespValue> reply) {
     var terms = terms(set.key(), set.terms(), by);
     var content = Content.of(set.value(), ExpiryTime.at(set.expiry()));
     if (set.field().isPresent()) {
@@ -89,14 +89,14 @@ final class KvCommands {
         }));
   }
 
-  void delete(KvCommand.Del del, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void delete(KvCommand.Del del, ConnectionTerms by, Consumer<RespValue> reply) {
     var terms = terms(del.key(), del.terms(), by);
     write(by.key(del.key()), del.context(), terms, reply, after -> requests.send(
         requests.delete(del.key(), after, terms, by), by, reply,
         outcome -> KvReplies.deleted(by.key(del.key()), terms.level(), outcome)));
   }
 
-  void setAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void setAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
     var values = new LinkedHashMap<Bytes, Bytes>();
     set.entries().forEach(entry -> values.put(entry.key(), entry.value()));
     long expiry = ExpiryTime.at(set.expiry());
@@ -111,7 +111,7 @@ final class KvCommands {
   }
 
   /** KV.CAS. It is strong, whatever the levels are. */
-  void swap(StrongCommand.KvCas cas, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void swap(StrongCommand.KvCas cas, ConnectionTerms by, Consumer<RespValue> reply) {
     withContext(by.key(cas.key()), cas.context(), reply, context -> {
       var content = Content.of(cas.value(), ExpiryTime.at(cas.expiry()));
       var swap = new Request.Swap(by.key(cas.key()), context, content, cas.expiry() instanceof Expiry.KeepTtl,

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * is refused while such a key exists. The check scans the cluster. It misses a key that is written during the scan, or
  * later through a node that has not received the change.
  */
-final class PolicyCommands {
+public final class PolicyCommands {
   private static final int PAGE = 1000;
 
   private final CoordinatorShell shell;
@@ -43,23 +43,23 @@ final class PolicyCommands {
   private final ClusterSettings defaults;
   private final Context context;
 
-  PolicyCommands(CoordinatorShell shell, SharedView shared, ClusterSettings defaults, Context context) {
+  public PolicyCommands(CoordinatorShell shell, SharedView shared, ClusterSettings defaults, Context context) {
     this.shell = shell;
     this.shared = shared;
     this.defaults = defaults;
     this.context = context;
   }
 
-  RespValue get(KvCommand.PolicyGet get) {
+  public RespValue get(KvCommand.PolicyGet get) {
     return policies().at(get.prefix()).map(policy -> map(get.prefix(), policy)).orElse(RespValue.NIL);
   }
 
-  RespValue list() {
+  public RespValue list() {
     return RespValue.array(
         policies().said().stream().map(entry -> map(entry.prefix(), entry.policy().orElseThrow())).toList());
   }
 
-  void set(KvCommand.PolicySet set, Consumer<RespValue> reply) {
+  public void set(KvCommand.PolicySet set, Consumer<RespValue> reply) {
     if (set.prefix().size() > PolicyEntry.MAX_PREFIX_BYTES) {
       reply.accept(ErrorCode.ERR.error("the prefix of a policy has at most " + PolicyEntry.MAX_PREFIX_BYTES
           + " bytes, not " + set.prefix().size()));
@@ -80,7 +80,7 @@ final class PolicyCommands {
     change(new PolicyChange(set.prefix(), Optional.of(given)), Optional.of(said), RespValue.OK, reply);
   }
 
-  void delete(KvCommand.PolicyDel del, Consumer<RespValue> reply) {
+  public void delete(KvCommand.PolicyDel del, Consumer<RespValue> reply) {
     if (policies().at(del.prefix()).isEmpty()) {
       reply.accept(RespValue.ZERO);
     } else {

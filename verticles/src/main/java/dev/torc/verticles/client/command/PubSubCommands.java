@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  * PUBSUB counts the listeners of all nodes, because a client with one address expects all of them there. On the port
  * for cluster clients it counts those of this node, because a cluster client asks each node and adds up.
  */
-final class PubSubCommands {
+public final class PubSubCommands {
   private static final Glob ANY = Glob.of("*");
 
   private final Vertx vertx;
@@ -36,14 +36,14 @@ final class PubSubCommands {
   private final Census census;
   private final SharedView shared;
 
-  PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared) {
+  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared) {
     this.vertx = vertx;
     this.channels = clients.channels();
     this.census = clients.census();
     this.shared = shared;
   }
 
-  void run(PubSubCommand command, ClientConnection connection, Consumer<RespValue> reply) {
+  public void run(PubSubCommand command, ClientConnection connection, Consumer<RespValue> reply) {
     switch (command) {
       case PubSubCommand.Subscribe subscribe -> reply.accept(connection.listen(subscribe.kind(), subscribe.names()));
       case PubSubCommand.Unsubscribe unsubscribe ->

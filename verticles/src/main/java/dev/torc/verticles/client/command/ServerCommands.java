@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /**
  * Commands about this node: its figures, its settings and its view of the cluster. There is one for each event loop.
  */
-final class ServerCommands {
+public final class ServerCommands {
   private final InfoReport info;
   private final RuntimeSettings settings;
   private final ClusterReplies cluster;
@@ -19,7 +19,7 @@ final class ServerCommands {
   private final PolicyCommands policies;
   private final long startedAtMillis;
 
-  ServerCommands(NodeState node, AclCommands users, PolicyCommands policies) {
+  public ServerCommands(NodeState node, AclCommands users, PolicyCommands policies) {
     this.policies = policies;
     this.users = users;
     this.info = new InfoReport(node);
@@ -32,7 +32,7 @@ final class ServerCommands {
    * CONFIG SET changes all of the settings, or none. The password and the classes of events belong to the cluster. They
    * come first, because their change can fail.
    */
-  void configure(ServerCommand.ConfigSet command, Consumer<RespValue> reply) {
+  public void configure(ServerCommand.ConfigSet command, Consumer<RespValue> reply) {
     var refusal = settings.refusal(command.settings());
     if (refusal.isPresent()) {
       reply.accept(RespValue.error(refusal.get()));
@@ -64,7 +64,7 @@ final class ServerCommands {
     };
   }
 
-  RespValue reply(ServerCommand command, LocalEnd end) {
+  public RespValue reply(ServerCommand command, LocalEnd end) {
     return switch (command) {
       case ServerCommand.Info wanted -> info.reply(wanted.sections());
       case ServerCommand.Time time -> ServerCommand.Time.reply(SystemClock.wallMicros());

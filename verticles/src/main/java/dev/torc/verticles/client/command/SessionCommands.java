@@ -11,31 +11,31 @@ import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
 
 /** KV.SESSION. */
-final class SessionCommands {
+public final class SessionCommands {
   private static final RespValue NONE_OPEN = RespValue.error("ERR no session is open, KV.SESSION BEGIN opens one");
 
   private final long maxAgeMillis;
   private final long maxSkewMillis;
 
-  SessionCommands(long maxAgeMillis, long maxSkewMillis) {
+  public SessionCommands(long maxAgeMillis, long maxSkewMillis) {
     this.maxAgeMillis = maxAgeMillis;
     this.maxSkewMillis = maxSkewMillis;
   }
 
   /** A session that is already open stays open. */
-  RespValue begin(ClientSession client) {
+  public RespValue begin(ClientSession client) {
     opened(client);
     return RespValue.OK;
   }
 
   /** @param by the terms of the command; earlier commands have been answered, so the token covers them */
-  RespValue token(ConnectionTerms by) {
+  public RespValue token(ConnectionTerms by) {
     return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.wallMillis())))
         .orElse(NONE_OPEN);
   }
 
   /** If a session is open, it then covers what both have seen. */
-  RespValue resume(KvCommand.SessionResume resume, ClientSession client) {
+  public RespValue resume(KvCommand.SessionResume resume, ClientSession client) {
     long now = SystemClock.wallMillis();
     return switch (SessionToken.read(resume.token(), now, maxAgeMillis, maxSkewMillis)) {
       case SessionToken.Bad bad -> ErrorCode.BADCONTEXT.error(bad.error());
@@ -47,7 +47,7 @@ final class SessionCommands {
   }
 
   /** Earlier commands that still wait for their turn remain in the session. */
-  RespValue end(ClientSession client) {
+  public RespValue end(ClientSession client) {
     if (client.terms().session().isEmpty()) {
       return NONE_OPEN;
     }

@@ -19,19 +19,19 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** KV.TOPOLOGY. A change is answered when the council has agreed on it. The slots move afterwards. */
-final class TopologyCommands {
+public final class TopologyCommands {
   private final SharedView shared;
   private final Context context;
   private final long bytesPerSecond;
 
   /** @param bytesPerSecond how much a node copies at most, as configured */
-  TopologyCommands(SharedView shared, Context context, long bytesPerSecond) {
+  public TopologyCommands(SharedView shared, Context context, long bytesPerSecond) {
     this.shared = shared;
     this.context = context;
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  void run(KvCommand.Topology command, Consumer<RespValue> reply) {
+  public void run(KvCommand.Topology command, Consumer<RespValue> reply) {
     if (command.verb() == KvCommand.TopologyVerb.SHOW) {
       reply.accept(new RespValue.Verbatim(TopologyText.of(shared.current(), shared.councilTrouble(), bytesPerSecond)));
       return;

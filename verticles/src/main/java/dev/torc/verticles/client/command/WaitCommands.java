@@ -20,7 +20,7 @@ import java.util.function.Function;
  * WAIT and WAITAOF. A long wait is a series of requests of one second each. When the client disconnects, the series
  * ends.
  */
-final class WaitCommands {
+public final class WaitCommands {
   private static final long AT_ONCE_MILLIS = 1_000;
   /** Stands for a timeout of 0, which means no limit. */
   private static final long LONGEST_MILLIS = 3_600_000;
@@ -38,7 +38,7 @@ final class WaitCommands {
       long endsAtMillis, BooleanSupplier isLeaving, Consumer<RespValue> reply, Function<Figure, RespValue> made) {}
 
   /** @param isSafe whether the cluster syncs writes to the disk before it acknowledges them */
-  WaitCommands(CoordinatorShell shell, Levels levels, boolean isSafe) {
+  public WaitCommands(CoordinatorShell shell, Levels levels, boolean isSafe) {
     this.shell = shell;
     this.levels = levels;
     this.isSafe = isSafe;

@@ -3,7 +3,7 @@
  * outcomes.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.command.CommandRunner},
+ * Read first: {@link dev.torc.verticles.client.CommandRunner},
  * {@link dev.torc.verticles.client.command.KeyCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
  */
 package dev.torc.verticles.client.command;

@@ -7,7 +7,7 @@ import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.command.CommandRunner;
+import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;

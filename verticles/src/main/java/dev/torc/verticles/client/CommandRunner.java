@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.command;
+package dev.torc.verticles.client;
 
 import dev.torc.engine.config.WriteSync;
 import dev.torc.protocol.Bytes;
@@ -18,6 +18,20 @@ import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.table.CommandReplies;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.AclCommands;
+import dev.torc.verticles.client.command.BackupCommands;
+import dev.torc.verticles.client.command.ConnectionCommands;
+import dev.torc.verticles.client.command.ExplainCommand;
+import dev.torc.verticles.client.command.KeyCommands;
+import dev.torc.verticles.client.command.KeyspaceCommands;
+import dev.torc.verticles.client.command.KvCommands;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.PolicyCommands;
+import dev.torc.verticles.client.command.PubSubCommands;
+import dev.torc.verticles.client.command.ServerCommands;
+import dev.torc.verticles.client.command.SessionCommands;
+import dev.torc.verticles.client.command.TopologyCommands;
+import dev.torc.verticles.client.command.WaitCommands;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.session.ConnectionTerms;
