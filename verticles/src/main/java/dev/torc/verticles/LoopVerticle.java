@@ -24,7 +24,6 @@ import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.script.NodeInterpreter;
-import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
@@ -69,7 +68,7 @@ final class LoopVerticle extends VerticleBase {
   private PeerLinks links;
   private PeerServer peerServer;
   private ClientLoop clients;
-  private ScriptCommands commands;
+  private CommandRunner commands;
   private Ring ring = Ring.empty();
   private PolicyTable policies = PolicyTable.EMPTY;
   private boolean hasLeft;
@@ -104,7 +103,7 @@ final class LoopVerticle extends VerticleBase {
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));
-    commands = new ScriptCommands(CommandRunner.of(vertx, node, shell), node, interpreter, shell, context);
+    commands = new CommandRunner(vertx, node, shell, interpreter);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());

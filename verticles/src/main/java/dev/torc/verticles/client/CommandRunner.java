@@ -34,6 +34,8 @@ import dev.torc.verticles.client.command.TopologyCommands;
 import dev.torc.verticles.client.command.WaitCommands;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
+import dev.torc.verticles.client.script.NodeInterpreter;
+import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Vertx;
@@ -54,54 +56,37 @@ public final class CommandRunner implements CommandHandler {
   private final AclCommands users;
   private final ConnectionCommands connections;
   private final PubSubCommands messages;
+  private final ScriptCommands scripts;
 
   /** Must be called on the event loop. */
-  public static CommandRunner of(Vertx vertx, NodeState node, CoordinatorShell shell) {
-    var cluster = node.config().cluster();
-    var keys = new KeyCommands(node, shell, vertx.getOrCreateContext());
-    var requests = keys.requests();
-    var kv = new KvCommands(requests);
-    var waits = new WaitCommands(shell, requests.levels(), node.config().engine().fsync() == WriteSync.ALWAYS);
-    var policies = new PolicyCommands(shell, node.shared(), cluster, vertx.getOrCreateContext());
-    var users = new AclCommands(node.shared(), vertx.getOrCreateContext(), node.clients().denials());
-    return new CommandRunner(keys, kv,
-        new ExplainCommand(shell, requests.levels(), node::view),
-        new SessionCommands(node.config().session().maxAgeMillis(), node.config().maxClockSkewMillis()),
-        new KeyspaceCommands(shell, node::view, waits, node.config().client().outputLimitBytes()),
-        policies,
-        new TopologyCommands(node.shared(), vertx.getOrCreateContext(),
-            node.config().topology().maxBytesPerSecond()),
-        new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies()),
-        new ServerCommands(node, users, policies), users,
-        new ConnectionCommands(node.clients(), () -> node.view().users()),
-        new PubSubCommands(vertx, node.clients(), node.shared()));
+  public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, NodeInterpreter interpreter) {
+    var config = node.config();
+    var context = vertx.getOrCreateContext();
+    this.keys = new KeyCommands(node, shell, context);
+    var levels = keys.requests().levels();
+    var waits = new WaitCommands(shell, levels, config.engine().fsync() == WriteSync.ALWAYS);
+    this.kv = new KvCommands(keys.requests());
+    this.explains = new ExplainCommand(shell, levels, node::view);
+    this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
+    this.keyspace = new KeyspaceCommands(shell, node::view, waits, config.client().outputLimitBytes());
+    this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
+    this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond());
+    this.backups = new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies());
+    this.users = new AclCommands(node.shared(), context, node.clients().denials());
+    this.server = new ServerCommands(node, users, policies);
+    this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
+    this.messages = new PubSubCommands(vertx, node.clients(), node.shared());
+    this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
   }
 
-  private CommandRunner(KeyCommands keys, KvCommands kv, ExplainCommand explains,
-      SessionCommands sessions, KeyspaceCommands keyspace, PolicyCommands policies, TopologyCommands topology,
-      BackupCommands backups, ServerCommands server, AclCommands users, ConnectionCommands connections,
-      PubSubCommands messages) {
-    this.keys = keys;
-    this.kv = kv;
-    this.explains = explains;
-    this.sessions = sessions;
-    this.keyspace = keyspace;
-    this.policies = policies;
-    this.topology = topology;
-    this.backups = backups;
-    this.server = server;
-    this.users = users;
-    this.connections = connections;
-    this.messages = messages;
-  }
-
-  public KeyCommands keys() {
-    return keys;
+  /** Called once a second on one event loop of the node. */
+  public void onSecond() {
+    scripts.onSecond();
   }
 
   @Override
   public boolean isOrdered(Command command, ConnectionTerms by) {
-    return keys.isOrdered(command, by);
+    return ScriptCommands.isOrdered(command, by) || keys.isOrdered(command, by);
   }
 
   @Override
@@ -112,7 +97,11 @@ public final class CommandRunner implements CommandHandler {
   @Override
   public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    keys.runOrdered(words, command, connection, by, reply);
+    if (KeyCommands.accepts(command)) {
+      keys.runOrdered(words, command, connection, by, reply);
+    } else {
+      run(command, connection, by, reply);
+    }
   }
 
   @Override
@@ -130,9 +119,9 @@ public final class CommandRunner implements CommandHandler {
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
-      case TransactionCommand request -> throw new IllegalArgumentException("its handler comes first");
-      case FunctionCommand request -> throw new IllegalArgumentException("its handler comes first");
-      case ScriptCommand request -> throw new IllegalArgumentException("its handler comes first");
+      case TransactionCommand request -> scripts.run(request, connection, by, reply);
+      case FunctionCommand request -> scripts.run(request, connection, by, reply);
+      case ScriptCommand request -> scripts.run(request, connection, by, reply);
       case TableCommand request -> reply.accept(CommandReplies.reply(request));
       case Command.Refused refused -> reply.accept(RespValue.error(refused.error()));
       case Command.Answered answered -> reply.accept(answered.reply());

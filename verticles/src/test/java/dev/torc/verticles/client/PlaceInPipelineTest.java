@@ -27,7 +27,8 @@ class PlaceInPipelineTest extends SharedNode {
   @Test
   void noOtherCommandReadsTheTermsFromItsConnection() {
     var readers = new ClassFileImporter().withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-        .importPackages("dev.torc.verticles.client.command", "dev.torc.verticles.client.script").stream()
+        .importPackages("dev.torc.verticles.client").stream()
+        .filter(type -> type.getPackageName().matches(".*\\.client(\\.command|\\.script)?"))
         .flatMap(type -> type.getMethodCallsFromSelf().stream())
         .filter(call -> call.getTargetOwner().isEquivalentTo(ClientSession.class)
             && List.of("identity", "version", "watched", "terms").contains(call.getName()))

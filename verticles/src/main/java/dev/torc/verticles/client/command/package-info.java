@@ -3,7 +3,6 @@
  * outcomes.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.CommandRunner},
- * {@link dev.torc.verticles.client.command.KeyCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
+ * Read first:  {@link dev.torc.verticles.client.command.KeyCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
  */
 package dev.torc.verticles.client.command;

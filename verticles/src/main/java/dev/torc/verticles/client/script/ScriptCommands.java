@@ -1,13 +1,10 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
-import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;
@@ -16,15 +13,12 @@ import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.Requests;
 import io.vertx.core.Context;
-import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * The commands about scripts and transactions. All others go on to the next handler. There is one for each event loop.
- */
-public final class ScriptCommands implements CommandHandler {
-  private final CommandRunner others;
+/** The commands about scripts, functions and transactions. There is one for each event loop. */
+public final class ScriptCommands {
+  private final CommandHandler others;
   private final KeyCommands keys;
   private final NodeInterpreter interpreter;
   private final StoredScripts scripts;
@@ -32,56 +26,50 @@ public final class ScriptCommands implements CommandHandler {
   private final ScriptCalls calls;
   private final Transactions transactions;
 
-  /** @param context the event loop */
-  public ScriptCommands(CommandRunner others, NodeState node, NodeInterpreter interpreter, Requests requests,
+  /**
+   * @param others runs the commands that follow a script or a transaction
+   * @param context the event loop
+   */
+  public ScriptCommands(CommandHandler others, KeyCommands keys, NodeState node, NodeInterpreter interpreter, Requests requests,
       Context context) {
     this.others = others;
-    this.keys = others.keys();
+    this.keys = keys;
     this.interpreter = interpreter;
     this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.memory(), context);
     this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, context,
         node.config().client().maxBulkBytes());
     this.calls = new ScriptCalls(scripts, functions);
-    this.transactions = new Transactions(this, keys, calls);
+    this.transactions = new Transactions(others, keys, calls);
   }
 
-  @Override
-  public boolean isOrdered(Command command, ConnectionTerms by) {
+  /** Whether the command runs a script or a transaction as a program. */
+  public static boolean isOrdered(Command command, ConnectionTerms by) {
     return command instanceof TransactionCommand.Exec exec
         ? Transactions.isOrdered(exec, by)
-        : ScriptCalls.isCall(command) || others.isOrdered(command, by);
+        : ScriptCalls.isCall(command);
   }
 
-  @Override
-  public boolean mayJoin(Command command, ConnectionTerms by) {
-    return others.mayJoin(command, by);
-  }
-
-  @Override
-  public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
-    if (KeyCommands.accepts(command)) {
-      others.runOrdered(words, command, connection, by, reply);
-    } else {
-      run(command, connection, by, reply);
-    }
-  }
-
-  @Override
-  public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void run(ScriptCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
-      case DataCommand data -> others.run(command, connection, by, reply);
       case ScriptCommand.Eval eval -> call(eval, connection, by, reply);
-      case FunctionCommand.Call call -> call(call, connection, by, reply);
       case ScriptCommand.Load load -> scripts.load(load.script(), reply);
       case ScriptCommand.Exists exists -> scripts.exists(exists.shas(), reply);
       case ScriptCommand.Flush flush -> scripts.flush(reply);
       case ScriptCommand.Kill kill -> reply.accept(interpreter.kill());
-      case FunctionCommand.Kill kill -> reply.accept(interpreter.kill());
-      case FunctionCommand function -> functions.run(function, reply);
-      case TransactionCommand transaction -> transactions.run(transaction, connection, by, reply);
-      default -> others.run(command, connection, by, reply);
     }
+  }
+
+  public void run(FunctionCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+    switch (command) {
+      case FunctionCommand.Call call -> call(call, connection, by, reply);
+      case FunctionCommand.Kill kill -> reply.accept(interpreter.kill());
+      default -> functions.run(command, reply);
+    }
+  }
+
+  public void run(TransactionCommand command, ClientConnection connection, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    transactions.run(command, connection, by, reply);
   }
 
   /** The command takes its place before its code is found, which may take long. */
