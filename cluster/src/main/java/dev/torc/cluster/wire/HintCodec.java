@@ -108,16 +108,8 @@ public final class HintCodec {
 
   static HintAnswer readAnswer(ByteReader in) {
     long oldest = in.i64();
-    int count = in.count(OWED_BYTES);
-    var owners = new ArrayList<HintAnswer.Owed>(count);
-    for (int i = 0; i < count; i++) {
-      owners.add(new HintAnswer.Owed(new NodeId(in.i64()), in.varint(), in.varint()));
-    }
-    int missing = in.count(MISSED_BYTES);
-    var missed = new ArrayList<HintAnswer.Missed>(missing);
-    for (int i = 0; i < missing; i++) {
-      missed.add(new HintAnswer.Missed(new NodeId(in.i64()), in.i64()));
-    }
+    var owners = in.all(OWED_BYTES, each -> new HintAnswer.Owed(new NodeId(each.i64()), each.varint(), each.varint()));
+    var missed = in.all(MISSED_BYTES, each -> new HintAnswer.Missed(new NodeId(each.i64()), each.i64()));
     return new HintAnswer.Tally(owners, oldest, missed, in.intVarint());
   }
 

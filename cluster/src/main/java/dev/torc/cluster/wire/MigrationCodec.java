@@ -45,7 +45,7 @@ final class MigrationCodec {
   static MigrationAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case OPEN -> new MigrationAnswer.Open(StepCodec.readKeys(in), in.bool());
+      case OPEN -> new MigrationAnswer.Open(in.all(ByteReader::key), in.bool());
       case STATE -> new MigrationAnswer.Held(in.bytes(), RecordCodec.read(in));
       default -> throw new MalformedException("an answer of the migration of kind " + kind);
     };

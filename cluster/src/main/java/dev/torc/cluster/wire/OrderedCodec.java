@@ -35,12 +35,8 @@ final class OrderedCodec {
   }
 
   static Request.Execute readRequest(ByteReader in) {
-    try {
-      return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
+    return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
           BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool());
-    } catch (IllegalArgumentException unfit) {
-      throw new MalformedException(unfit.getMessage());
-    }
   }
 
   private static Work readWork(ByteReader in) {

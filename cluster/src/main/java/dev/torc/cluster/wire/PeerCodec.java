@@ -99,14 +99,19 @@ public final class PeerCodec {
    */
   public static PeerMessage decode(byte[] bytes, int format) {
     var in = new ByteReader(bytes).inFormat(format);
-    int kind = in.u8();
-    var message = switch (kind) {
-      case TOGETHER -> readTogether(in);
-      case NOTICE -> new PeerMessage.Notice(in.oneOf(PeerMessage.Subject.values()), in.bytes(), in.bytes());
-      default -> readSingle(kind, in);
-    };
-    in.end();
-    return message;
+    try {
+      int kind = in.u8();
+      var message = switch (kind) {
+        case TOGETHER -> readTogether(in);
+        case NOTICE -> new PeerMessage.Notice(in.oneOf(PeerMessage.Subject.values()), in.bytes(), in.bytes());
+        default -> readSingle(kind, in);
+      };
+      in.end();
+      return message;
+    } catch (IllegalArgumentException invalid) {
+      // Each part of a message checks its fields when it is created.
+      throw new MalformedException(invalid.getMessage());
+    }
   }
 
   private static void writeSingle(PeerMessage.Single message, ByteWriter out) {
@@ -170,14 +175,7 @@ public final class PeerCodec {
 
   private static PeerMessage.Spread readSpread(long id, long hlc, ByteReader in) {
     long deadlineMillis = in.i64();
-    int count = in.count(FURTHER_BYTES);
-    if (count < 1 || count > PeerMessage.Spread.MAX_FURTHER) {
-      throw new MalformedException("a step for " + count + " further nodes");
-    }
-    var further = new ArrayList<PeerMessage.Spread.Further>(count);
-    for (int i = 0; i < count; i++) {
-      further.add(new PeerMessage.Spread.Further(new NodeId(in.i64()), in.i64()));
-    }
+    var further = in.all(FURTHER_BYTES, each -> new PeerMessage.Spread.Further(new NodeId(each.i64()), each.i64()));
     return new PeerMessage.Spread(new PeerMessage.Perform(id, deadlineMillis, hlc, StepCodec.readStep(in)), further);
   }
 
@@ -226,17 +224,9 @@ public final class PeerCodec {
 
   private static Request.Write readWriteOfElements(ByteReader in) {
     var write = readWrite(false, in);
-    int count = in.count(2);
-    var elements = new ArrayList<ElementWrite>(count);
-    for (int i = 0; i < count; i++) {
-      elements.add(new ElementWrite(in.bytes(), RecordCodec.readContent(in)));
-    }
-    try {
-      return new Request.Write(write.key(), write.content(), write.keepsExpiry(), write.causality(), write.terms(),
+    var elements = in.all(2, each -> new ElementWrite(each.bytes(), RecordCodec.readContent(each)));
+    return new Request.Write(write.key(), write.content(), write.keepsExpiry(), write.causality(), write.terms(),
           Request.Write.NO_LINE, elements);
-    } catch (IllegalArgumentException outOfOrder) {
-      throw new MalformedException(outOfOrder.getMessage());
-    }
   }
 
   private static void writeTerms(Terms terms, ByteWriter out) {
@@ -244,20 +234,7 @@ public final class PeerCodec {
   }
 
   private static Terms readTerms(ByteReader in) {
-    var level = level(in.text());
-    try {
-      return new Terms(level, in.u8(), in.varint());
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedException(outside.getMessage());
-    }
-  }
-
-  private static Level level(String text) {
-    try {
-      return Level.parse(text);
-    } catch (IllegalArgumentException unknown) {
-      throw new MalformedException(unknown.getMessage());
-    }
+    return new Terms(Level.parse(in.text()), in.u8(), in.varint());
   }
 
   private static void write(Outcome outcome, ByteWriter out) {
@@ -282,18 +259,8 @@ public final class PeerCodec {
       case Outcome.Executed it -> OrderedCodec.write(it, out.u8(EXECUTED));
       case Outcome.LacksTime it -> out.u8(LACKS_TIME).varint(it.bytes());
       case Outcome.Redirected it -> OrderedCodec.write(it, out.u8(REDIRECTED));
-      case Outcome.Swapped other -> throw notForwarded(other);
-      case Outcome.Replaced other -> throw notForwarded(other);
-      case Outcome.Listed other -> throw notForwarded(other);
-      case Outcome.Counted other -> throw notForwarded(other);
-      case Outcome.Flushed other -> throw notForwarded(other);
-      case Outcome.Explained other -> throw notForwarded(other);
-      case Outcome.Confirmed other -> throw notForwarded(other);
+      default -> throw new IllegalArgumentException("a forwarded request cannot have the outcome " + outcome);
     }
-  }
-
-  private static IllegalArgumentException notForwarded(Outcome outcome) {
-    return new IllegalArgumentException("a forwarded request cannot have the outcome " + outcome);
   }
 
   private static Outcome readOutcome(ByteReader in) {

@@ -7,7 +7,6 @@ import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.bytes.MalformedException;
-import java.util.ArrayList;
 
 /** The binary form of steps on whole slots and their answers. */
 final class SlotCodec {
@@ -48,18 +47,11 @@ final class SlotCodec {
 
   static SlotAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
-    var next = StepCodec.readPoint(in);
-    int count = in.count(2);
-    switch (kind) {
-      case RECORDS -> {
-        var records = new ArrayList<SlotAnswer.Kept>(count);
-        for (int i = 0; i < count; i++) {
-          records.add(new SlotAnswer.Kept(in.key(), in.bytes()));
-        }
-        return new SlotAnswer.Records(records, next);
-      }
-      default -> throw new MalformedException("an answer about slots of kind " + kind);
+    if (kind != RECORDS) {
+      throw new MalformedException("an answer about slots of kind " + kind);
     }
+    var next = StepCodec.readPoint(in);
+    return new SlotAnswer.Records(in.all(2, each -> new SlotAnswer.Kept(each.key(), each.bytes())), next);
   }
 
   private static void writeListing(SlotStep.Records listing, ByteWriter out) {

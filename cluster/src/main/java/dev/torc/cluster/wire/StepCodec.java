@@ -1,6 +1,5 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
@@ -183,24 +182,11 @@ final class StepCodec {
   }
 
   static List<Bytes> readIds(ByteReader in) {
-    int count = in.count(1);
-    var ids = new ArrayList<Bytes>(count);
-    for (int i = 0; i < count; i++) {
-      ids.add(in.bytes());
-    }
-    try {
-      return new Selected.Ids(ids).ids();
-    } catch (IllegalArgumentException outOfOrder) {
-      throw new MalformedException(outOfOrder.getMessage());
-    }
+    return new Selected.Ids(in.all(ByteReader::bytes)).ids();
   }
 
   static Selected.Page readPage(ByteReader in) {
-    try {
-      return new Selected.Page(in.oneOf(ValueType.values()), in.intVarint(), in.intVarint());
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedException(outside.getMessage());
-    }
+    return new Selected.Page(in.oneOf(ValueType.values()), in.intVarint(), in.intVarint());
   }
 
   private static StoreStep readScan(int database, ByteReader in) {
@@ -279,7 +265,7 @@ final class StepCodec {
       case HELD_RANGE -> new StoreAnswer.HeldRange(RecordCodec.read(in), SurveyCodec.readSurvey(in));
       case SEEN -> SurveyCodec.readSeen(in);
       case MERGED -> readMerged(in);
-      case PAGE -> new StoreAnswer.Page(readKeys(in), readPoint(in));
+      case PAGE -> new StoreAnswer.Page(in.all(ByteReader::key), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());
       case CONFIRMED -> new StoreAnswer.Confirmed(in.bool());
       case FAILED -> new StoreAnswer.Failed(in.oneOf(StoreAnswer.Cause.values()), in.text());
@@ -359,19 +345,6 @@ final class StepCodec {
   }
 
   static ScanPoint readPoint(ByteReader in) {
-    try {
-      return new ScanPoint(in.u16(), in.i64());
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedException(outside.getMessage());
-    }
-  }
-
-  static List<Key> readKeys(ByteReader in) {
-    int count = in.count(1);
-    var keys = new ArrayList<Key>(count);
-    for (int i = 0; i < count; i++) {
-      keys.add(in.key());
-    }
-    return keys;
+    return new ScanPoint(in.u16(), in.i64());
   }
 }

@@ -10,10 +10,7 @@ import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import java.util.ArrayList;
-import java.util.Optional;
 
 /** The binary form of selections of elements, and of what replicas answer about the elements of a collection. */
 final class SurveyCodec {
@@ -74,18 +71,14 @@ final class SurveyCodec {
 
   static void write(Selected.Range range, ByteWriter out) {
     out.u8(range.type().ordinal());
-    writePlace(range.from(), out);
-    writePlace(range.to(), out);
+    out.optional(range.from(), (place, to) -> to.bytes(place));
+    out.optional(range.to(), (place, to) -> to.bytes(place));
     StepCodec.writeIds(range.apart(), out.bool(range.isReversed()).varint(range.skipped()).varint(range.limit()));
   }
 
   static Selected.Range readRange(ByteReader in) {
-    try {
-      return new Selected.Range(in.oneOf(ValueType.values()), readPlace(in), readPlace(in), in.bool(), in.varint(),
+    return new Selected.Range(in.oneOf(ValueType.values()), in.optional(ByteReader::bytes), in.optional(ByteReader::bytes), in.bool(), in.varint(),
           in.intVarint(), StepCodec.readIds(in));
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedException(outside.getMessage());
-    }
   }
 
   static void write(Survey survey, ByteWriter out) {
@@ -93,7 +86,7 @@ final class SurveyCodec {
     for (var element : survey.listed()) {
       RecordCodec.write(element.record(), out.bytes(element.id()));
     }
-    writePlace(survey.next(), out);
+    out.optional(survey.next(), (place, to) -> to.bytes(place));
     StepCodec.writeIds(survey.changed(), out);
   }
 
@@ -101,11 +94,8 @@ final class SurveyCodec {
     boolean isCounted = in.bool();
     long sum = in.i64();
     long count = in.varint();
-    var listed = new ArrayList<Element>();
-    for (int left = in.count(2); left > 0; left--) {
-      listed.add(readElement(in));
-    }
-    return new Survey(isCounted, sum, count, listed, readPlace(in), StepCodec.readIds(in));
+    var listed = in.all(2, SurveyCodec::readElement);
+    return new Survey(isCounted, sum, count, listed, in.optional(ByteReader::bytes), StepCodec.readIds(in));
   }
 
   private static Element readElement(ByteReader in) {
@@ -115,14 +105,5 @@ final class SurveyCodec {
       throw new MalformedException("an element with elements");
     }
     return new Element(id, record);
-  }
-
-  private static void writePlace(Optional<Bytes> order, ByteWriter out) {
-    out.bool(order.isPresent());
-    order.ifPresent(out::bytes);
-  }
-
-  private static Optional<Bytes> readPlace(ByteReader in) {
-    return in.bool() ? Optional.of(in.bytes()) : Optional.empty();
   }
 }

@@ -42,8 +42,7 @@ final class TreeCodec {
   static TreeStep readStep(ByteReader in) {
     int kind = in.u8();
     var scope = new TreeStep.Scope(new NodeId(in.i64()), in.i64(), in.i64(), in.u8());
-    try {
-      return switch (kind) {
+    return switch (kind) {
         case COMPARE -> readCompare(scope, in);
         case DIGESTS -> {
           int leaf = in.intVarint();
@@ -51,9 +50,6 @@ final class TreeCodec {
         }
         default -> throw new MalformedException("a step on trees of kind " + kind);
       };
-    } catch (IllegalArgumentException outside) {
-      throw new MalformedException(outside.getMessage());
-    }
   }
 
   private static int slot(int leaf) {
@@ -61,11 +57,7 @@ final class TreeCodec {
   }
 
   private static TreeStep readCompare(TreeStep.Scope scope, ByteReader in) {
-    int count = in.count(9);
-    var nodes = new ArrayList<TreeStep.Shown>(count);
-    for (int i = 0; i < count; i++) {
-      nodes.add(new TreeStep.Shown(in.intVarint(), in.i64()));
-    }
+    var nodes = in.all(9, each -> new TreeStep.Shown(each.intVarint(), each.i64()));
     return new TreeStep.Compare(scope, SlotSet.NONE, nodes);
   }
 
@@ -91,11 +83,7 @@ final class TreeCodec {
     return switch (kind) {
       case COMPARED -> readCompared(in);
       case DIGESTED -> {
-        int count = in.count(9);
-        var keys = new ArrayList<TreeAnswer.Digest>(count);
-        for (int i = 0; i < count; i++) {
-          keys.add(new TreeAnswer.Digest(in.key(), in.i64()));
-        }
+        var keys = in.all(9, each -> new TreeAnswer.Digest(each.key(), each.i64()));
         yield new TreeAnswer.Digested(keys, StepCodec.readPoint(in));
       }
       default -> throw new MalformedException("an answer on trees of kind " + kind);

@@ -188,7 +188,12 @@ public final class ByteReader {
 
   /** Reads what {@link ByteWriter#all} has written. Each element has at least one byte. */
   public <T> List<T> all(Function<ByteReader, T> each) {
-    int count = count(1);
+    return all(1, each);
+  }
+
+  /** The same for elements of at least {@code minBytesEach}. */
+  public <T> List<T> all(int minBytesEach, Function<ByteReader, T> each) {
+    int count = count(minBytesEach);
     var elements = new ArrayList<T>(Math.min(count, 1_024));
     for (int i = 0; i < count; i++) {
       elements.add(each.apply(this));

@@ -18,15 +18,11 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.Suspicion;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.bytes.MalformedException;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
@@ -129,13 +125,7 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, State state) {
     suspicions(entries(out.text(state.cluster()), state.entries()), state.suspicions());
-    out.bool(state.topology().isPresent());
-    state.topology().ifPresent(topology -> TopologyCodec.write(topology, out));
-    return out;
-  }
-
-  private static Optional<Topology> topology(ByteReader in) {
-    return in.bool() ? Optional.of(TopologyCodec.read(in)) : Optional.empty();
+    return out.optional(state.topology(), TopologyCodec::write);
   }
 
   private static ByteWriter write(ByteWriter out, Ack ack) {
@@ -145,9 +135,7 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, Policies policies) {
     out.text(policies.cluster()).i64(policies.digest()).bool(policies.wantsAnswer());
-    out.varint(policies.entries().size());
-    policies.entries().forEach(entry -> PolicyCodec.write(out, entry));
-    return out;
+    return out.all(policies.entries(), (entry, to) -> PolicyCodec.write(to, entry));
   }
 
   /** @throws MalformedException if {@link #encode} has not written these bytes */
@@ -176,15 +164,15 @@ public final class GossipCodec {
     return switch (kind) {
       case BEAT ->
         new Beat(cluster, in.i64(), in.i64(), epoch(in), digest(in), suspicions(in), members(in), digests(in));
-      case SYN -> new Syn(cluster, in.i64(), number(in), in.i64(), in.i64(), epoch(in), members(in), digests(in));
+      case SYN -> new Syn(cluster, in.i64(), in.intVarint(), in.i64(), in.i64(), epoch(in), members(in), digests(in));
       case ACK -> new Ack(cluster, in.i64(), suspicions(in), members(in), digests(in), ids(in));
       case ACK2 -> new Ack2(cluster, members(in));
       case WANT -> new Want(cluster, ids(in));
       case PING -> new Ping(cluster, id(in), id(in), in.bool());
       case PONG -> new Pong(cluster, id(in), digest(in), in.bool());
-      case STATE -> new State(cluster, members(in), suspicions(in), topology(in));
+      case STATE -> new State(cluster, members(in), suspicions(in), in.optional(TopologyCodec::read));
       case POLICIES -> new Policies(cluster, in.i64(), in.bool(),
-          list(in, PolicyCodec.MIN_ENTRY_BYTES, () -> PolicyCodec.read(in)));
+          in.all(PolicyCodec.MIN_ENTRY_BYTES, PolicyCodec::read));
       default -> throw new MalformedException("gossip of kind " + kind);
     };
   }
@@ -219,59 +207,40 @@ public final class GossipCodec {
   }
 
   private static ByteWriter entries(ByteWriter out, List<Member> entries) {
-    out.varint(entries.size());
-    entries.forEach(member -> write(out, member));
-    return out;
+    return out.all(entries, (member, to) -> write(to, member));
   }
 
   private static ByteWriter digests(ByteWriter out, List<MemberDigest> digests) {
-    out.varint(digests.size());
-    digests.forEach(digest -> write(out, digest));
-    return out;
+    return out.all(digests, (digest, to) -> write(to, digest));
   }
 
   private static ByteWriter suspicions(ByteWriter out, List<Suspicion> suspicions) {
-    out.varint(suspicions.size());
-    for (Suspicion suspicion : suspicions) {
-      out.i64(suspicion.suspect().value()).varint(suspicion.generation()).varint(suspicion.heartbeat())
-          .i64(suspicion.observer().value());
-    }
-    return out;
+    return out.all(suspicions,
+        (it, to) -> to.i64(it.suspect().value()).varint(it.generation()).varint(it.heartbeat()).i64(it.observer().value()));
   }
 
   private static ByteWriter ids(ByteWriter out, List<NodeId> ids) {
-    out.varint(ids.size());
-    ids.forEach(id -> out.i64(id.value()));
-    return out;
+    return out.all(ids, (id, to) -> to.i64(id.value()));
   }
 
   private static List<Member> members(ByteReader in) {
-    return list(in, MIN_MEMBER_BYTES, () -> member(in));
+    return in.all(MIN_MEMBER_BYTES, GossipCodec::member);
   }
 
   private static List<MemberDigest> digests(ByteReader in) {
-    return list(in, MIN_DIGEST_BYTES, () -> digest(in));
+    return in.all(MIN_DIGEST_BYTES, GossipCodec::digest);
   }
 
   private static List<Suspicion> suspicions(ByteReader in) {
-    return list(in, MIN_SUSPICION_BYTES, () -> new Suspicion(id(in), in.varint(), in.varint(), id(in)));
+    return in.all(MIN_SUSPICION_BYTES, each -> new Suspicion(id(each), each.varint(), each.varint(), id(each)));
   }
 
   private static List<NodeId> ids(ByteReader in) {
-    return list(in, ID_BYTES, () -> id(in));
+    return in.all(ID_BYTES, GossipCodec::id);
   }
 
   private static NodeId id(ByteReader in) {
     return new NodeId(in.i64());
-  }
-
-  private static <T> List<T> list(ByteReader in, int minBytesEach, Supplier<T> element) {
-    int count = in.count(minBytesEach);
-    var list = new ArrayList<T>();
-    for (int i = 0; i < count; i++) {
-      list.add(element.get());
-    }
-    return list;
   }
 
   private static void write(ByteWriter out, Member member) {
@@ -306,27 +275,20 @@ public final class GossipCodec {
     String zone = in.text();
     String dataCenter = in.text();
     int weight = in.u8();
-    MemberState state = state(in.u8());
+    MemberState state = in.oneOf(STATES);
     long founders = in.i64();
-    int position = number(in) - 1;
+    int position = in.intVarint() - 1;
     long keys = in.varint();
     long diskBytes = in.varint();
     long startedAtMillis = in.varint();
     int form = in.format() >= 2 ? Math.min(in.u8(), in.format()) : Format.FIRST;
     var ports = in.format() >= 2 ? new Member.ClientPorts(in.u16(), in.u16()) : Member.ClientPorts.NONE;
-    var room = in.format() >= 2 ? new NodeLoad.Room(in.varint(), number(in), number(in)) : NodeLoad.Room.UNKNOWN;
+    var room = in.format() >= 2 ? new NodeLoad.Room(in.varint(), in.intVarint(), in.intVarint()) : NodeLoad.Room.UNKNOWN;
     var load = new NodeLoad(keys, diskBytes, startedAtMillis, room);
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,
         peerPort, zone, dataCenter, weight,
         state, founders, position, load, form, ports, service, access(in));
-  }
-
-  private static MemberState state(int ordinal) {
-    if (ordinal >= STATES.length) {
-      throw new MalformedException("a member's state of " + ordinal);
-    }
-    return STATES[ordinal];
   }
 
   private static ByteWriter write(ByteWriter out, MemberDigest digest) {
@@ -335,13 +297,5 @@ public final class GossipCodec {
 
   private static MemberDigest digest(ByteReader in) {
     return new MemberDigest(id(in), in.varint(), in.varint(), in.varint());
-  }
-
-  private static int number(ByteReader in) {
-    long value = in.varint();
-    if (value < 0 || value > Integer.MAX_VALUE) {
-      throw new MalformedException("a number of " + Long.toUnsignedString(value));
-    }
-    return (int) value;
   }
 }

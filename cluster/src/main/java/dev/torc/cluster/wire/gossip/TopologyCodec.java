@@ -249,22 +249,14 @@ public final class TopologyCodec {
     }
     long maxBytesPerSecond = in.varint();
     int total = in.u8();
-    int named = in.count(MIN_CENTER_BYTES);
-    var centers = new ArrayList<Copies.OfCenter>(named);
-    for (int i = 0; i < named; i++) {
-      centers.add(new Copies.OfCenter(in.text(), in.u8(), in.bool()));
-    }
+    var centers = in.all(MIN_CENTER_BYTES, each -> new Copies.OfCenter(each.text(), each.u8(), each.bool()));
     var terms = new Topology.Terms(new Copies(total, centers), maxBytesPerSecond);
     var ids = members.stream().map(TopologyMember::id).toList();
     var owners = readTable(in, ids);
     var moving = readTable(in, ids);
     var since = new long[Slot.COUNT];
     readRuns(in, ByteReader::varint, (from, to, changed) -> Arrays.fill(since, from, to, changed));
-    int seats = in.count(SEAT_BYTES);
-    var council = new ArrayList<Seat>(seats);
-    for (int i = 0; i < seats; i++) {
-      council.add(new Seat(new NodeId(in.i64()), in.i64()));
-    }
+    var council = in.all(SEAT_BYTES, each -> new Seat(new NodeId(each.i64()), each.i64()));
     return new Topology(epoch, cluster, members, terms, owners, moving, SlotEpochs.of(since), council, readUsers(in));
   }
 
