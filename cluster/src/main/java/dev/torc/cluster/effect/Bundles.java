@@ -114,11 +114,7 @@ public final class Bundles {
     return switch (one) {
       case Effect.Send send -> other instanceof Effect.Send too && send.to().equals(too.to());
       case Effect.Answer answer -> other instanceof Effect.Answer too && answer.origin() == too.origin();
-      case Effect.Store store -> false;
-      case Effect.Reply reply -> false;
-      case Effect.Announce announce -> false;
-      case Effect.Begin begin -> false;
-      case Effect.Execute execute -> false;
+      default -> false;
     };
   }
 
@@ -161,11 +157,7 @@ public final class Bundles {
     return switch (effect) {
       case Effect.Send send -> send.message();
       case Effect.Answer answer -> answer.message();
-      case Effect.Store store -> null;
-      case Effect.Reply reply -> null;
-      case Effect.Announce announce -> null;
-      case Effect.Begin begin -> null;
-      case Effect.Execute execute -> null;
+      default -> null;
     };
   }
 
@@ -173,11 +165,7 @@ public final class Bundles {
     return switch (effect) {
       case Effect.Send send -> new Effect.Send(send.to(), message);
       case Effect.Answer answer -> new Effect.Answer(answer.origin(), message);
-      case Effect.Store store -> store;
-      case Effect.Reply reply -> reply;
-      case Effect.Announce announce -> announce;
-      case Effect.Begin begin -> begin;
-      case Effect.Execute execute -> execute;
+      default -> effect;
     };
   }
 

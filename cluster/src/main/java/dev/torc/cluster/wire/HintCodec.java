@@ -67,10 +67,7 @@ public final class HintCodec {
       }
       case HintStep.CountKept count -> out.u8(COUNT);
       case HintStep.ReportMissed report -> out.u8(REPORT_MISSED);
-      case HintStep.PutKept own -> throw ownStores();
-      case HintStep.Drop own -> throw ownStores();
-      case HintStep.ListKept own -> throw ownStores();
-      case HintStep.ListOldest own -> throw ownStores();
+      default -> throw ownStores();
     }
   }
 

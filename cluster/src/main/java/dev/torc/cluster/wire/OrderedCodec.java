@@ -36,7 +36,7 @@ final class OrderedCodec {
 
   static Request.Execute readRequest(ByteReader in) {
     return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
-          BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool());
+        BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool());
   }
 
   private static Work readWork(ByteReader in) {

@@ -226,7 +226,7 @@ public final class PeerCodec {
     var write = readWrite(false, in);
     var elements = in.all(2, each -> new ElementWrite(each.bytes(), RecordCodec.readContent(each)));
     return new Request.Write(write.key(), write.content(), write.keepsExpiry(), write.causality(), write.terms(),
-          Request.Write.NO_LINE, elements);
+        Request.Write.NO_LINE, elements);
   }
 
   private static void writeTerms(Terms terms, ByteWriter out) {

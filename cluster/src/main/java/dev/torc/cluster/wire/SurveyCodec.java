@@ -77,8 +77,9 @@ final class SurveyCodec {
   }
 
   static Selected.Range readRange(ByteReader in) {
-    return new Selected.Range(in.oneOf(ValueType.values()), in.optional(ByteReader::bytes), in.optional(ByteReader::bytes), in.bool(), in.varint(),
-          in.intVarint(), StepCodec.readIds(in));
+    return new Selected.Range(in.oneOf(ValueType.values()), in.optional(ByteReader::bytes),
+        in.optional(ByteReader::bytes), in.bool(), in.varint(),
+        in.intVarint(), StepCodec.readIds(in));
   }
 
   static void write(Survey survey, ByteWriter out) {

@@ -43,13 +43,13 @@ final class TreeCodec {
     int kind = in.u8();
     var scope = new TreeStep.Scope(new NodeId(in.i64()), in.i64(), in.i64(), in.u8());
     return switch (kind) {
-        case COMPARE -> readCompare(scope, in);
-        case DIGESTS -> {
-          int leaf = in.intVarint();
-          yield new TreeStep.Digests(scope, leaf, new ScanPoint(slot(leaf), in.i64()));
-        }
-        default -> throw new MalformedException("a step on trees of kind " + kind);
-      };
+      case COMPARE -> readCompare(scope, in);
+      case DIGESTS -> {
+        int leaf = in.intVarint();
+        yield new TreeStep.Digests(scope, leaf, new ScanPoint(slot(leaf), in.i64()));
+      }
+      default -> throw new MalformedException("a step on trees of kind " + kind);
+    };
   }
 
   private static int slot(int leaf) {

@@ -216,7 +216,8 @@ public final class GossipCodec {
 
   private static ByteWriter suspicions(ByteWriter out, List<Suspicion> suspicions) {
     return out.all(suspicions,
-        (it, to) -> to.i64(it.suspect().value()).varint(it.generation()).varint(it.heartbeat()).i64(it.observer().value()));
+        (it, to) -> to.i64(it.suspect().value()).varint(it.generation()).varint(it.heartbeat())
+            .i64(it.observer().value()));
   }
 
   private static ByteWriter ids(ByteWriter out, List<NodeId> ids) {
@@ -283,7 +284,9 @@ public final class GossipCodec {
     long startedAtMillis = in.varint();
     int form = in.format() >= 2 ? Math.min(in.u8(), in.format()) : Format.FIRST;
     var ports = in.format() >= 2 ? new Member.ClientPorts(in.u16(), in.u16()) : Member.ClientPorts.NONE;
-    var room = in.format() >= 2 ? new NodeLoad.Room(in.varint(), in.intVarint(), in.intVarint()) : NodeLoad.Room.UNKNOWN;
+    var room = in.format() >= 2
+        ? new NodeLoad.Room(in.varint(), in.intVarint(), in.intVarint())
+        : NodeLoad.Room.UNKNOWN;
     var load = new NodeLoad(keys, diskBytes, startedAtMillis, room);
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,

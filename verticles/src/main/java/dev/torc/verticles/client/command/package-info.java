@@ -3,6 +3,7 @@
  * outcomes.
  *
  * <p>
- * Read first:  {@link dev.torc.verticles.client.command.KeyCommands}, {@link dev.torc.verticles.client.request.KeyRequests}.
+ * Read first: {@link dev.torc.verticles.client.command.KeyCommands},
+ * {@link dev.torc.verticles.client.request.KeyRequests}.
  */
 package dev.torc.verticles.client.command;

@@ -22,20 +22,7 @@ public final class OutcomeReplies {
     return switch (outcome) {
       case Outcome.Refused refused -> code(refused.reason()).error(text(refused));
       case Outcome.Uncertain uncertain -> ErrorCode.UNCERTAIN.error(uncertain.detail());
-      case Outcome.Executed other -> unexpected(other);
-      case Outcome.Redirected other -> unexpected(other);
-      case Outcome.LacksTime other -> unexpected(other);
-      case Outcome.Swapped other -> unexpected(other);
-      case Outcome.Found other -> unexpected(other);
-      case Outcome.Written other -> unexpected(other);
-      case Outcome.Replaced other -> unexpected(other);
-      case Outcome.Incremented other -> unexpected(other);
-      case Outcome.NotIncremented other -> unexpected(other);
-      case Outcome.Listed other -> unexpected(other);
-      case Outcome.Counted other -> unexpected(other);
-      case Outcome.Flushed other -> unexpected(other);
-      case Outcome.Explained other -> unexpected(other);
-      case Outcome.Confirmed other -> unexpected(other);
+      default -> throw new IllegalStateException("no reply for " + outcome);
     };
   }
 
@@ -86,9 +73,5 @@ public final class OutcomeReplies {
       case DISK, BAD_LEVEL, SIBLINGS, TOO_LARGE -> ErrorCode.ERR;
       case WRONG_TYPE -> ErrorCode.WRONGTYPE;
     };
-  }
-
-  private static RespValue unexpected(Outcome outcome) {
-    throw new IllegalStateException("no reply for " + outcome);
   }
 }

@@ -30,7 +30,8 @@ public final class ScriptCommands {
    * @param others runs the commands that follow a script or a transaction
    * @param context the event loop
    */
-  public ScriptCommands(CommandHandler others, KeyCommands keys, NodeState node, NodeInterpreter interpreter, Requests requests,
+  public ScriptCommands(CommandHandler others, KeyCommands keys, NodeState node, NodeInterpreter interpreter,
+      Requests requests,
       Context context) {
     this.others = others;
     this.keys = keys;
