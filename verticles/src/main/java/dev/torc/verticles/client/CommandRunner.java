@@ -133,8 +133,8 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand.Get request -> kv.get(request, by, reply);
       case KvCommand.Set request -> kv.set(request, by, reply);
       case KvCommand.Del request -> kv.delete(request, by, reply);
-      case KvCommand.MGet request -> kv.getAll(request, by, reply);
-      case KvCommand.MSet request -> kv.setAll(request, by, reply);
+      case KvCommand.MGet request -> kv.readAll(request, by, reply);
+      case KvCommand.MSet request -> kv.writeAll(request, by, reply);
       case KvCommand.Levels request -> reply.accept(connections.levels(request, connection.session()));
       case KvCommand.Explain request -> explains.run(request, by, connection.localEnd(), reply);
       case KvCommand.SessionBegin request -> reply.accept(sessions.begin(connection.session()));

@@ -60,7 +60,7 @@ public final class KvCommands {
     requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome));
   }
 
-  public void getAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void readAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
     var reads = get.keys().stream().map(key -> read(key, get.terms(), Context.NOTHING, by)).toList();
     requests.gather(reads, by, outcomes -> reply.accept(each(outcomes, i -> found(reads.get(i), outcomes[i]))));
   }
@@ -96,7 +96,7 @@ public final class KvCommands {
         outcome -> KvReplies.deleted(by.key(del.key()), terms.level(), outcome)));
   }
 
-  public void setAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void writeAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
     var values = new LinkedHashMap<Bytes, Bytes>();
     set.entries().forEach(entry -> values.put(entry.key(), entry.value()));
     long expiry = ExpiryTime.at(set.expiry());
