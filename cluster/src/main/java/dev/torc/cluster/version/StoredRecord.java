@@ -451,6 +451,19 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return content.isCollection() == wasCollection || siblings.size() == kept.size() ? stored : stored.deleting(past);
   }
 
+  /**
+   * What replicas keep of {@link #latestOnly}: all siblings of the greatest rank. A batch inherits a rank, but not the
+   * actor that breaks a tie. So two reads could each drop the sibling that the other one keeps.
+   */
+  public StoredRecord ofLatestRank() {
+    var latest = latestOnly();
+    if (latest.siblings.size() == siblings.size()) {
+      return this;
+    }
+    long rank = latest.siblings.getFirst().rank();
+    return new StoredRecord(version, siblings.stream().filter(it -> it.rank() == rank).toList(), elements);
+  }
+
   /** The record with only its latest sibling. Concurrent collections or counts are one value, so they stay. */
   public StoredRecord latestOnly() {
     return siblings.size() < 2 || hasCollection() || hasCounts()

@@ -130,6 +130,16 @@ class AfterTranscriptTest extends Transcript {
     nothingIsOpen();
   }
 
+  /** A batch that replaces the one may rank below the other. Another read would then drop the batch's value. */
+  @Test
+  void siblingsOfTheSameRankStayAtTheReplicasAndTheAnswerHasOne() {
+    var both = record("one", 7, 5).merge(record("other", 8, 5));
+    ask(new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true)));
+    stores(1, held(both));
+    says(answers(2, held(both)), announce(Event.LATEST_KEPT), reply(found(both.latestOnly())));
+    nothingIsOpen();
+  }
+
   /** One of the two replicas has dropped a sibling. */
   @Test
   void equalVersionsWithFewerSiblingsAreFetched() {

@@ -509,7 +509,7 @@ public final class ReadCoordination extends Coordination {
   /** The merged record is final. */
   private void settle(EventContext context) {
     if (read.bound().latestOnly() && merged.siblings().size() > 1) {
-      merged = merged.latestOnly();
+      merged = merged.ofLatestRank();
       context.announce(Event.LATEST_KEPT);
     }
     if (read.selected() instanceof Selected.Page) {
@@ -593,11 +593,12 @@ public final class ReadCoordination extends Coordination {
       return;
     }
     replied = true;
-    if (merged.siblings().size() > 1) {
+    var shown = read.bound().latestOnly() ? merged.latestOnly() : merged;
+    if (shown.siblings().size() > 1) {
       context.announce(Event.SIBLINGS);
     }
     int holders = sources.fallbacks() > 0 ? replicasAmong(upToDate) : answers.successes();
-    context.reply(this, new Outcome.Found(merged, holders, staleMillis(context), lastPlace, surveys()));
+    context.reply(this, new Outcome.Found(shown, holders, staleMillis(context), lastPlace, surveys()));
     if (upToDate.nodes() < Long.bitCount(sources.where(Source::hasAnswered))) {
       context.announce(Event.REPAIRED_BEHIND);
       repairAllBehind(context);

@@ -499,10 +499,15 @@ public final class WriteCoordination extends Coordination {
     }
   }
 
-  /** If another client has replaced or deleted the counter meanwhile, the answer is the increment alone. */
+  /**
+   * If another client has replaced or deleted the counter meanwhile, the answer is the increment alone. The value of a
+   * batch contains the counts that it replaces, so it is the answer too.
+   */
   private Outcome counted(EventContext context) {
-    var whole = record.merge(counts).latestLive(context.now().wallMillis()).map(Sibling::content);
-    var number = Decimal.parse(whole.filter(Content::isCount).orElse(write.content()).value());
+    var whole = record.merge(counts).latestLive(context.now().wallMillis())
+        .filter(it -> it.content().isCount()
+            || it.dot().actor() == Dot.BATCHES && Decimal.parse(it.content().value()).isPresent());
+    var number = Decimal.parse(whole.map(Sibling::content).orElse(write.content()).value());
     return new Outcome.Incremented(number.orElseThrow(), record.version(), replication.holders());
   }
 
