@@ -82,7 +82,8 @@ public abstract class Coordination {
     if (!ReplicaOrder.needsMajority(level, replicas, context)) {
       return WEAK_PATIENCE_MILLIS;
     }
-    if (!level.countsHints()) {
+    // While all members are up, each batch can be decided.
+    if (!level.countsHints() || context.ring().members().stream().allMatch(it -> context.isLive(it.id()))) {
       return Long.MAX_VALUE;
     }
     return ReplicaOrder.live(replicas, context) < majority
