@@ -3,6 +3,7 @@ package dev.torc.protocol.command;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A client's command, typed and checked. Each family belongs to the part of the server that answers it: plain data,
@@ -13,8 +14,7 @@ import java.util.List;
 public sealed interface Command
     permits DataCommand, StrongCommand, CollectionCommand, KvCommand, KeyspaceCommand, ConnectionCommand,
     ServerCommand, AclCommand, PubSubCommand, ScriptCommand, FunctionCommand, TransactionCommand, TableCommand,
-    Command.Refused,
-    Command.Answered {
+    Command.OneKey, Command.Refused, Command.Answered {
   /** The order that the connection must keep. */
   Access access();
 
@@ -27,6 +27,23 @@ public sealed interface Command
   /** The keys that the command reads or writes, in the order of its words; empty if it names none. */
   default List<Bytes> keys() {
     return List.of();
+  }
+
+  /** The keys of a command that stores what it makes of its sources. */
+  static List<Bytes> keys(Bytes destination, List<Bytes> sources) {
+    return Stream.concat(Stream.of(destination), sources.stream()).toList();
+  }
+
+  /** A command of any family that names exactly one key. */
+  sealed interface OneKey extends Command
+      permits DataCommand.OfOneKey, StrongCommand.OfOneKey, HashCommand, SetCommand.OfOneKey,
+      SortedSetCommand.OfOneKey, ListCommand.OfOneKey, KvCommand.OfOneKey {
+    Bytes key();
+
+    @Override
+    default List<Bytes> keys() {
+      return List.of(key());
+    }
   }
 
   /**

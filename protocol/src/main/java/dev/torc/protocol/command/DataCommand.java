@@ -23,14 +23,7 @@ public sealed interface DataCommand extends Command {
   }
 
   /** A command about one key. */
-  sealed interface OfOneKey extends DataCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends DataCommand, OneKey {}
 
   /** <a href="https://redis.io/commands/get">GET</a>: the value, or nil. */
   record Get(Bytes key) implements OfOneKey {}
@@ -249,10 +242,7 @@ public sealed interface DataCommand extends Command {
 
     @Override
     public List<Bytes> keys() {
-      var keys = new ArrayList<Bytes>();
-      keys.add(destination);
-      keys.addAll(sources);
-      return List.copyOf(keys);
+      return Command.keys(destination, sources);
     }
   }
 }

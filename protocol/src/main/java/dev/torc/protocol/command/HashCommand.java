@@ -16,17 +16,10 @@ import java.util.OptionalLong;
 import java.util.random.RandomGenerator;
 
 /** Commands on one hash. */
-public sealed interface HashCommand extends CollectionCommand {
-  Bytes key();
-
+public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
   @Override
   default Access access() {
     return Access.WRITE;
-  }
-
-  @Override
-  default List<Bytes> keys() {
-    return List.of(key());
   }
 
   /** A field and its value. */

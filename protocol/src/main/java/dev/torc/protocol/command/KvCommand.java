@@ -37,14 +37,7 @@ public sealed interface KvCommand extends Command {
   }
 
   /** A command about one key. */
-  sealed interface OfOneKey extends KvCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends KvCommand, OneKey {}
 
   /**
    * KV.GET: all siblings and their context.

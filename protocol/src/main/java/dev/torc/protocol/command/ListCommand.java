@@ -15,14 +15,7 @@ public sealed interface ListCommand extends CollectionCommand {
   }
 
   /** A command about one list. */
-  sealed interface OfOneKey extends ListCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends ListCommand, OneKey {}
 
   /** An end of a list. */
   enum Side {

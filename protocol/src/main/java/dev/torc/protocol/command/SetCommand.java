@@ -6,7 +6,6 @@ import dev.torc.protocol.collection.SetOperation;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.RespValue;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -20,14 +19,7 @@ public sealed interface SetCommand extends CollectionCommand {
   }
 
   /** A command about one set. */
-  sealed interface OfOneKey extends SetCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends SetCommand, OneKey {}
 
   // ---- reads
 
@@ -152,10 +144,7 @@ public sealed interface SetCommand extends CollectionCommand {
   record CombineStore(SetOperation operation, Bytes destination, List<Bytes> sources) implements Update {
     @Override
     public List<Bytes> keys() {
-      var keys = new ArrayList<Bytes>(sources.size() + 1);
-      keys.add(destination);
-      keys.addAll(sources);
-      return List.copyOf(keys);
+      return Command.keys(destination, sources);
     }
   }
 

@@ -25,14 +25,7 @@ public sealed interface SortedSetCommand extends CollectionCommand {
   }
 
   /** A command about one sorted set. */
-  sealed interface OfOneKey extends SortedSetCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends SortedSetCommand, OneKey {}
 
   // ---- reads
 
@@ -178,10 +171,7 @@ public sealed interface SortedSetCommand extends CollectionCommand {
   record CombineStore(ScoredCombination combination, Bytes destination, List<Bytes> sources) implements Update {
     @Override
     public List<Bytes> keys() {
-      var keys = new ArrayList<Bytes>(sources.size() + 1);
-      keys.add(destination);
-      keys.addAll(sources);
-      return List.copyOf(keys);
+      return Command.keys(destination, sources);
     }
   }
 

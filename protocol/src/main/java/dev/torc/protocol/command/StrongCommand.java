@@ -18,14 +18,7 @@ public sealed interface StrongCommand extends Command {
   }
 
   /** A command about one key. */
-  sealed interface OfOneKey extends StrongCommand {
-    Bytes key();
-
-    @Override
-    default List<Bytes> keys() {
-      return List.of(key());
-    }
-  }
+  sealed interface OfOneKey extends StrongCommand, OneKey {}
 
   /**
    * <a href="https://redis.io/commands/set">SET</a> with a condition or GET, SETNX, GETSET.

@@ -94,7 +94,7 @@ final class ListSpecs {
         "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
         "Returns multiple elements from a list after removing them. Deletes the list if the last element "
             + "was popped.",
-        ListParsing::mPop);
+        ListParsing.mPop(false));
     group.row("LMOVE source destination <LEFT | RIGHT> <LEFT | RIGHT>", 5,
         "write denyoom key:RW+access+delete key:RW+insert", KeyRange.TWO, "6.2.0", "O(1)",
         "Returns an element after popping it from one list and pushing it to another. Deletes the list "
@@ -123,7 +123,7 @@ final class ListSpecs {
         "O(N+M) where N is the number of provided keys and M is the number of elements returned.",
         "Pops the first element from one of multiple lists. Blocks until an element is available "
             + "otherwise. Deletes the list if the last element was popped.",
-        ListParsing::blockingMPop);
+        ListParsing.mPop(true));
     group.row("BLMOVE source destination <LEFT | RIGHT> <LEFT | RIGHT> timeout=double", 6,
         "write denyoom noscript blocking key:RW+access+delete key:RW+insert @blocking", KeyRange.TWO, "6.2.0", "O(1)",
         "Pops an element from a list, pushes it to another list and returns it. Blocks until an element "

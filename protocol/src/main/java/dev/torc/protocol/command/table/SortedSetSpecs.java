@@ -173,14 +173,14 @@ final class SortedSetSpecs {
             + "the sorted set, and M being the number of elements popped.",
         "Returns the highest- or lowest-scoring members from one or more sorted sets after removing "
             + "them. Deletes the sorted set if the last member was popped.",
-        SortedSetParsing::mPop);
+        SortedSetParsing.mPop(false));
     group.row("BZMPOP timeout=double numkeys key [key ...] <MIN | MAX> [COUNT count]", -5,
         "write blocking movablekeys key:RW+access+delete @blocking", KeyRange.COUNTED_SECOND, "7.0.0",
         "O(K) + O(M*log(N)) where K is the number of provided keys, N being the number of elements in "
             + "the sorted set, and M being the number of elements popped.",
         "Removes and returns a member by score from one or more sorted sets. Blocks until a member is "
             + "available otherwise. Deletes the sorted set if the last element was popped.",
-        SortedSetParsing::blockingMPop);
+        SortedSetParsing.mPop(true));
   }
 
   private static void combinations(CommandGroup group) {

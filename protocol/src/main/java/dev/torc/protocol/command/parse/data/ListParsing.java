@@ -63,9 +63,9 @@ public final class ListParsing {
       if (Words.isOption(words, i, "RANK")) {
         rank = rank(words.get(i + 1));
       } else if (Words.isOption(words, i, "COUNT")) {
-        count = OptionalLong.of(notNegative(words.get(i + 1), Errors.COUNT_NEGATIVE));
+        count = OptionalLong.of(PopOptions.notNegative(words.get(i + 1), Errors.COUNT_NEGATIVE));
       } else if (Words.isOption(words, i, "MAXLEN")) {
-        longest = notNegative(words.get(i + 1), Errors.MAXLEN_NEGATIVE);
+        longest = PopOptions.notNegative(words.get(i + 1), Errors.MAXLEN_NEGATIVE);
       } else {
         throw Words.syntax();
       }
@@ -85,14 +85,6 @@ public final class ListParsing {
     return rank;
   }
 
-  private static long notNegative(Bytes word, String error) {
-    long number = Words.integer(word, error);
-    if (number < 0) {
-      throw new RefusedException(error);
-    }
-    return number;
-  }
-
   // ---- pops
 
   /** @param name {@code lpop} or {@code rpop} */
@@ -110,23 +102,8 @@ public final class ListParsing {
         PopOptions.timeoutMillis(words.getLast()));
   }
 
-  public static Command mPop(List<Bytes> words) {
-    return mPop(words, 1);
-  }
-
-  public static Command blockingMPop(List<Bytes> words) {
-    return mPop(words, 2);
-  }
-
-  private static Command mPop(List<Bytes> words, int countAt) {
-    int end = CountedKeys.end(words, countAt, Errors.SYNTAX);
-    if (end == words.size()) {
-      throw Words.syntax();
-    }
-    var side = side(words.get(end));
-    long count = PopOptions.countOption(words, end + 1);
-    var timeout = countAt == 1 ? OptionalLong.empty() : OptionalLong.of(PopOptions.timeoutMillis(words.get(1)));
-    return new ListCommand.MPop(List.copyOf(words.subList(countAt + 1, end)), side, count, timeout);
+  public static Parsing mPop(boolean blocks) {
+    return PopOptions.several(blocks, ListParsing::side, ListCommand.MPop::new);
   }
 
   /** LMOVE and BLMOVE. */

@@ -1,14 +1,17 @@
 package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.FloatText;
+import dev.torc.protocol.command.parse.Parsing;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** The arguments that pops from lists and from sorted sets have in common. */
 final class PopOptions {
@@ -34,20 +37,20 @@ final class PopOptions {
 
   /** The count behind the only key, which must be the last word. */
   static OptionalLong count(List<Bytes> words) {
-    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(notNegative(words.get(2)));
+    return words.size() == 2 ? OptionalLong.empty() : OptionalLong.of(notNegative(words.get(2), Errors.NOT_POSITIVE));
   }
 
   /** At least 0. */
-  static long notNegative(Bytes word) {
-    long number = Words.integer(word, Errors.NOT_POSITIVE);
+  static long notNegative(Bytes word, String error) {
+    long number = Words.integer(word, error);
     if (number < 0) {
-      throw new RefusedException(Errors.NOT_POSITIVE);
+      throw new RefusedException(error);
     }
     return number;
   }
 
   /** {@code [COUNT count]} at the end of the command; 1 without it. */
-  static long countOption(List<Bytes> words, int at) {
+  private static long countOption(List<Bytes> words, int at) {
     if (at == words.size()) {
       return 1;
     }
@@ -62,5 +65,27 @@ final class PopOptions {
       throw Words.syntax();
     }
     return count;
+  }
+
+  /** Makes the command of LMPOP, ZMPOP or a blocking form of them. */
+  interface OfSeveral<E> {
+    Command of(List<Bytes> keys, E end, long count, OptionalLong timeoutMillis);
+  }
+
+  /**
+   * {@code [timeout] numkeys key [key ...] end [COUNT count]}.
+   *
+   * @param end parses the word that says where to pop
+   */
+  static <E> Parsing several(boolean blocks, Function<Bytes, E> end, OfSeveral<E> command) {
+    int countAt = blocks ? 2 : 1;
+    return words -> {
+      int behind = CountedKeys.end(words, countAt, Errors.SYNTAX);
+      if (behind == words.size()) {
+        throw Words.syntax();
+      }
+      return command.of(List.copyOf(words.subList(countAt + 1, behind)), end.apply(words.get(behind)),
+          countOption(words, behind + 1), blocks ? OptionalLong.of(timeoutMillis(words.get(1))) : OptionalLong.empty());
+    };
   }
 }

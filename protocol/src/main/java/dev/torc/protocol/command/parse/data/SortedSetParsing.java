@@ -18,7 +18,6 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.BiFunction;
 
 /** The commands on sorted sets, except {@link ScoreParsing} and {@link MemberRangeParsing}. */
@@ -67,23 +66,8 @@ public final class SortedSetParsing {
         PopOptions.timeoutMillis(words.getLast()));
   }
 
-  public static Command mPop(List<Bytes> words) {
-    return mPop(words, 1);
-  }
-
-  public static Command blockingMPop(List<Bytes> words) {
-    return mPop(words, 2);
-  }
-
-  private static Command mPop(List<Bytes> words, int countAt) {
-    int end = CountedKeys.end(words, countAt, Errors.SYNTAX);
-    if (end == words.size()) {
-      throw Words.syntax();
-    }
-    var side = Words.either(words.get(end), "MIN", "MAX") ? End.MIN : End.MAX;
-    long count = PopOptions.countOption(words, end + 1);
-    var timeout = countAt == 1 ? OptionalLong.empty() : OptionalLong.of(PopOptions.timeoutMillis(words.get(1)));
-    return new SortedSetCommand.MPop(List.copyOf(words.subList(countAt + 1, end)), side, count, timeout);
+  public static Parsing mPop(boolean blocks) {
+    return PopOptions.several(blocks, word -> Words.either(word, "MIN", "MAX") ? End.MIN : End.MAX, SortedSetCommand.MPop::new);
   }
 
   // ---- combinations

@@ -14,32 +14,19 @@ import java.util.Optional;
 
 /** FCALL and FUNCTION. */
 public final class FunctionParsing {
-  private static final int FIRST_KEY = 3;
-
   private FunctionParsing() {}
 
   public static Parsing call(boolean isReadOnly) {
     return words -> {
       try {
-        int firstArgument = FIRST_KEY + keys(words);
-        return new FunctionCommand.Call(words.get(1), isReadOnly, List.copyOf(words.subList(FIRST_KEY, firstArgument)),
+        int firstArgument = ScriptParsing.firstArgument(words, Words.integer(words.get(2), Errors.FUNCTION_KEYS));
+        return new FunctionCommand.Call(words.get(1), isReadOnly, List.copyOf(words.subList(ScriptParsing.FIRST_KEY, firstArgument)),
             Words.from(words, firstArgument), Optional.empty());
       } catch (RefusedException wrong) {
         return new FunctionCommand.Call(words.get(1), isReadOnly, List.of(), List.of(),
             Optional.of(wrong.getMessage()));
       }
     };
-  }
-
-  private static int keys(List<Bytes> words) {
-    long keys = Words.integer(words.get(2), Errors.FUNCTION_KEYS);
-    if (keys > words.size() - FIRST_KEY) {
-      throw new RefusedException(Errors.TOO_MANY_KEYS);
-    }
-    if (keys < 0) {
-      throw new RefusedException(Errors.NEGATIVE_SCRIPT_KEYS);
-    }
-    return (int) keys;
   }
 
   public static Command load(List<Bytes> words) {

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** EVAL and SCRIPT. */
 public final class ScriptParsing {
-  private static final int FIRST_KEY = 3;
+  static final int FIRST_KEY = 3;
   private static final int SHA_LENGTH = 40;
 
   private ScriptParsing() {}
@@ -25,16 +25,20 @@ public final class ScriptParsing {
     if (isSha && words.get(1).size() != SHA_LENGTH) {
       throw new RefusedException(Errors.NO_SCRIPT);
     }
-    long keys = Words.integer(words.get(2));
+    int firstArgument = firstArgument(words, Words.integer(words.get(2)));
+    return new ScriptCommand.Eval(words.get(1), isSha, isReadOnly, List.copyOf(words.subList(FIRST_KEY, firstArgument)),
+        List.copyOf(words.subList(firstArgument, words.size())));
+  }
+
+  /** The position behind so many keys of EVAL or FCALL. */
+  static int firstArgument(List<Bytes> words, long keys) {
     if (keys > words.size() - FIRST_KEY) {
       throw new RefusedException(Errors.TOO_MANY_KEYS);
     }
     if (keys < 0) {
       throw new RefusedException(Errors.NEGATIVE_SCRIPT_KEYS);
     }
-    int firstArgument = FIRST_KEY + (int) keys;
-    return new ScriptCommand.Eval(words.get(1), isSha, isReadOnly, List.copyOf(words.subList(FIRST_KEY, firstArgument)),
-        List.copyOf(words.subList(firstArgument, words.size())));
+    return FIRST_KEY + (int) keys;
   }
 
   public static Command flush(List<Bytes> words) {
