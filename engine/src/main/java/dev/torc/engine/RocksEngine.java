@@ -100,8 +100,7 @@ public final class RocksEngine implements AutoCloseable {
    * @throws EngineException if it cannot be renamed
    */
   public static Path setAside(Path directory, String suffix) {
-    var lock = DirectoryLock.take(directory);
-    try {
+    return locked(directory, "the database", () -> {
       var aside = SetAside.named(suffix, SetAside.UNCERTAIN, directory);
       if (SyncedFile.exists(directory.resolve(Tables.DIRECTORY))) {
         aside.take(directory);
@@ -109,11 +108,7 @@ public final class RocksEngine implements AutoCloseable {
         ForgottenMark.write(directory, "there was no database to set aside");
       }
       return aside.in(directory);
-    } catch (IOException cause) {
-      throw new EngineException("the database in " + directory + " cannot be set aside: " + cause, cause);
-    } finally {
-      lock.close();
-    }
+    });
   }
 
   /**
@@ -126,18 +121,12 @@ public final class RocksEngine implements AutoCloseable {
    * @throws EngineException if it cannot be renamed
    */
   public static Path setOlderCopyAside(Path directory, long laterGeneration, String suffix) {
-    var lock = DirectoryLock.take(directory);
-    try {
+    return locked(directory, "the older copy of a database", () -> {
       var aside = SetAside.named("older-" + suffix, SetAside.UNCERTAIN, directory);
       aside.takeForGood(directory);
       NodeIdentity.outlive(directory, laterGeneration);
       return aside.in(directory);
-    } catch (IOException cause) {
-      throw new EngineException("the older copy of a database in " + directory + " cannot be set aside: " + cause,
-          cause);
-    } finally {
-      lock.close();
-    }
+    });
   }
 
   /**
@@ -149,14 +138,11 @@ public final class RocksEngine implements AutoCloseable {
    * @throws EngineException if it cannot be renamed
    */
   public static void setStrangerAside(Path directory, String suffix) {
-    var lock = DirectoryLock.take(directory);
-    try {
-      SetAside.named("stranger-" + suffix, SetAside.UNCERTAIN, directory).takeForGood(directory);
-    } catch (IOException cause) {
-      throw new EngineException("the database in " + directory + " cannot be set aside: " + cause, cause);
-    } finally {
-      lock.close();
-    }
+    locked(directory, "the database", () -> {
+      var aside = SetAside.named("stranger-" + suffix, SetAside.UNCERTAIN, directory);
+      aside.takeForGood(directory);
+      return aside.in(directory);
+    });
   }
 
   /**
@@ -167,9 +153,21 @@ public final class RocksEngine implements AutoCloseable {
    * @throws EngineException if they cannot be renamed
    */
   public static Path setLeftFilesAside(Path directory, String suffix) {
+    return locked(directory, "the files", () -> LeftFiles.setAside(directory, suffix));
+  }
+
+  /** Renames files, and returns their new place. */
+  private interface Renaming {
+    Path run() throws IOException;
+  }
+
+  /** @param what is set aside, for the error */
+  private static Path locked(Path directory, String what, Renaming renaming) {
     var lock = DirectoryLock.take(directory);
     try {
-      return LeftFiles.setAside(directory, suffix);
+      return renaming.run();
+    } catch (IOException cause) {
+      throw new EngineException(what + " in " + directory + " cannot be set aside: " + cause, cause);
     } finally {
       lock.close();
     }

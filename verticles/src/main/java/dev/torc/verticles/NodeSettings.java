@@ -23,9 +23,8 @@ final class NodeSettings {
     var engine = config.engine();
     return new EngineConfig(config.data(), engine.shards(), engine.blockCacheBytes(), engine.memtableBytes(),
         engine.hotRecordsBytes(), engine.fsync(),
-        MAX_QUEUED_STEPS, engine.queueLimitBytes(), config.maxClockSkewMillis(), engine.lowSpaceBytes())
-        .withRebuildEveryMillis(config.antiEntropy().rebuildEveryMillis())
-        .withMaxAbsenceMillis(config.hint().maxAgeMillis());
+        MAX_QUEUED_STEPS, engine.queueLimitBytes(), config.maxClockSkewMillis(), engine.lowSpaceBytes(),
+        config.antiEntropy().rebuildEveryMillis(), config.hint().maxAgeMillis());
   }
 
   /** @param hasData whether there are values whose size is not known */

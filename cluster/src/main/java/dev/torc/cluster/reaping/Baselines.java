@@ -196,15 +196,7 @@ public final class Baselines implements BackgroundTask {
     private void askAll(Key key, StoreStep step, TaskContext context, Consumer<StoreAnswer> heard,
         Consumer<TaskContext> then) {
       var replicas = context.ring().preferenceList(key.slot(), replicasOf.applyAsInt(key)).nodes();
-      var open = new int[] {replicas.size()};
-      for (var replica : replicas) {
-        context.ask(replica, step, config.timeoutMillis(), (answer, later) -> {
-          heard.accept(answer);
-          if (--open[0] == 0) {
-            then.accept(later);
-          }
-        });
-      }
+      context.askAll(replicas, step, config.timeoutMillis(), heard, then);
     }
 
     private void onDone(TaskContext context) {

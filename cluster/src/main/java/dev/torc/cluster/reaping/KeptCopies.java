@@ -1,6 +1,7 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -21,7 +22,6 @@ final class KeptCopies {
   private final ReapingConfig config;
   private final Known known;
   private long beforeHlc;
-  private int silent;
   private boolean failed;
 
   KeptCopies(ReapingConfig config, Known known) {
@@ -37,23 +37,18 @@ final class KeptCopies {
 
   void ask(TaskContext context) {
     beforeHlc = Hlc.atMillis(context.now().wallMillis() - config.graceMillis());
-    var members = context.ring().members();
-    silent = members.size();
-    for (var member : members) {
-      context.ask(member.id(), new HintStep.CountKept(), config.timeoutMillis(), this::onAnswer);
-    }
+    var members = context.ring().members().stream().map(RingMember::id).toList();
+    context.askAll(members, new HintStep.CountKept(), config.timeoutMillis(), this::onAnswer,
+        later -> known.on(failed ? OptionalLong.empty() : OptionalLong.of(beforeHlc), later));
   }
 
-  private void onAnswer(StoreAnswer answer, TaskContext context) {
+  private void onAnswer(StoreAnswer answer) {
     // A node may still send on what it holds of slots that it has given away.
     failed |= !(answer instanceof HintAnswer.Tally tally) || tally.strays() > 0;
     // A hint's content was written before the hint began, perhaps by a clock that was ahead. The grace period covers
     // that.
     if (answer instanceof HintAnswer.Tally tally && tally.oldestMillis() != HintAnswer.Tally.NONE) {
       beforeHlc = Math.min(beforeHlc, Hlc.atMillis(Math.max(0, tally.oldestMillis() - config.graceMillis())));
-    }
-    if (--silent == 0) {
-      known.on(failed ? OptionalLong.empty() : OptionalLong.of(beforeHlc), context);
     }
   }
 }

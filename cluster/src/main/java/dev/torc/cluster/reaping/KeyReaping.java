@@ -28,7 +28,6 @@ final class KeyReaping {
   private final Consumer<TaskContext> done;
   private final List<Inspected> inspected = new ArrayList<>();
   private PreferenceList replicas;
-  private int waiting;
   private boolean failed;
 
   /**
@@ -51,21 +50,10 @@ final class KeyReaping {
     askAll(new ReapStep.Inspect(key, config.graceMillis()), context, this::onInspected, this::judge);
   }
 
-  /** Handles the answer of one replica. Returns false if the key must stay. */
-  private interface Heard {
-    boolean isWell(StoreAnswer answer);
-  }
-
-  private void askAll(StoreStep step, TaskContext context, Heard heard, Consumer<TaskContext> then) {
-    waiting = replicas.size();
-    for (var replica : replicas.nodes()) {
-      context.ask(replica, step, config.timeoutMillis(), (answer, later) -> {
-        failed |= !heard.isWell(answer);
-        if (--waiting == 0) {
-          (failed || isOver.getAsBoolean() ? done : then).accept(later);
-        }
-      });
-    }
+  /** @param isWell handles the answer of one replica, and returns false if the key must stay */
+  private void askAll(StoreStep step, TaskContext context, Predicate<StoreAnswer> isWell, Consumer<TaskContext> then) {
+    context.askAll(replicas.nodes(), step, config.timeoutMillis(), answer -> failed |= !isWell.test(answer),
+        later -> (failed || isOver.getAsBoolean() ? done : then).accept(later));
   }
 
   private boolean onInspected(StoreAnswer answer) {

@@ -19,8 +19,10 @@ public sealed interface HintStep extends StoreStep {
   @Override
   default boolean isBackground() { return !(this instanceof OnKey); }
 
-  /** The slot whose shard performs the step. */
-  int slot();
+  /** The slot whose shard performs the step. Steps on the hints of all keys go to the first shard. */
+  default int slot() {
+    return 0;
+  }
 
   /** A step on one key's hints. */
   sealed interface OnKey extends HintStep {
@@ -194,43 +196,23 @@ public sealed interface HintStep extends StoreStep {
    *
    * @param after the last key of the page before; empty for the first page
    */
-  record ListKept(NodeId owner, Optional<Key> after, int limit) implements HintStep {
-    @Override
-    public int slot() {
-      return 0;
-    }
-  }
+  record ListKept(NodeId owner, Optional<Key> after, int limit) implements HintStep {}
 
   /**
    * Lists the oldest hints of all owners, in the order in which they began. Answered with {@link HintAnswer.Listed}.
    *
    * @param fromMillis only hints that began at this time or later
    */
-  record ListOldest(long fromMillis, int limit) implements HintStep {
-    @Override
-    public int slot() {
-      return 0;
-    }
-  }
+  record ListOldest(long fromMillis, int limit) implements HintStep {}
 
   /**
    * Reports to a node that it will not get some of the hints for it. The node then compares its records with the other
    * replicas at once. Answered with {@link StoreAnswer.Confirmed}.
    */
-  record ReportMissed() implements HintStep {
-    @Override
-    public int slot() {
-      return 0;
-    }
-  }
+  record ReportMissed() implements HintStep {}
 
   /** Counts the hints. Answered with {@link HintAnswer.Tally}. */
-  record CountKept() implements HintStep {
-    @Override
-    public int slot() {
-      return 0;
-    }
-  }
+  record CountKept() implements HintStep {}
 
   private static StoredRecord merged(List<Hint> hints) {
     var merged = StoredRecord.EMPTY;

@@ -6,9 +6,12 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /** What a task sees and does while one event is handled. It must not be kept longer. */
@@ -41,4 +44,22 @@ public interface TaskContext {
   void begin(Request request, BiConsumer<Outcome, TaskContext> then);
 
   void announce(Effect.Event event);
+
+  /**
+   * Sends a step to each of these nodes.
+   *
+   * @param then called after the last answer
+   */
+  default void askAll(List<NodeId> nodes, StoreStep step, long timeoutMillis, Consumer<StoreAnswer> each,
+      Consumer<TaskContext> then) {
+    var open = new int[] {nodes.size()};
+    for (var node : nodes) {
+      ask(node, step, timeoutMillis, (answer, later) -> {
+        each.accept(answer);
+        if (--open[0] == 0) {
+          then.accept(later);
+        }
+      });
+    }
+  }
 }

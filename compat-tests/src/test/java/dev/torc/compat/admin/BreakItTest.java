@@ -8,7 +8,6 @@ import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.Torc;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -22,7 +22,7 @@ public final class LeftFiles {
   private LeftFiles() {}
 
   /** The lock of the directory must be held. Returns the new place of the files. */
-  public static Path setAside(Path directory, String suffix) {
+  public static Path setAside(Path directory, String suffix) throws IOException {
     var aside = directory.resolve(PREFIX + suffix);
     try (var files = Files.list(directory)) {
       Files.createDirectories(aside);
@@ -31,8 +31,6 @@ public final class LeftFiles {
         Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
       }
       return aside;
-    } catch (IOException cause) {
-      throw new EngineException("the files in " + directory + " cannot be set aside: " + cause, cause);
     }
   }
 

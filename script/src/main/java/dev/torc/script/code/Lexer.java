@@ -133,12 +133,8 @@ final class Lexer {
     line++;
   }
 
-  private static boolean isDigit(int c) {
-    return c >= '0' && c <= '9';
-  }
-
   private static boolean isWordChar(int c) {
-    return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || isDigit(c);
+    return c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c == '_' || NumberScanner.isDigit(c);
   }
 
   // ---- tokens
@@ -217,7 +213,7 @@ final class Lexer {
     if (saveIf('.', '.')) {
       return saveIf('.', '.') ? TokenKind.DOTS : TokenKind.CONCAT;
     }
-    if (!isDigit(current)) {
+    if (!NumberScanner.isDigit(current)) {
       return '.';
     }
     readNumber();
@@ -225,7 +221,7 @@ final class Lexer {
   }
 
   private int readOther(int first) {
-    if (isDigit(first)) {
+    if (NumberScanner.isDigit(first)) {
       readNumber();
       return TokenKind.NUMBER;
     }
@@ -243,7 +239,7 @@ final class Lexer {
   private void readNumber() {
     do {
       save();
-    } while (isDigit(current) || current == '.');
+    } while (NumberScanner.isDigit(current) || current == '.');
     if (saveIf('E', 'e')) {
       saveIf('+', '-');
     }
@@ -354,9 +350,9 @@ final class Lexer {
     } else if (isNewline()) {
       buffer.write('\n');
       skipNewline();
-    } else if (isDigit(current)) {
+    } else if (NumberScanner.isDigit(current)) {
       int octet = 0;
-      for (int i = 0; i < 3 && isDigit(current); i++) {
+      for (int i = 0; i < 3 && NumberScanner.isDigit(current); i++) {
         octet = octet * 10 + current - '0';
         skip();
       }

@@ -1,5 +1,7 @@
 package dev.torc.script.library;
 
+import dev.torc.script.value.NumberScanner;
+
 /** The classes of chars, as C knows them without a locale. */
 final class CharClass {
   private CharClass() {}
@@ -16,16 +18,8 @@ final class CharClass {
     return isLower(c | 0x20) && c < 0x80;
   }
 
-  static boolean isDigit(int c) {
-    return c >= '0' && c <= '9';
-  }
-
   private static boolean isHexadecimal(int c) {
-    return isDigit(c) || (c | 0x20) >= 'a' && (c | 0x20) <= 'f';
-  }
-
-  private static boolean isSpace(int c) {
-    return c == ' ' || c >= '\t' && c <= '\r';
+    return NumberScanner.isDigit(c) || (c | 0x20) >= 'a' && (c | 0x20) <= 'f';
   }
 
   private static boolean isControl(int c) {
@@ -33,7 +27,7 @@ final class CharClass {
   }
 
   private static boolean isPunctuation(int c) {
-    return c > ' ' && c < 127 && !isLetter(c) && !isDigit(c);
+    return c > ' ' && c < 127 && !isLetter(c) && !NumberScanner.isDigit(c);
   }
 
   static int toUpper(int c) {
@@ -50,12 +44,12 @@ final class CharClass {
     switch (toLower(name)) {
       case 'a' -> isIn = isLetter(c);
       case 'c' -> isIn = isControl(c);
-      case 'd' -> isIn = isDigit(c);
+      case 'd' -> isIn = NumberScanner.isDigit(c);
       case 'l' -> isIn = isLower(c);
       case 'p' -> isIn = isPunctuation(c);
-      case 's' -> isIn = isSpace(c);
+      case 's' -> isIn = NumberScanner.isSpace(c);
       case 'u' -> isIn = isUpper(c);
-      case 'w' -> isIn = isLetter(c) || isDigit(c);
+      case 'w' -> isIn = isLetter(c) || NumberScanner.isDigit(c);
       case 'x' -> isIn = isHexadecimal(c);
       case 'z' -> isIn = c == 0;
       default -> {

@@ -174,7 +174,7 @@ final class JsonDecoder {
   private void readScalar(int c) {
     if (c == '"') {
       readText();
-    } else if (c == '-' || CharClass.isDigit(c)) {
+    } else if (c == '-' || NumberScanner.isDigit(c)) {
       if (!settings.decodesInvalidNumbers && isUnusualNumber()) {
         fail("invalid number");
       } else {
@@ -202,7 +202,7 @@ final class JsonDecoder {
     }
     if (c == '0') {
       int second = octet(start + 1);
-      return (second | 0x20) == 'x' || CharClass.isDigit(second);
+      return (second | 0x20) == 'x' || NumberScanner.isDigit(second);
     }
     return c > '9' && (isWordIgnoringCase(start, "inf") || isWordIgnoringCase(start, "nan"));
   }

@@ -2,6 +2,7 @@ package dev.torc.script.library;
 
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.value.LuaString;
+import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.TextBuilder;
 import java.util.Arrays;
 
@@ -79,7 +80,7 @@ final class Matcher {
         }
         case '%' -> {
           int next = pattern(p + 1);
-          if (next == 'b' || next == 'f' || CharClass.isDigit(next)) {
+          if (next == 'b' || next == 'f' || NumberScanner.isDigit(next)) {
             s = next == 'b' ? matchBalance(s, p + 2) : next == 'f' ? matchFrontier(s, p + 2) : matchCapture(s, next);
             if (s == NO_MATCH) {
               return NO_MATCH;

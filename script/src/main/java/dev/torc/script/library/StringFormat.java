@@ -2,6 +2,7 @@ package dev.torc.script.library;
 
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.value.LuaString;
+import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.NumberText;
 import dev.torc.script.value.TextBuilder;
 import java.util.Locale;
@@ -82,14 +83,14 @@ final class StringFormat {
       at++;
       precision = readTwoDigits();
     }
-    if (CharClass.isDigit(next())) {
+    if (NumberScanner.isDigit(next())) {
       throw in.error("invalid format (width or precision too long)");
     }
   }
 
   private int readTwoDigits() {
     int value = 0;
-    for (int i = 0; i < 2 && CharClass.isDigit(next()); i++) {
+    for (int i = 0; i < 2 && NumberScanner.isDigit(next()); i++) {
       value = value * 10 + next() - '0';
       at++;
     }

@@ -6,6 +6,7 @@ import dev.torc.script.machine.Operators;
 import dev.torc.script.value.LuaFunction;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
+import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.TextBuilder;
 import java.util.Arrays;
 
@@ -270,7 +271,7 @@ final class StringLibrary {
       }
       int next = at < template.size() ? template.at(at) : 0;
       at++;
-      if (!CharClass.isDigit(next)) {
+      if (!NumberScanner.isDigit(next)) {
         result.add(next);
       } else if (next == '0') {
         matcher.copy(start, end, result);

@@ -3,6 +3,7 @@ package dev.torc.script.library;
 import dev.torc.script.machine.Arguments;
 import dev.torc.script.value.LuaString;
 import dev.torc.script.value.LuaTable;
+import dev.torc.script.value.NumberScanner;
 import dev.torc.script.value.TextBuilder;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -62,11 +63,11 @@ final class StructLibrary {
     }
 
     private int number(int otherwise) {
-      if (!CharClass.isDigit(current())) {
+      if (!NumberScanner.isDigit(current())) {
         return otherwise;
       }
       long value = 0;
-      while (CharClass.isDigit(current())) {
+      while (NumberScanner.isDigit(current())) {
         value = value * 10 + current() - '0';
         if (value > Integer.MAX_VALUE) {
           throw in.error("integral size overflow");
@@ -248,7 +249,7 @@ final class StructLibrary {
       if (layout.option == 'c' && layout.size == 0) {
         throw in.wrong(1, "option 'c0' has no fixed size");
       }
-      if (!CharClass.isLetter(layout.option) && !CharClass.isDigit(layout.option)) {
+      if (!CharClass.isLetter(layout.option) && !NumberScanner.isDigit(layout.option)) {
         layout.control();
       }
       position += layout.size;

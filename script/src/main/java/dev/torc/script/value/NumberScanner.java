@@ -82,7 +82,7 @@ public final class NumberScanner {
     return octet == ' ' || octet >= '\t' && octet <= '\r';
   }
 
-  private static boolean isDigit(int octet) {
+  public static boolean isDigit(int octet) {
     return octet >= '0' && octet <= '9';
   }
 

@@ -3,10 +3,8 @@ package dev.torc.verticles.security;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;
-import java.security.cert.CertificateException;
 import java.util.HashSet;
 import java.util.Set;
-import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

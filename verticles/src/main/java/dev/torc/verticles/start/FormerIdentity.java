@@ -87,7 +87,7 @@ public final class FormerIdentity {
       return true;
     }
     var self = NodeIdentity.inDirectory(config.data()).id();
-    return RocksEngine.kept(config.data(), MembersFile.NAME).map(MembersFile::decode).orElse(List.of()).stream()
+    return MembersFile.in(config.data()).stream()
         .filter(member -> member.id().equals(self)).allMatch(member -> member.founders() == 0);
   }
 

@@ -1,7 +1,6 @@
 package dev.torc.verticles.start;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.engine.RocksEngine;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.admission.KeySearch;
 import dev.torc.verticles.config.NodeConfig;
@@ -48,7 +47,7 @@ public final class KeyStart {
     var self = NodeIdentity.isIn(config.data()) ? NodeIdentity.inDirectory(config.data()).id() : null;
     var members = self == null
         ? List.<Member>of()
-        : RocksEngine.kept(config.data(), MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
+        : MembersFile.in(config.data());
     var own = members.stream().filter(it -> it.id().equals(self) && it.founders() != 0).findFirst();
     require(own.isPresent() ? search.beginAsMember(own.get(), members) : search.beginAsNew(inquiry.seeds()));
   }

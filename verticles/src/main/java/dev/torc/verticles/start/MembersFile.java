@@ -4,6 +4,8 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.wire.gossip.GossipCodec;
+import dev.torc.engine.RocksEngine;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -22,5 +24,10 @@ public final class MembersFile {
   /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are damaged */
   public static List<Member> decode(byte[] bytes) {
     return GossipCodec.decode(bytes) instanceof GossipMessage.Ack2 kept ? kept.entries() : List.of();
+  }
+
+  /** The members that a data directory knows, before it is opened. */
+  static List<Member> in(Path directory) {
+    return RocksEngine.kept(directory, NAME).map(MembersFile::decode).orElse(List.of());
   }
 }

@@ -60,7 +60,7 @@ public final class OlderCopy {
     // Fails if another process uses this directory. That process would answer like a twin below, but is none.
     DirectoryLock.take(config.data()).close();
     var identity = NodeIdentity.inDirectory(config.data());
-    var members = RocksEngine.kept(config.data(), MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
+    var members = MembersFile.in(config.data());
     var self = identity.id();
     var others = others(members, self);
     var said = inquiry.ask(others).stream().flatMap(answer -> answer.entries().stream())
@@ -89,7 +89,7 @@ public final class OlderCopy {
    * gossip
    */
   public boolean isConfirmed(Member self) {
-    var members = RocksEngine.kept(config.data(), MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
+    var members = MembersFile.in(config.data());
     return inquiry.ask(others(members, self.id())).stream().flatMap(answer -> answer.entries().stream())
         .filter(entry -> entry.id().equals(self.id()))
         .anyMatch(entry -> entry.generation() < self.generation()

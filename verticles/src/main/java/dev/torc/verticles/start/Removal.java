@@ -53,7 +53,7 @@ public final class Removal {
   }
 
   private boolean wasMember(NodeId self) {
-    List<Member> members = RocksEngine.kept(config.data(), MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
+    List<Member> members = MembersFile.in(config.data());
     return members.stream().anyMatch(member -> member.id().equals(self) && member.state() == MemberState.NORMAL);
   }
 }

@@ -1,7 +1,6 @@
 package dev.torc.cluster.wire.record;
 
 import dev.torc.cluster.version.Counter;
-import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Tally;
 import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;

@@ -27,7 +27,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
-import org.slf4j.LoggerFactory;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {

@@ -67,7 +67,8 @@ public final class SortedSetParsing {
   }
 
   public static Parsing mPop(boolean blocks) {
-    return PopOptions.several(blocks, word -> Words.either(word, "MIN", "MAX") ? End.MIN : End.MAX, SortedSetCommand.MPop::new);
+    return PopOptions.several(blocks, word -> Words.either(word, "MIN", "MAX") ? End.MIN : End.MAX,
+        SortedSetCommand.MPop::new);
   }
 
   // ---- combinations

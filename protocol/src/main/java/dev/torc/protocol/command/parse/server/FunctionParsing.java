@@ -20,7 +20,8 @@ public final class FunctionParsing {
     return words -> {
       try {
         int firstArgument = ScriptParsing.firstArgument(words, Words.integer(words.get(2), Errors.FUNCTION_KEYS));
-        return new FunctionCommand.Call(words.get(1), isReadOnly, List.copyOf(words.subList(ScriptParsing.FIRST_KEY, firstArgument)),
+        return new FunctionCommand.Call(words.get(1), isReadOnly,
+            List.copyOf(words.subList(ScriptParsing.FIRST_KEY, firstArgument)),
             Words.from(words, firstArgument), Optional.empty());
       } catch (RefusedException wrong) {
         return new FunctionCommand.Call(words.get(1), isReadOnly, List.of(), List.of(),
