@@ -13,7 +13,6 @@ import dev.torc.cluster.coordination.ordered.Executor;
 import dev.torc.cluster.coordination.read.CoalescedReads;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -30,11 +29,8 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
-import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -57,24 +53,25 @@ import java.util.random.RandomGenerator;
 public final class Coordinator {
   private static final String RINGS_DIFFER = "the nodes do not agree on the ring yet";
 
-  private final NodeId self;
-  private final CoordinatorConfig config;
-  private final HybridClock clock;
-  private final OpenOperations open;
+  // The fields without a modifier are read by CoordinatorEvent.
+  final NodeId self;
+  final CoordinatorConfig config;
+  final HybridClock clock;
+  final OpenOperations open;
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
-  private final Operations operations;
-  private final StalenessBounds stalenessBounds = new StalenessBounds();
-  private final CoordinatorAffinity affinity = new CoordinatorAffinity();
-  private final CoalescedReads reads = new CoalescedReads();
-  private final CoalescedWrites writes = new CoalescedWrites();
-  private final TreeSet<NodeId> live = new TreeSet<>();
+  final Operations operations;
+  final StalenessBounds stalenessBounds = new StalenessBounds();
+  final CoordinatorAffinity affinity = new CoordinatorAffinity();
+  final CoalescedReads reads = new CoalescedReads();
+  final CoalescedWrites writes = new CoalescedWrites();
+  final TreeSet<NodeId> live = new TreeSet<>();
   private final AwaitedTopology awaited = new AwaitedTopology();
-  private Ring ring;
+  Ring ring;
   private SharedSlots shared;
   private boolean trustsClock = true;
-  private int format = Format.SECOND;
-  private IntPredicate isCatchingUp = slot -> false;
+  int format = Format.SECOND;
+  IntPredicate isCatchingUp = slot -> false;
 
   /**
    * @param clock the highest HLC that this coordinator has seen; the store has its own clock for dots
@@ -108,7 +105,7 @@ public final class Coordinator {
   }
 
   /** The operation continues when this node follows a later topology than the one by which it chose the replica. */
-  private void onMoved(Call.OfOperation call, long epoch, CurrentEvent event) {
+  private void onMoved(Call.OfOperation call, long epoch, CoordinatorEvent event) {
     if (ring.epoch() > call.operation().epoch()) {
       if (open.isOpen(call.operation())) {
         call.operation().onMoved(call.replica(), event);
@@ -192,7 +189,7 @@ public final class Coordinator {
     return event.bundled();
   }
 
-  private void accept(long request, Request asked, CurrentEvent event) {
+  private void accept(long request, Request asked, CoordinatorEvent event) {
     if (ring.isEmpty()) {
       event.effects.add(new Effect.Reply(request, new Outcome.Refused(Reason.LOADING, "the cluster is forming")));
     } else if (!trustsClock || isFull()) {
@@ -211,7 +208,7 @@ public final class Coordinator {
     }
   }
 
-  private void letEarlierWritesStart(Request.ToReplica asked, CurrentEvent event) {
+  private void letEarlierWritesStart(Request.ToReplica asked, CoordinatorEvent event) {
     if (asked instanceof Request.Write write && !write.isPlain()) {
       writes.flush(write, event);
     }
@@ -245,7 +242,7 @@ public final class Coordinator {
     return event.bundled();
   }
 
-  private void take(long origin, PeerMessage.Single message, CurrentEvent event) {
+  private void take(long origin, PeerMessage.Single message, CoordinatorEvent event) {
     switch (message) {
       case PeerMessage.Perform perform -> perform(origin, perform, event);
       case PeerMessage.Spread spread -> {
@@ -270,7 +267,7 @@ public final class Coordinator {
   }
 
   /** A peer that does not coordinate the request itself forwarded it to this replica. */
-  private void coordinate(long origin, PeerMessage.Forward forward, CurrentEvent event) {
+  private void coordinate(long origin, PeerMessage.Forward forward, CoordinatorEvent event) {
     var replicas = ring.preferenceList(forward.request().key().slot(), forward.request().terms().replicas());
     if (event.isLate(forward)) {
       event.answer(origin, forward, Refusals.of(Refusals.LATE));
@@ -287,7 +284,7 @@ public final class Coordinator {
   }
 
   /** This node's store performs a step for a peer's coordination, unless the two nodes have different rings. */
-  private void perform(long origin, PeerMessage.Perform perform, CurrentEvent event) {
+  private void perform(long origin, PeerMessage.Perform perform, CoordinatorEvent event) {
     if (event.isLate(perform)) {
       event.answer(origin, perform.id(), Refusals.LATE);
       return;
@@ -317,7 +314,7 @@ public final class Coordinator {
   }
 
   /** Beyond the limit the peer gets no answer, and asks again. */
-  private void wait(long origin, PeerMessage.Perform perform, CurrentEvent event) {
+  private void wait(long origin, PeerMessage.Perform perform, CoordinatorEvent event) {
     if (awaited.peers() < config.maxOpen()) {
       awaited.add(new AwaitedTopology.Early(origin, perform));
     }
@@ -331,7 +328,7 @@ public final class Coordinator {
     return new PeerMessage.OfTopology(0, clock.last(), self, new TopologyMessage.Wanted(epoch));
   }
 
-  private static void refuseOtherRing(long origin, long id, CurrentEvent event) {
+  private static void refuseOtherRing(long origin, long id, CoordinatorEvent event) {
     event.answer(origin, id, new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, RINGS_DIFFER));
   }
 
@@ -347,7 +344,7 @@ public final class Coordinator {
   }
 
   /** A store's answer, this node's or a peer's, goes to the coordination or the peer that waits for it. */
-  private void onAnswer(long id, StoreAnswer answer, CurrentEvent event) {
+  private void onAnswer(long id, StoreAnswer answer, CoordinatorEvent event) {
     if (answer instanceof StoreAnswer.Stored stored) {
       clock.fold(stored.dot().hlc(), event.now);
     }
@@ -372,7 +369,7 @@ public final class Coordinator {
   }
 
   /** The request stays open until the answer counts. */
-  private void onLocked(Call.OfOperation call, StoreAnswer.Locked locked, CurrentEvent event) {
+  private void onLocked(Call.OfOperation call, StoreAnswer.Locked locked, CoordinatorEvent event) {
     if (locked.isContended() && call.step() instanceof StoreStep.OnKey write) {
       contended.onContended(write.key(), event.now);
     }
@@ -382,7 +379,7 @@ public final class Coordinator {
     } else {
       call.operation().onLocked(call.replica());
       var wait = new LockWait(call, locked, patienceMillis, event,
-          (answer, later) -> onAnswer(call.id(), answer, (CurrentEvent) later));
+          (answer, later) -> onAnswer(call.id(), answer, (CoordinatorEvent) later));
       // A request may wait at each of its replicas, so the waits have a limit of their own.
       if (open() - config.maxOpen() < config.maxOpen() / 2) {
         event.open(wait);
@@ -420,7 +417,7 @@ public final class Coordinator {
     return event.bundled();
   }
 
-  private void fail(long id, Failure failure, CurrentEvent event) {
+  private void fail(long id, Failure failure, CoordinatorEvent event) {
     if (open.lost(id, event.now) instanceof Call.OfOperation call) {
       call.operation().onFailure(call.replica(), failure, event);
     }
@@ -452,277 +449,8 @@ public final class Coordinator {
     return open.calls();
   }
 
-  private CurrentEvent event(Moment now) {
+  private CoordinatorEvent event(Moment now) {
     open.latencies().onAwake(now);
-    return new CurrentEvent(now);
-  }
-
-  /** One event, and the effects that the coordinations cause while it is handled. */
-  private final class CurrentEvent implements EventContext {
-    private final Moment now;
-    private final List<Effect> effects = new ArrayList<>(4);
-
-    private CurrentEvent(Moment now) {
-      this.now = now;
-    }
-
-    /** All effects, with one message for each destination. */
-    private List<Effect> bundled() {
-      return Bundles.of(effects);
-    }
-
-    @Override
-    public void open(Request request, ReplyTarget target) {
-      openIfAny(operations.of(request, target, this));
-    }
-
-    @Override
-    public void openHere(Request.ToReplica request, ReplyTarget target) {
-      openIfAny(operations.here(request, target, this));
-    }
-
-    /** @param operation null if the request waits for another one */
-    private void openIfAny(Coordination operation) {
-      if (operation != null) {
-        open(operation);
-      }
-    }
-
-    @Override
-    public void openElsewhere(Request.Write write, ReplyTarget target, Outcome refused) {
-      open(operations.elsewhere(write, target, refused, this));
-    }
-
-    @Override
-    public void open(Coordination operation) {
-      open.add(operation, this);
-      operation.start(this);
-    }
-
-    @Override
-    public void ask(Coordination operation, NodeId replica, StoreStep step) {
-      long id = open.expect(operation, replica, step, now);
-      effects.add(replica.equals(self)
-          ? new Effect.Store(id, EpochStep.of(operation.epoch(), step, ring))
-          : new Effect.Send(replica, new PeerMessage.Perform(id, deadline(operation), seenHlc(),
-              EpochStep.of(operation.epoch(), step, ring))));
-    }
-
-    @Override
-    public List<NodeId> askThrough(Coordination operation, List<NodeId> replicas, StoreStep step) {
-      var centers = new LinkedHashMap<String, List<NodeId>>();
-      replicas.forEach(it -> centers.computeIfAbsent(ring.dataCenter(it), center -> new ArrayList<>()).add(it));
-      var others = new ArrayList<NodeId>();
-      centers.values().forEach(nodes -> {
-        var first = nodes.stream().filter(node -> !isSlow(node)).findFirst().orElse(nodes.getFirst());
-        nodes.remove(first);
-        if (nodes.isEmpty()) {
-          ask(operation, first, step);
-        } else {
-          var perform = new PeerMessage.Perform(open.expect(operation, first, step, now), deadline(operation),
-              seenHlc(), EpochStep.of(operation.epoch(), step, ring));
-          effects.add(new Effect.Send(first, new PeerMessage.Spread(perform, nodes.stream()
-              .map(node -> new PeerMessage.Spread.Further(node, open.expect(operation, node, step, now))).toList())));
-          others.addAll(nodes);
-        }
-      });
-      return others;
-    }
-
-    @Override
-    public void tell(NodeId replica, StoreStep step) {
-      effects.add(replica.equals(self)
-          ? new Effect.Store(Effect.Store.UNANSWERED, step)
-          : new Effect.Send(replica, new PeerMessage.Perform(Effect.Store.UNANSWERED,
-              now.wallMillis() + config.timeoutMillis(), seenHlc(), step)));
-    }
-
-    @Override
-    public void onSeen(long hlc) {
-      clock.fold(hlc, now);
-    }
-
-    @Override
-    public boolean isOpen(Coordination operation) {
-      return open.isOpen(operation);
-    }
-
-    @Override
-    public void passBack(long origin, long id, StoreAnswer answer) {
-      answer(origin, id, answer);
-    }
-
-    @Override
-    public void forward(Coordination operation, NodeId replica, Request.ToReplica request) {
-      long id = open.expect(operation, replica, null, now);
-      effects.add(new Effect.Send(replica, new PeerMessage.Forward(id, deadline(operation), seenHlc(), request)));
-    }
-
-    private long deadline(Coordination operation) {
-      return now.wallMillis() + operation.timeoutMillis(config);
-    }
-
-    @Override
-    public void reply(Coordination operation, Outcome outcome) {
-      operation.onReplied();
-      reply(operation.target(), outcome);
-    }
-
-    @Override
-    public void reply(ReplyTarget target, Outcome outcome) {
-      switch (target) {
-        case ReplyTarget.Client client -> effects.add(new Effect.Reply(client.request(), outcome));
-        case ReplyTarget.Reader reader -> {
-          effects.add(new Effect.Reply(reader.request(), outcome));
-          reads.onAnswered(reader, this);
-        }
-        case ReplyTarget.Writer writer -> {
-          effects.add(new Effect.Reply(writer.request(), outcome));
-          affinity.end(writer.write());
-          onWritten(writer, writer.write());
-        }
-        case ReplyTarget.Peer peer -> {
-          effects.add(new Effect.Answer(peer.origin(), new PeerMessage.Forwarded(peer.id(), seenHlc(), outcome)));
-          onWritten(peer, peer.asked());
-        }
-        case ReplyTarget.None none -> {
-        }
-        case ReplyTarget.Part part -> {
-          if (open.isOpen(part.whole())) {
-            part.whole().onPart(part.number(), outcome, this);
-          }
-        }
-      }
-    }
-
-    private void onWritten(ReplyTarget target, Request.ToReplica asked) {
-      if (asked instanceof Request.Write write && write.isPlain()) {
-        writes.onAnswered(target, this);
-      }
-    }
-
-    private void answer(long origin, PeerMessage.Forward forward, Outcome outcome) {
-      effects.add(new Effect.Answer(origin, new PeerMessage.Forwarded(forward.id(), seenHlc(), outcome)));
-    }
-
-    private void answer(long origin, long id, StoreAnswer answer) {
-      effects.add(new Effect.Answer(origin, new PeerMessage.Performed(id, seenHlc(), answer)));
-    }
-
-    /** Whether a peer's request came after its deadline, by more than two clocks may differ. */
-    private boolean isLate(PeerMessage.Ask ask) {
-      boolean late = now.wallMillis() > ask.deadlineMillis() + config.maxSkewMillis();
-      if (late) {
-        announce(Effect.Event.REFUSED_LATE);
-      }
-      return late;
-    }
-
-    @Override
-    public boolean isReplacedByNext(Coordination write) {
-      boolean isReplaced = writes.isHandedOn(write, this);
-      if (isReplaced) {
-        end(write);
-      }
-      return isReplaced;
-    }
-
-    @Override
-    public void end(Coordination operation) {
-      open.end(operation, now);
-    }
-
-    @Override
-    public void dropCalls(Coordination operation) {
-      open.dropCalls(operation, now);
-    }
-
-    @Override
-    public void wakeAfter(Coordination operation, long millis) {
-      open.wakeAt(now.steadyMillis() + millis, operation);
-    }
-
-    @Override
-    public void lateAfter(Coordination operation, long millis) {
-      open.lateAt(now.steadyMillis() + millis, operation);
-    }
-
-    @Override
-    public void announce(Effect.Event event) {
-      effects.add(new Effect.Announce(event));
-    }
-
-    @Override
-    public Moment now() {
-      return now;
-    }
-
-    @Override
-    public NodeId self() {
-      return self;
-    }
-
-    @Override
-    public Ring ring() {
-      return ring;
-    }
-
-    @Override
-    public int format() {
-      return format;
-    }
-
-    @Override
-    public CoordinatorConfig config() {
-      return config;
-    }
-
-    @Override
-    public StalenessBounds stalenessBounds() {
-      return stalenessBounds;
-    }
-
-    @Override
-    public CoordinatorAffinity affinity() {
-      return affinity;
-    }
-
-    @Override
-    public boolean isLive(NodeId node) {
-      return node.equals(self) || live.contains(node);
-    }
-
-    @Override
-    public boolean isSlow(NodeId node) {
-      return open.latencies().isSlow(node, now);
-    }
-
-    @Override
-    public boolean isBehind(NodeId node) {
-      return open.latencies().isBehind(node, now);
-    }
-
-    @Override
-    public boolean isCatchingUp(int slot) {
-      return isCatchingUp.test(slot);
-    }
-
-    @Override
-    public boolean isCrowded() { return open.size() > config.maxOpen() / 4; }
-
-    @Override
-    public long expectedMillis(NodeId node) {
-      return open.latencies().expectedMillis(node);
-    }
-
-    @Override
-    public long seenHlc() {
-      return clock.last();
-    }
-
-    @Override
-    public long furthestHlc() {
-      return Hlc.atMillis(now.wallMillis() + config.maxSkewMillis() + 1) - 1;
-    }
+    return new CoordinatorEvent(this, now);
   }
 }
