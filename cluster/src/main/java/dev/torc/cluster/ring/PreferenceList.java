@@ -12,8 +12,6 @@ import java.util.function.Predicate;
  * @param next the places of the next owners, one bit each; 0 if the slot is not moving
  */
 public record PreferenceList(List<NodeId> nodes, int owners, long next) {
-  public static final PreferenceList EMPTY = new PreferenceList(List.of());
-
   public PreferenceList {
     nodes = List.copyOf(nodes);
   }

@@ -209,11 +209,11 @@ class RingTest {
   @Test
   void fewNodesHoldEverythingAndNoNodesNothing() {
     assertThat(Ring.of(equal(2, 1), 3).preferenceList(77).size()).isEqualTo(2);
-    assertThat(Ring.empty().preferenceList(77)).isEqualTo(PreferenceList.EMPTY);
+    assertThat(Ring.empty().preferenceList(77)).isEqualTo(new PreferenceList(List.of()));
     assertThat(Ring.empty().ranges()).isEmpty();
     assertThat(Ring.empty().fallbacks(5)).isEmpty();
     assertThat(Ring.empty().share(new NodeId(1))).isZero();
-    assertThat(PreferenceList.EMPTY.indexOf(new NodeId(1))).isEqualTo(-1);
+    assertThat(new PreferenceList(List.of()).indexOf(new NodeId(1))).isEqualTo(-1);
   }
 
   @Test

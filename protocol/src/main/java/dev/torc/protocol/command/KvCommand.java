@@ -26,15 +26,10 @@ public sealed interface KvCommand extends Command {
    * @param timeoutMillis 1 to 600,000
    */
   record ReadTerms(Optional<Level> level, Optional<Bytes> after, OptionalLong maxStaleMillis,
-      OptionalLong timeoutMillis) {
-    public static final ReadTerms NONE = new ReadTerms(Optional.empty(), Optional.empty(), OptionalLong.empty(),
-        OptionalLong.empty());
-  }
+      OptionalLong timeoutMillis) {}
 
   /** The conditions of a write. An empty one is taken from the connection, the key's policy or the configuration. */
-  record WriteTerms(Optional<Level> level, OptionalLong timeoutMillis) {
-    public static final WriteTerms NONE = new WriteTerms(Optional.empty(), OptionalLong.empty());
-  }
+  record WriteTerms(Optional<Level> level, OptionalLong timeoutMillis) {}
 
   /** A command about one key. */
   sealed interface OfOneKey extends KvCommand, OneKey {}

@@ -18,7 +18,6 @@ public sealed interface RespValue {
   RespValue NIL = new Nil();
   RespValue NIL_ARRAY = new NilArray();
   RespValue EMPTY_ARRAY = new Array(List.of());
-  RespValue EMPTY_BULK = new Bulk(Bytes.EMPTY);
 
   /** A short text without line breaks. */
   record Simple(String text) implements RespValue {}

@@ -28,6 +28,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class KvCommandParsingTest {
+  private static final ReadTerms USUAL_READ = new ReadTerms(Optional.empty(), Optional.empty(), OptionalLong.empty(),
+      OptionalLong.empty());
+  private static final WriteTerms USUAL_WRITE = new WriteTerms(Optional.empty(), OptionalLong.empty());
   private static final Bytes K = Bytes.of("k");
   private static final Bytes L = Bytes.of("l");
   private static final Bytes V = Bytes.of("v");
@@ -56,7 +59,7 @@ class KvCommandParsingTest {
   }
 
   static Stream<Arguments> reads() {
-    return Stream.of(of("KV.GET k", new KvCommand.Get(K, Optional.empty(), ReadTerms.NONE)),
+    return Stream.of(of("KV.GET k", new KvCommand.Get(K, Optional.empty(), USUAL_READ)),
         of("kv.get k level Quorum", new KvCommand.Get(K, Optional.empty(), at(Level.QUORUM))),
         of("KV.GET k LEVEL LOCAL_QUORUM", new KvCommand.Get(K, Optional.empty(), at(Level.LOCAL_QUORUM))),
         of("KV.GET k LEVEL strong", new KvCommand.Get(K, Optional.empty(), at(Level.STRONG))),
@@ -67,22 +70,22 @@ class KvCommandParsingTest {
             new KvCommand.Get(K, Optional.empty(),
                 new ReadTerms(Optional.of(Level.ONE), Optional.of(C), OptionalLong.of(0),
                     OptionalLong.of(600_000)))),
-        of("KV.MGET 2 k l", new KvCommand.MGet(List.of(K, L), ReadTerms.NONE)),
+        of("KV.MGET 2 k l", new KvCommand.MGet(List.of(K, L), USUAL_READ)),
         of("KV.MGET 1 LEVEL LEVEL all", new KvCommand.MGet(List.of(Bytes.of("LEVEL")), at(Level.ALL))),
         of("KV.EXPLAIN k", new KvCommand.Explain(K)));
   }
 
   static Stream<Arguments> writes() {
     return Stream.of(
-        of("KV.SET k v", new KvCommand.Set(K, V, Optional.empty(), Optional.empty(), Expiry.NONE, WriteTerms.NONE)),
+        of("KV.SET k v", new KvCommand.Set(K, V, Optional.empty(), Optional.empty(), Expiry.NONE, USUAL_WRITE)),
         of("KV.SET k v CONTEXT c LEVEL any EX 1 TIMEOUT 5",
             new KvCommand.Set(K, V, Optional.empty(), Optional.of(C), new Expiry.In(1000),
                 new WriteTerms(Optional.of(Level.ANY), OptionalLong.of(5)))),
         of("KV.SET k v KEEPTTL W 2",
             new KvCommand.Set(K, V, Optional.empty(), Optional.empty(), Expiry.KEEP_TTL, to(new Level.Count(2)))),
-        of("KV.DEL k", new KvCommand.Del(K, Optional.empty(), WriteTerms.NONE)),
+        of("KV.DEL k", new KvCommand.Del(K, Optional.empty(), USUAL_WRITE)),
         of("KV.DEL k context c W 1", new KvCommand.Del(K, Optional.of(C), to(new Level.Count(1)))),
-        of("KV.MSET 1 k v", new KvCommand.MSet(List.of(KV), Expiry.NONE, WriteTerms.NONE)),
+        of("KV.MSET 1 k v", new KvCommand.MSet(List.of(KV), Expiry.NONE, USUAL_WRITE)),
         of("KV.MSET 2 k v l v PXAT 9 LEVEL quorum",
             new KvCommand.MSet(List.of(KV, LV), new Expiry.At(9), to(Level.QUORUM))));
   }

@@ -52,12 +52,12 @@ class StrongCommandParsingTest {
 
   static Stream<Arguments> settings() {
     return Stream.of(of("SET k v nx", set(Expiry.NONE, Condition.NX, false)),
-        of("SET k v XX", set(Expiry.NONE, Condition.XX, false)),
+        of("SET k v XX", set(Expiry.NONE, new Condition(Condition.Kind.XX, Bytes.EMPTY), false)),
         of("SET k v NX NX", set(Expiry.NONE, Condition.NX, false)),
         of("SET k v NX GET", set(Expiry.NONE, Condition.NX, true)),
         of("SET k v GET", set(Expiry.NONE, Condition.ALWAYS, true)),
         of("SET k v EX 10 NX", set(new Expiry.In(10_000), Condition.NX, false)),
-        of("SET k v keepttl GET XX", set(Expiry.KEEP_TTL, Condition.XX, true)),
+        of("SET k v keepttl GET XX", set(Expiry.KEEP_TTL, new Condition(Condition.Kind.XX, Bytes.EMPTY), true)),
         of("SET k v IFEQ l PX 5", set(new Expiry.In(5), new Condition(Kind.IFEQ, L), false)),
         of("SET k v IFNE l GET", set(Expiry.NONE, new Condition(Kind.IFNE, L), true)),
         of("SET k v ifdeq B6acb9d84a38ff74", set(Expiry.NONE, new Condition(Kind.IFDEQ, DIGEST), false)),

@@ -27,7 +27,7 @@ class RespEncoderTest {
         Arguments.of(RespValue.integer(Long.MIN_VALUE), ":-9223372036854775808~", ":-9223372036854775808~"),
         Arguments.of(RespValue.integer(Long.MAX_VALUE), ":9223372036854775807~", ":9223372036854775807~"),
         Arguments.of(RespValue.bulk("hello wörld"), "$12~hello wörld~", "$12~hello wörld~"),
-        Arguments.of(RespValue.EMPTY_BULK, "$0~~", "$0~~"), Arguments.of(RespValue.NIL, "$-1~", "_~"),
+        Arguments.of(RespValue.bulk(""), "$0~~", "$0~~"), Arguments.of(RespValue.NIL, "$-1~", "_~"),
         Arguments.of(RespValue.NIL_ARRAY, "*-1~", "_~"),
         Arguments.of(RespValue.array(one, RespValue.NIL), "*2~:1~$-1~", "*2~:1~_~"),
         Arguments.of(RespValue.map(k, one), "*2~$1~k~:1~", "%1~$1~k~:1~"),

@@ -37,10 +37,6 @@ public record AccessSettings(List<UserChange.Set> users, boolean isProtected, Li
   private static final Pattern AT_AN_END = Pattern.compile("^[\\s\\p{Z}]|[\\s\\p{Z}]$");
   private static final Pattern INVISIBLE = Pattern.compile("[\\p{Cc}\\u200b\\u2060\\ufeff&&[^\t]]");
 
-  public AccessSettings(List<UserChange.Set> users, boolean isProtected) {
-    this(users, isProtected, Credential.configured(table(users), List.of()));
-  }
-
   /** The same settings, with a login that is tried first. */
   public AccessSettings with(Credential first) {
     return new AccessSettings(users, isProtected, Stream.concat(Stream.of(first), logins.stream()).distinct().toList());

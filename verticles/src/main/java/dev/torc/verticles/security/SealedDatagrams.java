@@ -82,10 +82,6 @@ public final class SealedDatagrams {
     return datagram.length > 0 && datagram[0] == MARK;
   }
 
-  public byte[] seal(byte[] datagram, long wallMillis) {
-    return sealed(datagram, wallMillis).orElseThrow();
-  }
-
   /** Empty while there is no secret. */
   public Optional<byte[]> sealed(byte[] datagram, long wallMillis) {
     renew();

@@ -8,6 +8,7 @@ import dev.torc.protocol.acl.UserChange;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.ConfigSources;
+import dev.torc.verticles.security.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ class AccessSettingsTest {
 
   @Test
   void withoutSettingsEveryClientMayDoEverything() {
-    assertThat(NodeConfig.of(Map.of()).access()).isEqualTo(new AccessSettings(List.of(), false));
+    assertThat(NodeConfig.of(Map.of()).access())
+        .isEqualTo(new AccessSettings(List.of(), false, Credential.configured(UserTable.OPEN, List.of())));
   }
 
   @Test

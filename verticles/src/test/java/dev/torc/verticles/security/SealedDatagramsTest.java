@@ -33,7 +33,7 @@ class SealedDatagramsTest {
     var sender = node(SECRET);
     var receiver = node(SECRET);
     for (int i = 0; i < 3; i++) {
-      var sealed = sender.seal(GOSSIP, NOW);
+      var sealed = sender.sealed(GOSSIP, NOW).orElseThrow();
       assertThat(sealed).hasSize(GOSSIP.length + SealedDatagrams.EXTRA_BYTES);
       assertThat(new String(sealed, StandardCharsets.ISO_8859_1)).doesNotContain("n1");
       assertThat(receiver.open(sealed, NOW)).isEqualTo(GOSSIP);
@@ -42,7 +42,7 @@ class SealedDatagramsTest {
 
   @Test
   void aStrangerAndAChangedByteAreRefused() {
-    var sealed = node(SECRET).seal(GOSSIP, NOW);
+    var sealed = node(SECRET).sealed(GOSSIP, NOW).orElseThrow();
     assertThatThrownBy(() -> node(OTHER).open(sealed, NOW)).isInstanceOf(MalformedException.class);
     assertThatThrownBy(() -> node(SECRET).open(GOSSIP, NOW)).isInstanceOf(MalformedException.class);
     assertThatThrownBy(() -> node(SECRET).open(new byte[0], NOW)).isInstanceOf(MalformedException.class);
@@ -57,7 +57,7 @@ class SealedDatagramsTest {
 
   @Test
   void aDatagramIsAcceptedOnceAlsoAfterARestartOfItsReceiver() {
-    var sealed = node(SECRET).seal(GOSSIP, NOW);
+    var sealed = node(SECRET).sealed(GOSSIP, NOW).orElseThrow();
     var receiver = node(SECRET);
     assertThat(receiver.open(sealed, NOW)).isEqualTo(GOSSIP);
     assertThatThrownBy(() -> receiver.open(sealed, NOW)).hasMessageContaining("arrived before");
@@ -78,11 +78,11 @@ class SealedDatagramsTest {
       for (int changed = 0; changed < 2; changed++) {
         Files.writeString(files.get(changed), step);
         secrets.get(changed).refresh();
-        assertThat(nodes.get(1).open(nodes.get(0).seal(GOSSIP, NOW), NOW)).isEqualTo(GOSSIP);
-        assertThat(nodes.get(0).open(nodes.get(1).seal(GOSSIP, NOW), NOW)).isEqualTo(GOSSIP);
+        assertThat(nodes.get(1).open(nodes.get(0).sealed(GOSSIP, NOW).orElseThrow(), NOW)).isEqualTo(GOSSIP);
+        assertThat(nodes.get(0).open(nodes.get(1).sealed(GOSSIP, NOW).orElseThrow(), NOW)).isEqualTo(GOSSIP);
       }
     }
-    var stranger = node(SECRET).seal(GOSSIP, NOW);
+    var stranger = node(SECRET).sealed(GOSSIP, NOW).orElseThrow();
     assertThatThrownBy(() -> nodes.get(0).open(stranger, NOW)).isInstanceOf(MalformedException.class);
   }
 

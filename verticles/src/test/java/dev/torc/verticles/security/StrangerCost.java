@@ -21,7 +21,7 @@ final class StrangerCost {
     for (int i = 0; i < DATAGRAMS; i++) {
       forged[i] = new SealedDatagrams(new Secrets(List.of("another-secret-of-the-cluster"), Optional.empty())::current,
           new SecureRandom())
-          .seal(new byte[BYTES], now);
+          .sealed(new byte[BYTES], now).orElseThrow();
     }
     for (int round = 0; round < ROUNDS; round++) {
       long begin = System.nanoTime();

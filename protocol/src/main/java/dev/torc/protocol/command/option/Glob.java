@@ -26,9 +26,4 @@ public record Glob(Bytes pattern) {
   public boolean matches(Bytes text) {
     return GlobMatcher.unlimited().matches(this, text);
   }
-
-  /** As {@link #matches(Bytes)}, without regard to the case of ASCII letters. */
-  public boolean matchesAnyCase(Bytes text) {
-    return GlobMatcher.unlimited().matchesAnyCase(this, text);
-  }
 }

@@ -27,6 +27,6 @@ class GlobTest {
   @Test
   void caseCountsUnlessToldOtherwise() {
     assertThat(Glob.of("Max*").matches(Bytes.of("maxmemory"))).isFalse();
-    assertThat(Glob.of("M[A-B]x*").matchesAnyCase(Bytes.of("maxmemory"))).isTrue();
+    assertThat(GlobMatcher.unlimited().matchesAnyCase(Glob.of("M[A-B]x*"), Bytes.of("maxmemory"))).isTrue();
   }
 }
