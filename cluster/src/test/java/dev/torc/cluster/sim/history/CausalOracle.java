@@ -263,7 +263,11 @@ public final class CausalOracle {
     var covered = history.covered(held.version());
     switch (drop.why()) {
       case DELIVERED -> checkHas(receivers, covered, history, held);
-      case HANDED_OVER -> checkHas(holders, covered, history, held);
+      case HANDED_OVER -> {
+        checkHas(holders, covered, history, held);
+        long copies = holders.stream().filter(it -> KeyHistory.isWithin(covered, history.everOnDisk(it))).count();
+        history.losses().handedOver(node, copies == 1 ? covered : new BitSet());
+      }
       case GIVEN_UP -> history.losses().lostHint(node, covered);
     }
   }

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 public final class Losses {
   private final BitSet[] lacking;
   private final BitSet[] hints;
+  /** Hints beyond their limits that were dropped while only one replica had their writes. */
+  private final BitSet[] handedOver;
   /** Index n has the writes that n nodes lacked at one time. */
   private final BitSet[] together;
   /** The time when a node that had lost the write last got it back. */
@@ -19,6 +21,7 @@ public final class Losses {
   Losses(int nodes) {
     lacking = KeyHistory.sets(nodes);
     hints = KeyHistory.sets(nodes);
+    handedOver = KeyHistory.sets(nodes);
     together = KeyHistory.sets(nodes + 1);
   }
 
@@ -39,6 +42,10 @@ public final class Losses {
 
   void lostHint(int node, BitSet writes) {
     hints[node].or(writes);
+  }
+
+  void handedOver(int node, BitSet writes) {
+    handedOver[node].or(writes);
   }
 
   public void onDisk(int node, BitSet writes, long now) {
@@ -78,7 +85,7 @@ public final class Losses {
   public int count(int number) {
     int count = 0;
     for (int node = 0; node < lacking.length; node++) {
-      count += lacking[node].get(number) || hints[node].get(number) ? 1 : 0;
+      count += lacking[node].get(number) || hints[node].get(number) || handedOver[node].get(number) ? 1 : 0;
     }
     return count;
   }
