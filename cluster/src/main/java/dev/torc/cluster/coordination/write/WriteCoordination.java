@@ -369,7 +369,10 @@ public final class WriteCoordination extends Coordination {
     var latest = present.latest().orElse(new Sibling(dot, Content.TOMBSTONE));
     boolean hasBatch = present.siblings().stream().anyMatch(it -> it.dot().actor() == Dot.BATCHES);
     boolean isOnly = present.siblings().size() == 1 && !before.isLaterThan(latest.dot());
-    if (latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
+    // The write that hides this one has not seen it. So a read that keeps only the latest sibling has dropped this one.
+    boolean wasDropped = isOnly && !hasBatch && write.causality().latestOnly() && latest.rank() == before.rank()
+        && latest.dot().actor() == before.actor();
+    if (wasDropped || latest.dot().actor() == Dot.BATCHES && latest.rank() > dot.hlc() && latest.rank() <= before.rank()
         && Hlc.millis(latest.rank()) > context.now().wallMillis()) {
       put(newPut(context).above(new StoreStep.Hidden(dot, before.rank(), true)), context);
     } else if (hasBatch || isOnly || latest.rank() > before.rank()) {
