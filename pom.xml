@@ -41,6 +41,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.17.3</micrometer.version>
+    <hash4j.version>0.31.0</hash4j.version>
     <picocli.version>4.7.7</picocli.version>
     <config.version>1.4.10</config.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -103,6 +104,12 @@
       </dependency>
       <dependency>
         <groupId>dev.torc</groupId>
+        <artifactId>torc-commands</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>dev.torc</groupId>
         <artifactId>torc-script</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -126,6 +133,11 @@
         <groupId>dev.torc</groupId>
         <artifactId>torc-verticles</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.dynatrace.hash4j</groupId>
+        <artifactId>hash4j</artifactId>
+        <version>${hash4j.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

@@ -23,6 +23,13 @@
       <groupId>dev.torc</groupId>
       <artifactId>torc-commands</artifactId>
     </dependency>
+    <dependency>
+      <!-- The keyspace in memory is the model of a Redis server. -->
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -23,6 +23,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The keyspace in memory is the model of a Redis server. -->
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-commands</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>redis.clients</groupId>
       <artifactId>jedis</artifactId>
       <scope>test</scope>

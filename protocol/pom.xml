@@ -9,4 +9,10 @@
   <artifactId>torc-protocol</artifactId>
   <name>Torc: protocol</name>
 
+  <dependencies>
+    <dependency>
+      <groupId>com.dynatrace.hash4j</groupId>
+      <artifactId>hash4j</artifactId>
+    </dependency>
+  </dependencies>
 </project>

@@ -74,7 +74,8 @@ record Architecture(String root) {
 
   /** A growing array of bytes, the byte orders, a checksum and a hash. They are allowed, whatever their packages. */
   private static final List<String> PURE_CLASSES = List.of("java.io.ByteArrayOutputStream", "java.nio.ByteOrder",
-      "java.util.zip.CRC32C", "java.security.MessageDigest", "java.security.NoSuchAlgorithmException");
+      "java.util.zip.CRC32C", "java.security.MessageDigest", "java.security.NoSuchAlgorithmException",
+      "com.dynatrace.hash4j.hashing.Hashing", "com.dynatrace.hash4j.hashing.Hasher64");
   private static final List<String> PURE_PACKAGES = List.of("java.lang", "java.lang.annotation", "java.lang.invoke",
       "java.lang.runtime", "java.math", "java.nio.charset", "java.util", "java.util.function", "java.util.random",
       "java.util.stream");

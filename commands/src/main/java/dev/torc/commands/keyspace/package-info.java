@@ -1,5 +1,5 @@
 /**
- * What the commands need from a store. {@link dev.torc.commands.keyspace.Keyspace} is the port, and
- * {@link dev.torc.commands.keyspace.MemoryKeyspace} the store that serves as a model. Neither knows the time.
+ * What the commands need from a store. {@link dev.torc.commands.keyspace.Keyspace} is the port. It does not know the
+ * time.
  */
 package dev.torc.commands.keyspace;

@@ -45,7 +45,7 @@ final class KvSpecs {
         "Prepares a copy of this node's database.",
         words -> new KvCommand.BackupPrepare(BackupParsing.name(words)));
     backup.row("HOLD", 2, "admin", KeyRange.NONE, SINCE, "O(1)",
-        "For 10 seconds, this node removes nothing and takes part in no operation on several keys.",
+        "For 10 seconds, this node removes nothing and holds back all ordered writes.",
         words -> new KvCommand.BackupHold());
     backup.row("TAKE", 2, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Copies this node's database while it is held.", words -> new KvCommand.BackupTake());

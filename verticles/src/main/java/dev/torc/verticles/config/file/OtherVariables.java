@@ -12,9 +12,8 @@ import java.util.stream.Collectors;
  */
 record OtherVariables(KnownKeys known, Map<String, String> environment) {
   private static final String PREFIX = "TORC_";
-  /** The variables of deploy/torc and of the scripts in deploy/bench. */
-  private static final Set<String> OF_SCRIPTS = Set.of("TORC_JAVA", "TORC_JAVA_OPTS", "TORC_SKIP_BUILD", "TORC_UP_ARGS",
-      "TORC_SERVER_ARGS");
+  /** The variables of deploy/torc. */
+  private static final Set<String> OF_SCRIPTS = Set.of("TORC_JAVA", "TORC_JAVA_OPTS", "TORC_SKIP_BUILD");
 
   void check(Consumer<String> warnings) {
     Set<String> variables = known.keys().stream().map(KnownKeys::variable).collect(Collectors.toSet());
