@@ -57,9 +57,8 @@ final class CommitCoordination extends Coordination {
   /** The replicas that have got the writes with the outcome, and have not confirmed them. */
   private final List<NodeId> unconfirmed = new ArrayList<>(0);
 
-  /** It may outlast its requests. Otherwise a batch that begins at their end would lock its keys until a recovery. */
   CommitCoordination(Draft draft, BatchHeader header, Executor executor, long timeoutMillis) {
-    super(new ReplyTarget.None(), Math.max(timeoutMillis, header.patienceMillis()));
+    super(new ReplyTarget.None(), timeoutMillis);
     this.draft = draft;
     this.header = header;
     this.executor = executor;

@@ -438,7 +438,10 @@ public final class Executor {
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
     }
-    context.open(new CommitCoordination(draft, header(draft, context), this, draft.leftMillis(context)));
+    var header = header(draft, context);
+    // A batch that ended with its requests would lock its keys until a recovery.
+    long leastMillis = Math.min(header.patienceMillis(), context.config().timeoutMillis());
+    context.open(new CommitCoordination(draft, header, this, Math.max(leastMillis, draft.leftMillis(context))));
   }
 
   /** A recovery aborts a batch that has not reached all replicas. So large, slow and repeated batches get more time. */
