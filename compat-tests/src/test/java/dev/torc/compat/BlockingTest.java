@@ -54,6 +54,21 @@ class BlockingTest {
   }
 
   @Test
+  void aReadAfterAPushFindsTheWaitingClientsOfItsNodeServed() {
+    try (var client = SharedCluster.get().connect(0)) {
+      for (long moved = 1; moved <= 20; moved++) {
+        try (var first = begin(0, "BLMOVE", "a", "b", "LEFT", "RIGHT", "0");
+            var second = begin(0, "BLMOVE", "b", "c", "LEFT", "RIGHT", "0")) {
+          client.call("RPUSH", "a", "job");
+          assertThat(List.of(client.call("LLEN", "a"), client.call("LLEN", "b"), client.call("LLEN", "c")))
+              .containsExactly(0L, 0L, moved);
+          assertThat(List.of(first.read(), second.read())).containsOnly("job");
+        }
+      }
+    }
+  }
+
+  @Test
   void theNextCommandsOfAClientWaitUntilItsTimeIsOver() {
     try (var client = SharedCluster.get().connect(0)) {
       client.send(RespSocket.command("BLPOP", "queue", "0.05") + RespSocket.command("PING"));

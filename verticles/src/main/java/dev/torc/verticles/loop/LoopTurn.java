@@ -64,7 +64,7 @@ public final class LoopTurn {
   /**
    * Runs the task on the event loop, from any thread. A node that stops ends its loops first, and then drops the task.
    */
-  static void later(Context loop, Runnable task) {
+  public static void later(Context loop, Runnable task) {
     try {
       loop.runOnContext(nothing -> task.run());
     } catch (RejectedExecutionException ended) {

@@ -63,7 +63,7 @@ public final class KeyCommands {
     this.requests = node.requests(shell);
     this.paths = new Paths(requests);
     this.events = () -> node.view().policies().events();
-    this.lines = new Lines(requests, node.notifications(), events, shell.turn());
+    this.lines = new Lines(requests, node.notifications(), events, shell.turn(), node.clients().blocked(), context);
     this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, node.notifications(), node.commandLimits());
     this.large = new LargeCommands(requests, merged);

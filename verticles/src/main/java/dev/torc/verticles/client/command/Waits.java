@@ -100,7 +100,7 @@ final class Waits {
       var keys = command instanceof ListCommand.Move
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
-      place = blocked.enter(by.line(), keys, this);
+      place = blocked.enter(by.line(), keys, command.onlyReads() ? List.of() : first.keys(), this);
       arrivals.await(keys);
       attempt(first);
     }

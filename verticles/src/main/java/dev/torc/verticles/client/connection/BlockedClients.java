@@ -19,6 +19,9 @@ import java.util.Set;
  * <p>
  * For each element that comes, one client tries to remove it. That is the one that has waited longest and does not try
  * already.
+ *
+ * <p>
+ * Redis serves such a client before any other command. So a read of its keys waits for the end of that attempt.
  */
 public final class BlockedClients {
   /** After this time, another node has to name a key again. */
@@ -38,6 +41,8 @@ public final class BlockedClients {
   private final Map<Long, Place> clients = new HashMap<>();
   /** Until when another node has clients that wait for the key, in steady time. */
   private final Map<Key, Map<NodeId, Long>> others = new HashMap<>();
+  /** The commands that have waited and now try again, by each key that they may change. */
+  private final Map<Key, Set<Place>> woken = new HashMap<>();
   /** Whether {@link #waiting} or {@link #others} has any key. */
   private volatile boolean isAwaited;
 
@@ -45,7 +50,9 @@ public final class BlockedClients {
   public final class Place {
     private final long client;
     private final List<Key> keys;
+    private final List<Key> changedKeys;
     private final Command command;
+    private List<Runnable> afterAttempt = new ArrayList<>(0);
     /** Whether it is trying to remove an element. */
     private boolean isTrying = true;
     /** Whether it has found nothing once. Only then does its client count as blocked. */
@@ -54,7 +61,8 @@ public final class BlockedClients {
     private List<Key> tried = new ArrayList<>();
     private List<Key> missed = new ArrayList<>();
 
-    private Place(long client, List<Key> keys, Command command) {
+    private Place(long client, List<Key> keys, List<Key> changedKeys, Command command) {
+      this.changedKeys = changedKeys;
       this.client = client;
       this.keys = keys;
       this.command = command;
@@ -66,8 +74,33 @@ public final class BlockedClients {
         hasWaited = true;
         tried = missed;
         missed = new ArrayList<>();
-        isTrying = !tried.isEmpty();
+        endAttempt();
+        if (!tried.isEmpty()) {
+          beginAttempt();
+        }
         return List.copyOf(new LinkedHashSet<>(tried));
+      }
+    }
+
+    private void beginAttempt() {
+      isTrying = true;
+      changedKeys.forEach(key -> woken.computeIfAbsent(key, unknown -> new LinkedHashSet<>()).add(this));
+    }
+
+    private void endAttempt() {
+      isTrying = false;
+      removeFrom(woken, changedKeys);
+      var steps = afterAttempt;
+      afterAttempt = new ArrayList<>(0);
+      steps.forEach(Runnable::run);
+    }
+
+    private void removeFrom(Map<Key, Set<Place>> lines, List<Key> some) {
+      for (var key : some) {
+        var line = lines.get(key);
+        if (line != null && line.remove(this) && line.isEmpty()) {
+          lines.remove(key);
+        }
       }
     }
 
@@ -78,12 +111,8 @@ public final class BlockedClients {
      */
     public void leave(Optional<Key> taken) {
       synchronized (BlockedClients.this) {
-        for (var key : keys) {
-          var line = waiting.get(key);
-          if (line != null && line.remove(this) && line.isEmpty()) {
-            waiting.remove(key);
-          }
-        }
+        removeFrom(waiting, keys);
+        endAttempt();
         clients.remove(client, this);
         look();
         taken.ifPresent(tried::remove);
@@ -93,9 +122,12 @@ public final class BlockedClients {
     }
   }
 
-  /** @param keys without duplicates. The command is trying them now */
-  public synchronized Place enter(long client, List<Key> keys, Command command) {
-    var place = new Place(client, keys, command);
+  /**
+   * @param keys without duplicates. The command is trying them now
+   * @param changedKeys all that it may change
+   */
+  public synchronized Place enter(long client, List<Key> keys, List<Key> changedKeys, Command command) {
+    var place = new Place(client, keys, changedKeys, command);
     keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashSet<>()).add(place));
     clients.put(client, place);
     isAwaited = true;
@@ -117,7 +149,7 @@ public final class BlockedClients {
     }
     for (var place : line) {
       if (!place.isTrying) {
-        place.isTrying = true;
+        place.beginAttempt();
         place.tried.add(key);
         place.command.onElements(List.of(key));
         return;
@@ -127,6 +159,21 @@ public final class BlockedClients {
     if (Collections.frequency(missed, key) < line.size()) {
       missed.add(key);
     }
+  }
+
+  /**
+   * Whether a command that has waited now tries to change one of these keys.
+   *
+   * @param step then follows the end of that attempt, on any thread. It must only hand work over
+   */
+  public synchronized boolean afterAttemptOn(List<Key> keys, Runnable step) {
+    for (int i = 0; i < keys.size() && !woken.isEmpty(); i++) {
+      var places = woken.get(keys.get(i));
+      if (places != null) {
+        return places.iterator().next().afterAttempt.add(step);
+      }
+    }
+    return false;
   }
 
   /** The nodes with clients that wait for the key. */

@@ -11,6 +11,7 @@ import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
@@ -18,6 +19,7 @@ import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.Gathering;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.time.SystemClock;
+import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -47,7 +49,7 @@ public final class Line extends CommandScope {
 
   /** @param onEmpty drops the line of a connection */
   record Sender(KeyRequests requests, KeyEvents events, Supplier<EventClasses> wanted, LoopTurn turn,
-      BiConsumer<ClientConnection, Line> onEmpty) {}
+      BlockedClients blocked, Context loop, BiConsumer<ClientConnection, Line> onEmpty) {}
 
   private final ClientConnection connection;
   private final Sender sender;
@@ -88,9 +90,17 @@ public final class Line extends CommandScope {
      * @param error gets a refusal of this program alone, or an uncertain outcome
      */
     public void send(ProgramWork next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
-      work = next;
+      work = null;
       onResult = result;
       onError = error;
+      boolean mayMissAPop = next.onlyReads() && sender.blocked.isAwaited();
+      if (!mayMissAPop || !WokenFirst.holdsBack(sender.blocked, next.keys(), sender.loop, () -> queue(next))) {
+        queue(next);
+      }
+    }
+
+    private void queue(ProgramWork next) {
+      work = next;
       isSent = false;
       schedule();
     }

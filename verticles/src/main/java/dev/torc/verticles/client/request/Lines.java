@@ -2,9 +2,11 @@ package dev.torc.verticles.client.request;
 
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.LoopTurn;
+import io.vertx.core.Context;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -16,8 +18,9 @@ public final class Lines {
   private final Line.Sender sender;
 
   /** @param wanted the classes of events that are switched on */
-  public Lines(KeyRequests requests, KeyEvents events, Supplier<EventClasses> wanted, LoopTurn turn) {
-    this.sender = new Line.Sender(requests, events, wanted, turn, lines::remove);
+  public Lines(KeyRequests requests, KeyEvents events, Supplier<EventClasses> wanted, LoopTurn turn,
+      BlockedClients blocked, Context loop) {
+    this.sender = new Line.Sender(requests, events, wanted, turn, blocked, loop, lines::remove);
   }
 
   /**

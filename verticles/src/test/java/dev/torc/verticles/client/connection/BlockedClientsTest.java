@@ -20,7 +20,7 @@ class BlockedClientsTest {
   private final List<String> called = new ArrayList<>();
 
   private BlockedClients.Place enter(long client, Key... keys) {
-    return clients.enter(client, List.of(keys), new BlockedClients.Command() {
+    return clients.enter(client, List.of(keys), List.of(keys), new BlockedClients.Command() {
       @Override
       public void onElements(List<Key> some) {
         called.add(client + " tries " + some.stream().map(key -> key.bytes().text()).toList());
@@ -48,6 +48,20 @@ class BlockedClientsTest {
     clients.onElement(A);
     clients.onElement(A);
     assertThat(called).containsExactly("2 tries [b]", "1 tries [a]", "3 tries [a]");
+  }
+
+  @Test
+  void aReadFollowsTheAttemptOfAClientThatHasWaited() {
+    var first = enter(1, A);
+    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too early"))).isFalse();
+    first.onNothing();
+    clients.onElement(A);
+    assertThat(clients.afterAttemptOn(List.of(B), () -> called.add("another key"))).isFalse();
+    assertThat(clients.afterAttemptOn(List.of(B, A), () -> called.add("read"))).isTrue();
+    assertThat(called).containsExactly("1 tries [a]");
+    first.leave(Optional.of(A));
+    assertThat(called).containsExactly("1 tries [a]", "read");
+    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too late"))).isFalse();
   }
 
   @Test

@@ -1,0 +1,61 @@
+package dev.torc.verticles.client.request;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.verticles.client.connection.BlockedClients;
+import dev.torc.verticles.loop.LoopTurn;
+import io.vertx.core.Context;
+import java.util.List;
+
+/**
+ * Holds a read back while waiting clients of this node take what was added to its keys. So the read finds what it would
+ * find in Redis, which serves these clients within the command that adds the elements.
+ *
+ * <p>
+ * The wait is bounded, because a busy queue always has such a client, and one that reads no replies does not try.
+ */
+final class WokenFirst {
+  /** One attempt may move an element to a key that the next client waits for. */
+  private static final int MOST_ATTEMPTS = 4;
+  private static final long MOST_MILLIS = 1_000;
+
+  private final BlockedClients blocked;
+  private final List<Key> keys;
+  private final Context loop;
+  private final Runnable read;
+  private int attempts;
+  private long timer;
+  private boolean hasEnded;
+
+  private WokenFirst(BlockedClients blocked, List<Key> keys, Context loop, Runnable read) {
+    this.blocked = blocked;
+    this.keys = keys;
+    this.loop = loop;
+    this.read = read;
+  }
+
+  /** @param read runs later on the event loop if the result is true */
+  static boolean holdsBack(BlockedClients blocked, List<Key> keys, Context loop, Runnable read) {
+    var held = new WokenFirst(blocked, keys, loop, read);
+    boolean waits = held.waits();
+    if (waits) {
+      held.timer = loop.owner().setTimer(MOST_MILLIS, fired -> held.end());
+    }
+    return waits;
+  }
+
+  private boolean waits() {
+    return attempts++ < MOST_ATTEMPTS && blocked.afterAttemptOn(keys, () -> LoopTurn.later(loop, this::onAttempt));
+  }
+
+  private void onAttempt() {
+    if (!hasEnded && !waits()) {
+      loop.owner().cancelTimer(timer);
+      end();
+    }
+  }
+
+  private void end() {
+    hasEnded = true;
+    read.run();
+  }
+}
