@@ -20,6 +20,11 @@ import java.util.function.Predicate;
 public record BatchHeader(long id, long epoch, long stampMillis, long deadlineMillis, long keepMillis,
     long patienceMillis, List<Place> places, List<NodeId> voters) {
 
+  /** The ids of an executor are consecutive. So their upper half tells executors apart, well enough for fairness. */
+  public static int executor(long id) {
+    return (int) (id >>> Integer.SIZE);
+  }
+
   public Place home() {
     return places.getFirst();
   }

@@ -10,7 +10,7 @@ import dev.torc.cluster.key.Key;
 public record Conflict(Key key, Kind kind, int anchor) {
 
   public enum Kind {
-    /** Another batch locks the key, or the replica keeps the key for a lesser anchor. */
+    /** Another batch locks the key, or the replica keeps the key for another executor. */
     BUSY,
     /** The replica holds another state than the executor has read. */
     DIFFERS

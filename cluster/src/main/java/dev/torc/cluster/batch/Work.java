@@ -44,17 +44,24 @@ public sealed interface Work {
   /**
    * Shows staged elements in place of the value of the request's key, unless a source has changed.
    *
-   * @param moves whether the first source is deleted
+   * @param copy present if the elements are those of the only source. Then what has changed there is carried over
    */
   record Publish(Publication publication, ValueType type, long expiresAtMillis, boolean onlyIfAbsent,
-      List<Source> sources,
-      boolean moves) implements Work {
+      List<Source> sources, Optional<Copy> copy) implements Work {
 
     /** A key from which the elements were made, as it was read. */
     public record Source(Key key, VersionVector version) {}
 
+    /**
+     * @param moves whether the source is deleted
+     * @param deleted what the record of the source said when the copy began
+     * @param written the same. Only elements within it are staged
+     * @param staged their number
+     */
+    public record Copy(boolean moves, VersionVector deleted, VersionVector written, long staged) {}
+
     public Publish {
-      if (type == ValueType.STRING || expiresAtMillis < 0 || moves && sources.isEmpty()) {
+      if (type == ValueType.STRING || expiresAtMillis < 0 || copy.isPresent() && sources.size() != 1) {
         throw new IllegalArgumentException("a publication of a " + type.word() + " from " + sources.size() + " keys");
       }
     }

@@ -251,7 +251,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
             .orElse(StoredRecord.EMPTY);
   }
 
-  private StoreAnswer.Seen part(KeyState state, Selected selected) {
+  StoreAnswer.Seen part(KeyState state, Selected selected) {
     var known = selected instanceof Selected.Ids ? null : state.copy.page(selected);
     return known != null ? known : reads.look(state.copy, selected).orElseThrow(Unavailable::new);
   }

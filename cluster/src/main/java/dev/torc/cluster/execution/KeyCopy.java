@@ -133,7 +133,7 @@ final class KeyCopy {
   /** Null if the page must be read. */
   StoreAnswer.Seen page(Selected selected) {
     var known = pages.get(selected);
-    if (known != null || !isWhole()) {
+    if (known != null || !isWhole() || selected instanceof Selected.Page page && page.since().isPresent()) {
       return known;
     }
     var all = elements.entrySet().stream().filter(it -> isLive(it.getKey(), it.getValue()))

@@ -108,7 +108,9 @@ final class KeyState {
   private Head head;
   private int headEpoch = -1;
   private boolean survives;
-  private boolean isPublished;
+
+  /** The elements that a publication writes; null without one. */
+  private List<Element> published;
 
   /** The request that has used the key last, by its number in the round. */
   int lastUser = -1;
@@ -224,11 +226,17 @@ final class KeyState {
   /**
    * Shows staged elements in place of the key's value. Their number is not known here, so no other request may use the
    * key in this round.
+   *
+   * @param later writes that supersede staged elements, sorted by id
+   * @param sourceHlc the names of later items must be above it
    */
-  void publish(Work.Publish work) {
-    lastHlc = Math.max(lastHlc, work.publication().mark().hlc());
-    replace(head.record.replacement(work.publication().shown(work.type()), work.expiresAtMillis(), nowMillis));
-    isPublished = true;
+  void publish(Work.Publish work, long expiresAtMillis, List<ElementWrite> later, long sourceHlc) {
+    lastHlc = Math.max(lastHlc, Math.max(sourceHlc, work.publication().mark().hlc()));
+    replace(head.record.replacement(work.publication().shown(work.type()), expiresAtMillis, nowMillis));
+    var dot = new Dot(Dot.BATCHES, head.hlc);
+    var version = VersionVector.of(work.publication().dot()).with(dot);
+    published = later.stream()
+        .map(it -> new Element(it.id(), new StoredRecord(version, List.of(new Sibling(dot, it.content()))))).toList();
   }
 
   private void change(Head next) {
@@ -304,8 +312,11 @@ final class KeyState {
     }
     long inherited = copy.root.latest().map(Sibling::rank).orElse(0L);
     var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
+    if (published != null) {
+      return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
+    }
     return new KeyResult(copy, record.withElements(elements()), head.summary,
-        isPublished ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
+        isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
   }
 
   /**

@@ -29,7 +29,7 @@ public sealed interface Need {
     public static Optional<Selected> after(Selected selected, StoreAnswer.Seen seen) {
       return switch (selected) {
         case Selected.Page page when seen.lastPlace() < Key.LAST_PLACE ->
-          Optional.of(new Selected.Page(page.type(), seen.lastPlace() + 1, page.limit()));
+          Optional.of(new Selected.Page(page.type(), seen.lastPlace() + 1, page.limit(), page.since()));
         case Selected.Range range when seen.survey().next().isPresent() ->
           Optional.of(range.behind(seen.survey()).atMost(Math.min(MOST_LISTED, GROWTH * range.limit())));
         default -> Optional.empty();

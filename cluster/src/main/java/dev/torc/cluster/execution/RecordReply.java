@@ -47,16 +47,24 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
   static Bytes of(Work.Publish work, Key key, BatchKeyspace keyspace, long nowMillis) {
     var state = keyspace.state(key);
     boolean isInTheWay = work.onlyIfAbsent() && state.record().isLive(nowMillis);
-    boolean isWritten = !isInTheWay
-        && work.sources().stream()
-            .allMatch(source -> keyspace.state(source.key()).record().version().equals(source.version()));
-    if (isWritten) {
-      state.publish(work);
-    }
-    if (isWritten && work.moves()) {
+    boolean isWritten = !isInTheWay && publish(work, state, keyspace, nowMillis);
+    if (isWritten && work.copy().filter(Work.Publish.Copy::moves).isPresent()) {
       keyspace.state(work.sources().getFirst().key()).replace(Content.TOMBSTONE);
     }
     return new RecordReply(isWritten, isInTheWay, new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  private static boolean publish(Work.Publish work, KeyState to, BatchKeyspace keyspace, long nowMillis) {
+    if (work.sources().stream().allMatch(it -> keyspace.state(it.key()).record().version().equals(it.version()))) {
+      to.publish(work, work.expiresAtMillis(), List.of(), 0);
+      return true;
+    }
+    var source = keyspace.state(work.sources().getFirst().key());
+    var root = source.root().filter(it -> source.record().isLive(nowMillis));
+    var difference = root.flatMap(it -> work.copy())
+        .flatMap(it -> CopyDifference.of(source, work.type(), it, keyspace));
+    difference.ifPresent(it -> to.publish(work, root.get().expiresAtMillis(), it, source.tick()));
+    return difference.isPresent();
   }
 
   private Bytes encoded() {

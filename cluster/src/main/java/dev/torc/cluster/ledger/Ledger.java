@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,6 +81,7 @@ public final class Ledger<T> {
   private final long maxSkewMillis;
   private final Entries entries;
   private final KeyAnchors anchors = new KeyAnchors();
+  private final Claims claims = new Claims();
   private final List<Waiting<T>> waiting = new ArrayList<>();
 
   /** The wall time at which the last round of each recovery ends. */
@@ -157,6 +159,10 @@ public final class Ledger<T> {
     return switch (asked.step()) {
       case BatchStep.Prepare prepare -> vote(prepare, now);
       case BatchStep.Check check -> check(check, now);
+      case BatchStep.Claim claim -> {
+        claims.put(claim, now);
+        yield CONFIRMED;
+      }
       case BatchStep.Recover recover -> promise(recover, now);
       case BatchStep.Accept accept -> accept(accept, now);
       case BatchStep.End end -> null;
@@ -178,7 +184,8 @@ public final class Ledger<T> {
     if (known != null) {
       return known.isLocking() ? YES : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING);
     }
-    var objection = refusal(batch, now).or(() -> duplicate(batch)).or(() -> lockedByOthers(batch.keys(), now));
+    var objection = refusal(batch, now).or(() -> duplicate(batch)).or(() -> lockedByOthers(batch.keys(),
+        part -> part.isWritten() && claims.keepFrom(BatchHeader.executor(id), part.key(), now), now));
     if (objection.isPresent()) {
       return objection.get();
     }
@@ -194,7 +201,7 @@ public final class Ledger<T> {
   }
 
   private StoreAnswer check(BatchStep.Check check, Moment now) {
-    return unfit(check.keys(), check.epoch()).or(() -> lockedByOthers(check.keys(), now))
+    return unfit(check.keys(), check.epoch()).or(() -> lockedByOthers(check.keys(), part -> false, now))
         .or(() -> difference(check.keys(), false, now)).orElse(YES);
   }
 
@@ -263,10 +270,11 @@ public final class Ledger<T> {
     return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done));
   }
 
-  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, Moment now) {
+  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, Predicate<KeyPart> isClaimed, Moment now) {
     var conflicts = new ArrayList<Conflict>(0);
     for (var part : parts) {
-      if (conflicts.size() < MOST_CONFLICTS && (!locks.isFreeFor(part) || anchors.isClaimedAgainst(part, now))) {
+      if (conflicts.size() < MOST_CONFLICTS
+          && (!locks.isFreeFor(part) || anchors.isClaimedAgainst(part, now) || isClaimed.test(part))) {
         conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
       }
     }

@@ -5,6 +5,7 @@ import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.batch.KeyPart;
 import dev.torc.cluster.batch.Proposal;
 import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.protocol.Bytes;
@@ -30,6 +31,15 @@ public sealed interface BatchStep extends StoreStep {
 
   /** The tests of {@link Prepare} for a batch without writes. It takes no lock and stores nothing. */
   record Check(long epoch, List<KeyPart> keys) implements BatchStep {}
+
+  /**
+   * Keeps keys for the executor of a request that other batches have overtaken. Of two claims, that with the earlier
+   * deadline counts. It replaces an earlier claim of the request.
+   *
+   * @param executor as {@link BatchHeader#executor}
+   * @param keys empty to end the claim
+   */
+  record Claim(long request, long deadlineMillis, int executor, List<Key> keys, long millis) implements BatchStep {}
 
   /**
    * The first phase of Paxos. From now on the replica does not vote yes.

@@ -69,6 +69,11 @@ public record Element(Bytes id, StoredRecord record) {
     return Optional.empty();
   }
 
+  /** Whether a write that readers see is not within the version. */
+  public boolean hasChangedSince(VersionVector version, VersionVector deleted) {
+    return !version.covers(record.seenVersion(deleted));
+  }
+
   /** The elements of both lists. Both are sorted by id, as is the result. */
   static List<Element> merge(List<Element> mine, List<Element> theirs) {
     if (theirs.isEmpty() || mine.equals(theirs)) {

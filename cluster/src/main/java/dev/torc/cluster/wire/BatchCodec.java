@@ -41,6 +41,7 @@ public final class BatchCodec {
   private static final int AWAIT = 6;
   private static final int ASK_WATERMARK = 7;
   private static final int FENCE = 8;
+  private static final int CLAIM = 9;
 
   private static final int YES = 1;
   private static final int CONFLICTING = 2;
@@ -70,6 +71,8 @@ public final class BatchCodec {
       case BatchStep.AskWatermark it -> out.u8(ASK_WATERMARK);
       case BatchStep.Fence it ->
         write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));
+      case BatchStep.Claim it -> out.u8(CLAIM).i64(it.request()).i64(it.deadlineMillis()).i64(it.executor())
+          .all(it.keys(), (key, to) -> to.key(key)).varint(it.millis());
       case BatchStep.Review own -> throw notSent(own);
       case BatchStep.Forget own -> throw notSent(own);
       case BatchStep.Adopt own -> throw notSent(own);
@@ -90,6 +93,7 @@ public final class BatchCodec {
       case AWAIT -> new BatchStep.Await(in.all(ByteReader::i64), in.varint());
       case ASK_WATERMARK -> new BatchStep.AskWatermark();
       case FENCE -> new BatchStep.Fence(readRange(in), in.i64(), readOptionalLong(in));
+      case CLAIM -> new BatchStep.Claim(in.i64(), in.i64(), (int) in.i64(), in.all(BatchCodec::readKey), in.varint());
       default -> throw new MalformedException("a step of a batch of kind " + kind);
     };
   }

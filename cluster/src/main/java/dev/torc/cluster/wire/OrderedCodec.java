@@ -26,12 +26,18 @@ final class OrderedCodec {
       case Work.Publish it -> CausalityCodec.writeDot(it.publication().mark(), out.u8(PUBLISH)).u8(it.type().ordinal())
           .varint(it.expiresAtMillis()).bool(it.onlyIfAbsent())
           .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.key(source.key())))
-          .bool(it.moves());
+          .optional(it.copy(), OrderedCodec::writeCopy);
       case Work.OnRecord it -> out.u8(ON_RECORD).optional(it.expected(), CausalityCodec::writeContext)
           .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
     }
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
+  }
+
+  private static void writeCopy(Work.Publish.Copy copy, ByteWriter out) {
+    RecordCodec.writeVersion(copy.deleted(), out.bool(copy.moves()));
+    RecordCodec.writeVersion(copy.written(), out);
+    out.varint(copy.staged());
   }
 
   static Request.Execute readRequest(ByteReader in) {
@@ -46,7 +52,8 @@ final class OrderedCodec {
       case PUBLISH ->
         new Work.Publish(new Publication(CausalityCodec.readDot(in)), in.oneOf(ValueType.values()), in.varint(),
             in.bool(), in.all(from -> new Work.Publish.Source(BatchCodec.readKey(from), RecordCodec.readVersion(from))),
-            in.bool());
+            in.optional(from -> new Work.Publish.Copy(from.bool(), RecordCodec.readVersion(from),
+                RecordCodec.readVersion(from), from.varint())));
       case ON_RECORD ->
         new Work.OnRecord(in.optional(CausalityCodec::readContext), in.optional(RecordCodec::readContent), in.bool());
       default -> throw new MalformedException("work of kind " + kind);

@@ -27,7 +27,8 @@ final class SurveyCodec {
   static void write(Selected selected, ByteWriter out) {
     switch (selected) {
       case Selected.Ids ids -> StepCodec.writeIds(ids.ids(), out.u8(IDS));
-      case Selected.Page page -> out.u8(PAGE).u8(page.type().ordinal()).varint(page.fromPlace()).varint(page.limit());
+      case Selected.Page page -> out.u8(PAGE).u8(page.type().ordinal()).varint(page.fromPlace()).varint(page.limit())
+          .optional(page.since(), RecordCodec::writeVersion);
       case Selected.Range range -> write(range, out.u8(RANGE));
     }
   }
@@ -36,7 +37,10 @@ final class SurveyCodec {
     int kind = in.u8();
     return switch (kind) {
       case IDS -> new Selected.Ids(StepCodec.readIds(in));
-      case PAGE -> StepCodec.readPage(in);
+      case PAGE -> {
+        var page = StepCodec.readPage(in);
+        yield new Selected.Page(page.type(), page.fromPlace(), page.limit(), in.optional(RecordCodec::readVersion));
+      }
       case RANGE -> readRange(in);
       default -> throw new MalformedException("a selection of kind " + kind);
     };

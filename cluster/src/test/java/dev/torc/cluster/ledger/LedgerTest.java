@@ -36,6 +36,7 @@ class LedgerTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
   private static final SlotRange SLOT = new SlotRange(KEY.slot(), KEY.slot());
   private static final long TIMEOUT_MILLIS = 1_000;
+  private static final int OTHER_EXECUTOR = 1;
   private static final StoreAnswer YES = new BatchAnswer.Yes();
   private static final Proposal COMMIT = new Proposal(Proposal.EXECUTOR, Verdict.COMMITTED);
 
@@ -50,6 +51,27 @@ class LedgerTest {
     ledger.losePower();
     assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
     assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Promised(true, Optional.empty()));
+  }
+
+  @Test
+  void aClaimKeepsOtherExecutorsFromWritingUntilItEnds() {
+    ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading())))).isEqualTo(YES);
+    ledger.nowMillis += 300;
+    end(voted(writing()), Verdict.ABORTED);
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis, OTHER_EXECUTOR, List.of(), 0));
+    voted(writing());
+  }
+
+  @Test
+  void ofTwoClaimsThatOfTheOlderRequestCounts() {
+    ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis + 1, BatchHeader.executor(ids), List.of(KEY), 300));
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+    ledger.ask(new BatchStep.Claim(9, ledger.nowMillis - 1, BatchHeader.executor(ids), List.of(KEY), 300));
+    voted(writing());
   }
 
   @Test

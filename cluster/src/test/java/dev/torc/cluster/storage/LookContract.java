@@ -74,6 +74,16 @@ public abstract class LookContract extends RangeContract {
   }
 
   @Test
+  void aPageSinceAVersionHasWhatWasWrittenOrRemovedLater() {
+    var store = store();
+    var since = Optional.of(commit(store, value(Content.NEVER), "a", "b", "c").version());
+    commit(store, Content.TOMBSTONE, "b");
+    commit(store, value(Content.NEVER), "c", "d");
+    assertThat(names(look(store, new Selected.Page(ValueType.HASH, 0, 9, since)).record().elements()))
+        .containsExactly("b", "c", "d");
+  }
+
+  @Test
   void aReplicaThatLacksAnElementHasAnotherFingerprint() {
     var store = store();
     var written = commit(new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(2)),

@@ -330,7 +330,8 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     return switch (look.selected()) {
       case Selected.Ids ids -> new StoreAnswer.Seen(with(key, ids.ids()), summary(key));
       case Selected.Page page -> {
-        var found = page(key, page, it -> it.live(deleted, 0).isPresent());
+        var found = page(key, page, it -> page.since().map(since -> it.hasChangedSince(since, deleted))
+            .orElseGet(() -> it.live(deleted, 0).isPresent()));
         yield new StoreAnswer.Seen(found.record(), summary(key), found.lastPlace(), Survey.NONE);
       }
       case Selected.Range range -> new StoreAnswer.Seen(with(key, range.apart()), summary(key), Key.LAST_PLACE,

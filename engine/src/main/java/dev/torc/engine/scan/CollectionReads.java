@@ -77,7 +77,9 @@ final class CollectionReads {
     }
     counts.list(count, reader);
     var elements = new ElementPage(count.collection(), page, reader);
-    int lastPlace = elements.listLive(count, counts.hasIndex(page.type()));
+    int lastPlace = page.since().isPresent()
+        ? elements.walk(element -> element.hasChangedSince(page.since().get(), count.deleted()))
+        : elements.listLive(count, counts.hasIndex(page.type()));
     counts.onRead(count);
     return new Seen(root.withElements(elements.found()), own == null ? Summary.NONE : own.summary(), lastPlace,
         Survey.NONE);

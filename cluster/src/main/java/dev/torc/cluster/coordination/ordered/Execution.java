@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordination.ordered;
 
+import dev.torc.cluster.batch.BatchHeader;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -9,7 +10,9 @@ import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
@@ -20,6 +23,8 @@ final class Execution extends CompositeCoordination {
   /** More than any request gets time for. */
   private static final long ANY_BYTES = 1L << 40;
   private static final long LONGEST_PAUSE_MILLIS = 100;
+
+  private static final int MOST_CLAIMED = 64;
 
   enum Stage {
     /** In the executor's queue, a round or a fetch. */
@@ -56,6 +61,12 @@ final class Execution extends CompositeCoordination {
   /** The executor's {@link Executor#ranMillis} when the request arrived. */
   private long ranBeforeMillis;
 
+  /** When it has arrived, or has failed last, in steady time. */
+  private long triedSinceMillis;
+
+  /** The keys that their replicas keep for it. */
+  private List<Key> claimed = List.of();
+
   Execution(Request.Execute request, Executor executor, ReplyTarget target) {
     super(target, request.leftMillis());
     this.request = request;
@@ -84,7 +95,28 @@ final class Execution extends CompositeCoordination {
   @Override
   public void start(EventContext context) {
     ranBeforeMillis = executor.ranMillis(this, context);
+    triedSinceMillis = context.now().steadyMillis();
     executor.onArrived(this, context);
+  }
+
+  /**
+   * Other batches were in the way at these keys. If that happens again, or after a slow attempt, the replicas keep the
+   * keys for the time of two more attempts.
+   */
+  void onOvertaken(List<Key> lost, EventContext context) {
+    long tookMillis = context.now().steadyMillis() - triedSinceMillis;
+    triedSinceMillis += tookMillis;
+    if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+      claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
+      claim(claimed, Math.min(leftMillis(context), 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
+    }
+  }
+
+  private void claim(List<Key> wanted, long millis, EventContext context) {
+    var claim = new BatchStep.Claim(request.id(), request.deadlineMillis(), executor.name(), wanted,
+        Math.max(0, millis));
+    BatchHeader.replicas(claimed.stream().map(key -> executor.place(key, context)).toList()).stream()
+        .filter(context::isLive).forEach(replica -> context.tell(replica, claim));
   }
 
   void forgetFetched() {
@@ -110,6 +142,9 @@ final class Execution extends CompositeCoordination {
     if (stage != Stage.ANSWERED) {
       stage = Stage.ANSWERED;
       executor.onAnswered(this);
+      if (!claimed.isEmpty()) {
+        claim(List.of(), 0, context);
+      }
       context.end(this);
       context.reply(this, outcome);
     }

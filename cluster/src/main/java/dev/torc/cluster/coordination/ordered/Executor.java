@@ -64,7 +64,7 @@ public final class Executor {
   private static final int MOST_REPAIRS = 256;
 
   /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
-  private static final int QUICK_FAILURES = 2;
+  static final int QUICK_FAILURES = 2;
 
   private final RandomGenerator random;
   private final Routes routes = new Routes();
@@ -136,6 +136,10 @@ public final class Executor {
   /** For requests and batches. Ids start at a random number, so those of two processes differ. */
   long nextId() {
     return nextId++;
+  }
+
+  int name() {
+    return BatchHeader.executor(nextId);
   }
 
   long mostFetchedBytes() {
@@ -577,6 +581,7 @@ public final class Executor {
         : new Outcome.Refused(Outcome.Reason.CONTENTION,
             "no batch was committed, because other commands changed its keys");
     execution.trouble = trouble;
+    execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
     var repaired = own.stream().map(Conflict::key).filter(repairs::containsKey).findFirst();
     if (repaired.isPresent()) {
       execution.differences++;

@@ -146,13 +146,18 @@ public final class OrderedCoordination extends Coordination {
     requestId = own.nextId();
     deadlineMillis = context.now().wallMillis() + leftMillis(context);
     var noted = routes.anchor(keys, context.now());
-    anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : keys.getFirst().slot());
+    anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     routes.onBegun(this, context.now());
     // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
     // they stay here, unless they meet the locks of another executor.
     isNearby = keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
-        && own.place(keys.getFirst(), context).nodes().isOwner(context.self());
+        && own.place(mainKey(), context).nodes().isOwner(context.self());
     send(context);
+  }
+
+  /** A publication may have to read all of its source, so it runs at a replica of that. */
+  private Key mainKey() {
+    return work instanceof Work.Publish ? keys.getLast() : keys.getFirst();
   }
 
   private Optional<Outcome> refusal(EventContext context) {

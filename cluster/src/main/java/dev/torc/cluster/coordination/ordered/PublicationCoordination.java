@@ -32,8 +32,8 @@ import java.util.Optional;
  *
  * <ol>
  * <li><b>Stage</b> the elements on a majority, one page after the other. Readers do not see them yet.
- * <li><b>Publish</b> them by one ordered request, which also checks that no source has changed. Each page is on a
- * majority, so replicas with equal fingerprints have all of them.
+ * <li><b>Publish</b> them by one ordered request, which also checks that no source has changed. For a copy, it writes
+ * what has changed instead. Each page is on a majority, so replicas with equal fingerprints have all of them.
  * </ol>
  *
  * <p>
@@ -63,6 +63,10 @@ public final class PublicationCoordination extends CompositeCoordination {
   private Publication publication;
   private Request.Publish.Elements elements;
   private final Deque<ElementWrite> unstaged = new ArrayDeque<>();
+
+  /** The record of a source that is copied, as it was at the beginning; null for given elements. */
+  private StoredRecord original;
+  private long staged;
 
   /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
   private int nextPlace = Key.LAST_PLACE + 1;
@@ -124,6 +128,7 @@ public final class PublicationCoordination extends CompositeCoordination {
     }
     elements = new Request.Publish.Elements(held.get().collection().type(), List.of(), held.get().expiresAtMillis(),
         List.of(new Work.Publish.Source(from, source.version())));
+    original = source;
     nextPlace = 0;
     read(asked.to(), Selected.NONE, DESTINATION, context);
   }
@@ -142,15 +147,21 @@ public final class PublicationCoordination extends CompositeCoordination {
   }
 
   private void onPage(Outcome.Found found, EventContext context) {
-    if (!found.record().version().equals(elements.sources().getFirst().version())) {
+    var deleted = found.record().deleted(0);
+    if (!deleted.equals(original.deleted(0))) {
       finish(CHANGED, context);
       return;
     }
     isReading = false;
     nextPlace = found.lastPlace() + 1;
-    var deleted = found.record().deleted(0);
-    found.record().elements().forEach(element -> element.live(deleted, 0).map(Sibling::content)
-        .ifPresent(it -> unstaged.add(new ElementWrite(element.id(), Content.of(it.value(), it.expiresAtMillis())))));
+    var written = original.written();
+    for (var element : found.record().elements()) {
+      var live = element.live(deleted, 0).map(Sibling::content);
+      if (live.isPresent() && !element.hasChangedSince(written, deleted)) {
+        unstaged.add(new ElementWrite(element.id(), Content.of(live.get().value(), live.get().expiresAtMillis())));
+        staged++;
+      }
+    }
     goOn(context);
   }
 
@@ -171,9 +182,11 @@ public final class PublicationCoordination extends CompositeCoordination {
       read(elements.sources().getFirst().key(), new Selected.Page(elements.type(), nextPlace, PAGE_ELEMENTS), PAGE,
           context);
     } else if (Arrays.stream(sent).allMatch(times -> times == 0)) {
-      boolean moves = asked.source() instanceof Request.Publish.Copied copied && copied.moves();
+      var copy = asked.source() instanceof Request.Publish.Copied copied
+          ? Optional.of(new Work.Publish.Copy(copied.moves(), original.deleted(0), original.written(), staged))
+          : Optional.<Work.Publish.Copy>empty();
       var work = new Work.Publish(publication, elements.type(), elements.expiresAtMillis(), asked.onlyIfAbsent(),
-          elements.sources(), moves);
+          elements.sources(), copy);
       context
           .open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
     }

@@ -3,6 +3,7 @@ package dev.torc.cluster.storage.element;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -34,8 +35,11 @@ public sealed interface Selected {
    * they are large. Elements with the same place are always on one page. Deleted elements are on it as well, so that
    * the pages of two replicas can be merged, up to where the first of them ends. Only those are left out that the
    * record of the key covers, because it says itself that they are deleted.
+   *
+   * @param since only for a {@link dev.torc.cluster.storage.StoreStep.Look}, which otherwise lists the live elements.
+   *   If present, it lists those that were written or removed after this version
    */
-  record Page(ValueType type, int fromPlace, int limit) implements Selected {
+  record Page(ValueType type, int fromPlace, int limit, Optional<VersionVector> since) implements Selected {
     /** A store ends a page before the next element if its elements have more bytes. */
     public static final long MAX_BYTES = 4 << 20;
 
@@ -43,6 +47,10 @@ public sealed interface Selected {
       if (type == ValueType.STRING || fromPlace < 0 || fromPlace > Key.LAST_PLACE || limit < 1) {
         throw new IllegalArgumentException(limit + " elements of " + type + " from place " + fromPlace);
       }
+    }
+
+    public Page(ValueType type, int fromPlace, int limit) {
+      this(type, fromPlace, limit, Optional.empty());
     }
 
     public boolean includes(Bytes id) {

@@ -74,15 +74,48 @@ class LargeCopyTest {
   }
 
   @Test
-  void aSourceThatChangesMeanwhileIsNotMoved() {
+  void whatChangesInTheSourceMeanwhileIsMovedToo() {
+    for (int seed = 1; seed <= 5; seed++) {
+      begin(Mutant.NONE, seed);
+      write(TO, IntStream.of(-1, 1, 2), "old");
+      write(FROM, IntStream.range(0, MEMBERS), "new");
+      var expected = members(FROM);
+      moved.clear();
+      transfer(true, false);
+      // Each write adds a member that counts it, so the source shows which writes came after the move.
+      int writes = 0;
+      for (; moved.isEmpty(); writes++) {
+        write(FROM, IntStream.of(3 * writes, MEMBERS + writes), "late");
+        write(FROM, IntStream.of(3 * writes + 1), null);
+      }
+      assertThat(done()).as("seed %d", seed).isTrue();
+      var left = members(FROM);
+      var found = members(TO);
+      for (int i = 0; i < writes && !left.containsKey(name(MEMBERS + i)); i++) {
+        expected.putAll(Map.of(name(3 * i), "late", name(MEMBERS + i), "late"));
+        boolean isLast = i + 1 == writes || left.containsKey(name(MEMBERS + i + 1));
+        if (!isLast || !found.containsKey(name(3 * i + 1))) {
+          expected.remove(name(3 * i + 1));
+        }
+      }
+      assertThat(found).as("seed %d", seed).containsValue("late").containsExactlyInAnyOrderEntriesOf(expected);
+      ask(SimPrograms.request("DEL " + TO.bytes()));
+      write(TO, IntStream.of(0), "later");
+      assertThat(members(TO)).isEqualTo(Map.of(name(0), "later"));
+    }
+  }
+
+  @Test
+  void aSourceThatIsReplacedMeanwhileIsNotMoved() {
     begin();
     write(FROM, IntStream.range(0, MEMBERS), "new");
     transfer(true, false);
     pass(20);
+    ask(SimPrograms.request("DEL " + FROM.bytes()));
     write(FROM, IntStream.of(MEMBERS), "late");
     awaitEnd();
     assertThat(((Outcome.Refused) moved.getFirst()).reason()).isEqualTo(Outcome.Reason.CONTENTION);
-    assertThat(members(FROM)).hasSize(MEMBERS + 1);
+    assertThat(members(FROM)).hasSize(1);
     assertThat(members(TO)).isEmpty();
   }
 

@@ -36,8 +36,8 @@ import java.util.function.Consumer;
  *
  * <ul>
  * <li>LTRIM and the ZREMRANGE commands go on as further requests. So they are not atomic.
- * <li>A command that replaces a key stages the elements, and publishes them atomically. If its source has changed
- * meanwhile, it runs as a transaction, which takes more elements than a single command.
+ * <li>A command that replaces a key stages the elements, and publishes them atomically. If that fails because a source
+ * has changed, it runs as a transaction, which takes more elements than a single command.
  * <li>A command that adds more bytes than a batch takes is a merged write.
  * </ul>
  */
