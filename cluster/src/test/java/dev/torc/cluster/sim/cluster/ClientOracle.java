@@ -280,11 +280,12 @@ public final class ClientOracle {
     int holders = holders(write.key(), history, number);
     violations().check(holders >= required, Invariant.ACKNOWLEDGED_BY_ENOUGH,
         () -> "write " + operation.write + " at " + write.level() + " is on " + holders);
-    if (required > 0) {
-      shown.onAcknowledged(write.key(), number, operation.begun, required);
-      of(write.key()).acknowledged[required].set(number);
+    int lasting = Math.min(required, cluster.requiredOfNext(operation.node, write.key(), write.level()));
+    if (lasting > 0) {
+      shown.onAcknowledged(write.key(), number, operation.begun, lasting);
+      of(write.key()).acknowledged[lasting].set(number);
     }
-    if (required >= Level.QUORUM.required(replicas)) {
+    if (lasting >= Level.QUORUM.required(replicas)) {
       onQuorum(write.key(), number);
     }
     if (write.level().isLocal()) {

@@ -191,6 +191,16 @@ public final class SimCluster {
         .filter(replica -> !level.isLocal() || ring.dataCenter(replica).equals(here)).count());
   }
 
+  /** As {@link #required}, among the next owners. A data centre may have fewer of them than it has owners. */
+  int requiredOfNext(int node, Key key, Level level) {
+    var here = ring.dataCenter(nodes.get(node).id());
+    var replicas = ring.preferenceList(key.slot());
+    return !replicas.isMoving() || !level.isLocal()
+        ? required(node, key, level)
+        : level.required((int) replicas.nodes().stream()
+            .filter(replica -> replicas.isNext(replica) && ring.dataCenter(replica).equals(here)).count());
+  }
+
   /** How many replicas of the key the level requires by the topology of some node. */
   int fewestRequired(Key key, Level level) {
     return nodes.stream().filter(SimNode::isUp).map(node -> node.ring().preferenceList(key.slot()))
