@@ -204,8 +204,7 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     /** A write that a batch may have read is not made again. */
     private static boolean hasUnseen(StoredRecord record, StoredRecord incoming) {
-      if (record.knowsBatches() && !incoming.siblings().isEmpty()
-          && record.hasSuperseded(incoming.siblings().getLast().dot())) {
+      if (!incoming.siblings().isEmpty() && record.mayHaveBatchAfter(incoming.siblings().getLast().dot())) {
         return false;
       }
       for (var sibling : record.siblings()) {

@@ -248,6 +248,11 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return version.covers(write) && siblings.stream().noneMatch(it -> it.dot().equals(write));
   }
 
+  /** Whether a batch may have read this write and replaced it. The dot of a batch is above all that it has read. */
+  public boolean mayHaveBatchAfter(Dot write) {
+    return knowsBatches() && version.hlcOf(Dot.BATCHES) > write.hlc() && hasSuperseded(write);
+  }
+
   /** Whether a batch has written the key. */
   public boolean knowsBatches() {
     return version.indexOf(Dot.BATCHES) >= 0;
