@@ -66,9 +66,11 @@ public sealed interface ReapStep extends StoreStep {
   record Release(Key key, StoredRecord record) implements ReapStep {
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
-      return current.equals(record) && !context.keepsAll()
-          ? new Applied(StoredRecord.EMPTY, new ReapAnswer.Reaped(true))
-          : new Applied(current, new ReapAnswer.Reaped(false));
+      if (!current.equals(record) || context.keepsAll()) {
+        return new Applied(current, new ReapAnswer.Reaped(false));
+      }
+      context.retireActor(key.slot(), current.version());
+      return new Applied(StoredRecord.EMPTY, new ReapAnswer.Reaped(true));
     }
   }
 

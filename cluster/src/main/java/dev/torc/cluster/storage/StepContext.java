@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.VersionVector;
 
 /** What a step can ask the store that performs it. */
 public interface StepContext {
@@ -11,6 +12,12 @@ public interface StepContext {
 
   /** The actor under which this replica stamps writes of the slot. It is created when it is first used. */
   long actor(int slot);
+
+  /**
+   * The store drops a record with this version. If the slot's actor has written it, the slot gets a new actor. A later
+   * dot of the old one would claim that its write has seen the dropped ones.
+   */
+  void retireActor(int slot, VersionVector dropped);
 
   /** A new actor, never 0 or that of the batches. The caller must store it, because the store does not. */
   long freshActor();

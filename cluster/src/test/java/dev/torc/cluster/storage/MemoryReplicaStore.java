@@ -18,6 +18,7 @@ import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
@@ -237,6 +238,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   @Override
   public long actor(int slot) {
     return actors.computeIfAbsent(slot, unknown -> actorIds.nextLong());
+  }
+
+  @Override
+  public void retireActor(int slot, VersionVector dropped) {
+    actors.computeIfPresent(slot, (same, actor) -> dropped.indexOf(actor) < 0 ? actor : null);
   }
 
   @Override

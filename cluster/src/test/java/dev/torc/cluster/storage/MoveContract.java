@@ -135,6 +135,15 @@ public abstract class MoveContract extends SlotContract {
     assertThat(((Stored) one(store, put("a", "2"))).dot().actor()).isNotEqualTo(before.dot().actor());
   }
 
+  /** The node may own the slot again, and write before it could mark it as new. */
+  @Test
+  void aWriteAfterAReleaseDoesNotSupersedeTheReleasedValue() {
+    var store = store();
+    var released = ((Stored) one(store, put("a", "1"))).record();
+    one(store, new ReapStep.Release(key("a"), released));
+    assertThat(((Stored) one(store, put("a", "2"))).record().merge(released).siblings()).hasSize(2);
+  }
+
   @Test
   void aRecordIsReleasedOnlyIfItIsStillTheOneThatAllOwnersHave() {
     var store = store();

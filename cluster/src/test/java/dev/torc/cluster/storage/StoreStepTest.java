@@ -22,6 +22,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the pure code of steps on one key, without a store. */
@@ -43,6 +44,9 @@ class StoreStepTest {
     public long actor(int slot) {
       return ACTOR;
     }
+
+    @Override
+    public void retireActor(int slot, VersionVector dropped) {}
 
     @Override
     public long freshActor() {
@@ -77,6 +81,22 @@ class StoreStepTest {
       }
     }
     assertThat(enough).isGreaterThan(1_000);
+  }
+
+  @Test
+  void aDeletionThatMissedACountIsMadeAgainUnlessABatchHasReadIt() {
+    var ofBatch = StoredRecord.EMPTY.replacedBy(Content.of(Bytes.of("1")), VersionVector.EMPTY,
+        new Dot(Dot.BATCHES, 1));
+    var deletion = ofBatch.replacedBy(Content.TOMBSTONE, VersionVector.EMPTY, new Dot(7, 3));
+    var both = counted(ofBatch, new Dot(8, 2)).merge(deletion);
+    var afterBatch = both.replacedBy(Content.of(Bytes.of("2")), VersionVector.EMPTY, new Dot(Dot.BATCHES, 4));
+    var merge = new StoreStep.Merge(KEY, deletion);
+    assertThat(Stream.of(both, afterBatch).map(held -> merge.apply(counted(held, new Dot(7, 5)), at).answer())
+        .map(answer -> ((StoreAnswer.Merged) answer).before().isUnseen())).containsExactly(true, false);
+  }
+
+  private static StoredRecord counted(StoredRecord held, Dot dot) {
+    return held.replacedBy(held.counting(1, dot, 0), VersionVector.EMPTY, dot);
   }
 
   private static Causality causality(RecordGenerator random) {

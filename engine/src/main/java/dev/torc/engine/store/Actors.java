@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
@@ -49,6 +50,15 @@ final class Actors {
   long fresh() {
     long id = ids.nextLong();
     return id == NONE || id == Dot.BATCHES ? fresh() : id;
+  }
+
+  /** Replaces the slot's actor with the next write, if the version may contain it. */
+  void retire(int slot, VersionVector version) {
+    inDoubt.computeIfPresent(slot, (same, actor) -> version.indexOf(actor) < 0 ? actor : null);
+    if (actors[slot] == NONE || version.indexOf(actors[slot]) >= 0) {
+      actors[slot] = fresh();
+      created.set(slot);
+    }
   }
 
   void forget() {

@@ -22,6 +22,7 @@ import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
@@ -237,6 +238,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public long actor(int slot) {
     return actors.of(slot);
+  }
+
+  @Override
+  public void retireActor(int slot, VersionVector dropped) {
+    actors.retire(slot, dropped);
   }
 
   @Override
