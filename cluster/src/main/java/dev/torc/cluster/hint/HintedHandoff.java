@@ -73,6 +73,9 @@ public final class HintedHandoff implements BackgroundTask {
     var delivery = deliveries.get(peer);
     if (delivery != null) {
       delivery.onUp();
+    } else {
+      // A hint that is younger than the last count may be the only copy of a write for which a read waits.
+      looksAt = Long.MIN_VALUE;
     }
   }
 

@@ -74,10 +74,11 @@ class BoundsTranscriptTest {
 
   @Test
   void muchTooManyGoBatchAfterBatchWithoutWaitingForTheNextLook() {
+    few.up(few.second);
+    few.pass(HandoffNode.TICK);
     for (int i = 0; i < 100; i++) {
       keepLarge(i);
     }
-    few.up(few.second);
     for (int i = 0; i < 60; i++) {
       few.pass(HandoffNode.TICK);
       few.answer();

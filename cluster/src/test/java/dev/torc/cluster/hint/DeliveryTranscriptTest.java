@@ -40,6 +40,15 @@ class DeliveryTranscriptTest {
   }
 
   @Test
+  void aHintThatWasNotCountedYetGoesWhenItsOwnerIsUp() {
+    node.pass(HandoffNode.TICK);
+    node.keepFirst(2);
+    node.up(owner);
+    node.passUntilSent(LOOK / 4);
+    assertThat(node.sent()).isEqualTo(merges(owner, 0, 2));
+  }
+
+  @Test
   void whatTheOwnerLostBeforeItWasOnDiskIsKeptAndGoesAgain() {
     node.keepFirst(2);
     node.up(owner);
