@@ -281,7 +281,7 @@ public final class ClientOracle {
     violations().check(holders >= required, Invariant.ACKNOWLEDGED_BY_ENOUGH,
         () -> "write " + operation.write + " at " + write.level() + " is on " + holders);
     int lasting = Math.min(required, cluster.requiredOfNext(operation.node, write.key(), write.level()));
-    if (lasting > 0) {
+    if (lasting >= Level.QUORUM.required(replicas) || lasting > 0 && !isAtFormerOwner(write.key(), history, number)) {
       shown.onAcknowledged(write.key(), number, operation.begun, lasting);
       of(write.key()).acknowledged[lasting].set(number);
     }
@@ -291,6 +291,13 @@ public final class ClientOracle {
     if (write.level().isLocal()) {
       local(operation, write.key()).set(number);
     }
+  }
+
+  /** Whether a node has the write that has lost the slot, and does not know that yet. It passes the write on later. */
+  private boolean isAtFormerOwner(Key key, KeyHistory history, int number) {
+    var replicasNow = cluster.ring().preferenceList(key.slot());
+    return cluster.nodes().stream().anyMatch(node -> node.isUp() && history.seen(node.index()).get(number)
+        && !replicasNow.contains(node.id()) && node.ring().preferenceList(key.slot()).isOwner(node.id()));
   }
 
   /** The writes that were acknowledged at a local level in the data centre of the node that got the request. */

@@ -98,7 +98,26 @@ class OutdatedOwnersTest {
     assertThat(outcomes).map(SimPrograms::text).containsExactly(":1", ":1");
   }
 
-  private void handOver(IsHeldBack mutant) {
+  /** Only a move that waits for every owner could prevent this. It would stop while any owner is down. */
+  @Test
+  void aWriteAtOneToAnOwnerThatHasMissedTheMoveIsFoundOnlyAfterItsReturn() {
+    var mutant = new IsHeldBack();
+    mutant.isHeld = false;
+    start(mutant);
+    cluster.nodes().stream().filter(node -> node != leaves).forEach(node -> part(node, leaves));
+    stays.topology().change(new OperatorChange.Stand(leaves.id(), Standing.OUT));
+    pass(HAND_OVER_MILLIS);
+    assertThat(stays.ring().preferenceList(KEY.slot()).contains(leaves.id())).isFalse();
+    write(leaves, Level.ONE);
+    read(stays, Level.ALL);
+    cluster.network().heal();
+    pass(HAND_OVER_MILLIS);
+    read(stays, Level.ALL);
+    assertThat(outcomes.getFirst()).isInstanceOf(Outcome.Written.class);
+    assertThat(outcomes.subList(1, 3)).map(it -> ((Outcome.Found) it).record().isEmpty()).containsExactly(true, false);
+  }
+
+  private void start(IsHeldBack mutant) {
     cluster = new SimCluster(new SimKernel(1, false), SimConfig.calm(5, SimConfig.Sync.ALWAYS, 400), mutant, true);
     mutant.cluster = cluster;
     cluster.useSlots(List.of(KEY.slot()));
@@ -111,6 +130,10 @@ class OutdatedOwnersTest {
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     pass(1_000);
+  }
+
+  private void handOver(IsHeldBack mutant) {
+    start(mutant);
     stays.topology().change(new OperatorChange.Stand(leaves.id(), Standing.OUT));
     pass(READY_MILLIS);
     assertThat(cluster.ring().preferenceList(KEY.slot()).isMoving()).isTrue();
@@ -127,14 +150,22 @@ class OutdatedOwnersTest {
   }
 
   private void write() {
+    write(stays, Level.QUORUM);
+  }
+
+  private void write(SimNode node, Level level) {
     long write = cluster.clients().nextWrite();
     var content = Content.of(WriteNumbers.value(write, 0));
-    cluster.clients().ask(stays.index(), Request.Write.blind(KEY, content, Level.QUORUM), write, false, outcomes::add);
+    cluster.clients().ask(node.index(), Request.Write.blind(KEY, content, level), write, false, outcomes::add);
     pass(900);
   }
 
   private void read() {
-    cluster.clients().ask(isCutOff.index(), new Request.Read(KEY, Level.QUORUM), -1, false, outcomes::add);
+    read(isCutOff, Level.QUORUM);
+  }
+
+  private void read(SimNode node, Level level) {
+    cluster.clients().ask(node.index(), new Request.Read(KEY, level), -1, false, outcomes::add);
     pass(900);
   }
 
