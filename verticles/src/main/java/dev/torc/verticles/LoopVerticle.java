@@ -125,7 +125,7 @@ final class LoopVerticle extends VerticleBase {
       case COUNTED -> node.clients().census().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
-      case KEY -> node.notifications().onSent(KeyEvent.decode(it.text()));
+      case KEY -> node.notifications().onSent(KeyEvent.decode(it.text()), it.name());
     }
   }
 

@@ -101,7 +101,7 @@ public sealed interface PeerMessage {
   /**
    * A notice that concerns no data. It may be lost. From format 2 on.
    *
-   * @param name of the channel, or of the question; empty for a key
+   * @param name of the channel, or of the question. For a key that has expired, it is the wall time of the sender
    */
   record Notice(Subject subject, Bytes name, Bytes text) implements PeerMessage {
     /** It concerns no data. */

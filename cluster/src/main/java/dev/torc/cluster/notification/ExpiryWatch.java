@@ -42,16 +42,19 @@ public final class ExpiryWatch implements BackgroundTask {
   private static final int MOST_WAITING = 50_000;
 
   private final Supplier<Optional<Expired>> expired;
-  private final Supplier<Optional<Key>> sentByOthers;
+  private final Supplier<Optional<Expired>> sentByOthers;
   private final ToIntFunction<Key> replicasOf;
   private final Consumer<KeyEvent> send;
   /** Keys for which another replica is to send the event, the eldest first. */
   private final LinkedHashMap<Key, Turn> waiting = new LinkedHashMap<>();
-  /** When each event arrived that was not expected yet, the eldest first. */
-  private final LinkedHashMap<Key, Long> early = new LinkedHashMap<>();
+  /** The events that were not expected yet, the eldest first. */
+  private final LinkedHashMap<Key, Early> early = new LinkedHashMap<>();
   private int checks;
   private long lastTickMillis = Long.MIN_VALUE;
   private long upSinceWallMillis;
+
+  /** @param sentMillis by the sender's wall clock. A value that expires later needs an event of its own */
+  private record Early(long arrivedMillis, long sentMillis) {}
 
   /** @param before the number of live replicas whose turn comes first */
   private record Turn(long endMillis, int before) {}
@@ -59,11 +62,11 @@ public final class ExpiryWatch implements BackgroundTask {
   /**
    * @param expired the next value that has expired in the node's store. It is not called while too many keys wait, so
    *   the caller needs a limit, too
-   * @param sentByOthers the next key for which another node has sent the event
+   * @param sentByOthers the next key for which another node has sent the event, with that node's wall time
    * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
    * @param send receives each event that this node is to send
    */
-  public ExpiryWatch(Supplier<Optional<Expired>> expired, Supplier<Optional<Key>> sentByOthers,
+  public ExpiryWatch(Supplier<Optional<Expired>> expired, Supplier<Optional<Expired>> sentByOthers,
       ToIntFunction<Key> replicasOf, Consumer<KeyEvent> send) {
     this.expired = expired;
     this.sentByOthers = sentByOthers;
@@ -81,7 +84,7 @@ public final class ExpiryWatch implements BackgroundTask {
     for (var sent = sentByOthers.get(); sent.isPresent(); sent = sentByOthers.get()) {
       onSent(sent.get(), now);
     }
-    while (!early.isEmpty() && early.firstEntry().getValue() + REMEMBERED_MILLIS <= now) {
+    while (!early.isEmpty() && early.firstEntry().getValue().arrivedMillis + REMEMBERED_MILLIS <= now) {
       early.pollFirstEntry();
     }
     while (!waiting.isEmpty() && waiting.firstEntry().getValue().endMillis <= now) {
@@ -97,9 +100,9 @@ public final class ExpiryWatch implements BackgroundTask {
     }
   }
 
-  private void onSent(Key key, long now) {
-    if (waiting.remove(key) == null) {
-      early.putLast(key, now);
+  private void onSent(Expired event, long now) {
+    if (waiting.remove(event.key()) == null) {
+      early.putLast(event.key(), new Early(now, event.atMillis()));
       if (early.size() > MOST_WAITING) {
         early.pollFirstEntry();
       }
@@ -110,7 +113,8 @@ public final class ExpiryWatch implements BackgroundTask {
     var owners = owners(value.key(), context);
     int place = owners.indexOf(context.self());
     boolean isKnownToOthers = owners.size() > 1 && value.atMillis() < upSinceWallMillis;
-    if (early.remove(value.key()) == null && place >= 0 && !isKnownToOthers) {
+    var event = early.remove(value.key());
+    if ((event == null || event.sentMillis < value.atMillis()) && place >= 0 && !isKnownToOthers) {
       take(value.key(), (int) owners.subList(0, place).stream().filter(context::isLive).count(), context);
     }
   }

@@ -46,7 +46,7 @@ class ExpiryWatchTest {
     private final NodeId id;
     private final MemoryReplicaStore store;
     private final ArrayDeque<Expired> expired = new ArrayDeque<>();
-    private final ArrayDeque<Key> sentByOthers = new ArrayDeque<>();
+    private final ArrayDeque<Expired> sentByOthers = new ArrayDeque<>();
     private final ExpiryWatch watch = new ExpiryWatch(() -> Optional.ofNullable(expired.poll()),
         () -> Optional.ofNullable(sentByOthers.poll()), key -> 0, this::send);
     private boolean isUp = true;
@@ -62,7 +62,7 @@ class ExpiryWatchTest {
     private void send(KeyEvent event) {
       sent.add(event.kind().word() + " " + event.key().bytes() + " by " + place());
       nodes.stream().filter(other -> other != this && other.isUp && !other.isDeaf)
-          .forEach(other -> other.sentByOthers.add(event.key()));
+          .forEach(other -> other.sentByOthers.add(new Expired(event.key(), now().wallMillis())));
     }
 
     private int place() {
@@ -189,6 +189,15 @@ class ExpiryWatchTest {
     put(Content.of(Bytes.of("w")), nodes);
     pass(60_000);
     assertThat(sent).isEmpty();
+  }
+
+  /** A command has removed the earlier value, so no store has reported that one. */
+  @Test
+  void theEventOfAnEarlierValueDoesNotReplaceThatOfTheNextOne() {
+    pass(9_000);
+    nodes.forEach(node -> node.sentByOthers.add(new Expired(KEY, node.now().wallMillis())));
+    pass(5_000);
+    assertThat(sent).containsExactly("expired session by 0");
   }
 
   @Test

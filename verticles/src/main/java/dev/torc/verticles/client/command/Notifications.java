@@ -5,14 +5,17 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.commands.run.KeyspaceEvent;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -26,7 +29,7 @@ public final class Notifications implements KeyEvents {
   private final SharedView shared;
   private final Channels channels;
   private final Arrivals arrivals;
-  private final LinkedBlockingQueue<Key> expiredAtOthers = new LinkedBlockingQueue<>(MOST_EXPIRED);
+  private final LinkedBlockingQueue<Expired> expiredAtOthers = new LinkedBlockingQueue<>(MOST_EXPIRED);
 
   public Notifications(SharedView shared, Channels channels, Arrivals arrivals) {
     this.arrivals = arrivals;
@@ -53,7 +56,8 @@ public final class Notifications implements KeyEvents {
     }
     if (classes().sends(event.kind().letter())) {
       if (event.kind().isOfSecondFormat() || shared.current().format() > Format.SECOND) {
-        shared.postToAll(new Notice(PeerMessage.Subject.KEY, Bytes.EMPTY, event.encoded()));
+        var time = event.kind().equals(KeyEvent.Kind.EXPIRED) ? BigEndian.of(wallMillis()) : Bytes.EMPTY;
+        shared.postToAll(new Notice(PeerMessage.Subject.KEY, time, event.encoded()));
       }
       deliver(event);
     }
@@ -63,23 +67,32 @@ public final class Notifications implements KeyEvents {
   @Override
   public void send(KeyspaceEvent event) {
     if (event.name().equals(KeyEvent.Kind.EXPIRED.word()) && classes().sends(event.letter())) {
-      expiredAtOthers.offer(Key.of(event.key().database(), event.key().name()));
+      expiredAtOthers.offer(new Expired(Key.of(event.key().database(), event.key().name()), wallMillis()));
     }
     if (isOn()) {
       KeyEvents.super.send(event);
     }
   }
 
-  /** Another node has sent an event. */
-  public void onSent(KeyEvent event) {
+  private static long wallMillis() {
+    return SystemClock.now().wallMillis();
+  }
+
+  /**
+   * Another node has sent an event.
+   *
+   * @param time its wall time if a key has expired. A node of format 2 sends none
+   */
+  public void onSent(KeyEvent event, Bytes time) {
     if (event.kind().equals(KeyEvent.Kind.EXPIRED)) {
-      expiredAtOthers.offer(event.key());
+      expiredAtOthers
+          .offer(new Expired(event.key(), time.size() == Long.BYTES ? BigEndian.read(time) : Long.MAX_VALUE));
     }
     deliver(event);
   }
 
-  /** The next key for which another node has sent that it has expired. */
-  public Optional<Key> nextExpired() {
+  /** The next key for which another node has sent that it has expired, with the time of that event. */
+  public Optional<Expired> nextExpired() {
     return Optional.ofNullable(expiredAtOthers.poll());
   }
 
