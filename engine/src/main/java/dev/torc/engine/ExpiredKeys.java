@@ -7,10 +7,12 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 
 /**
  * The keys that have expired, on their way from the shards to the node. The node wants strings only while clients can
- * get notifications about them. It always wants collections, because it must delete them. Any thread may use it.
+ * get notifications or invalidations about them. It always wants collections, because it must delete them. Any thread
+ * may use it.
  */
 public final class ExpiredKeys implements ExpiryListener {
   /** The shards expire no further values while so many keys wait. */
@@ -20,19 +22,20 @@ public final class ExpiredKeys implements ExpiryListener {
   private final ConcurrentLinkedQueue<Expired> waiting = new ConcurrentLinkedQueue<>();
   private final AtomicInteger size = new AtomicInteger();
   private final ArrayBlockingQueue<Expired> overdue = new ArrayBlockingQueue<>(MOST_OVERDUE);
-  private volatile boolean isWanted;
+  private volatile BooleanSupplier isWanted = () -> false;
 
-  public void want(boolean wanted) {
+  public void want(BooleanSupplier wanted) {
     isWanted = wanted;
   }
 
   int room() {
-    return Math.min(overdue.remainingCapacity(), isWanted ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE);
+    return Math.min(overdue.remainingCapacity(),
+        isWanted.getAsBoolean() ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE);
   }
 
   @Override
   public void onCollapsed(Key key, long atMillis) {
-    if (isWanted) {
+    if (isWanted.getAsBoolean()) {
       size.incrementAndGet();
       waiting.add(new Expired(key, atMillis));
     }

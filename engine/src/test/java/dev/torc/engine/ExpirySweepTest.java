@@ -88,7 +88,7 @@ class ExpirySweepTest {
   @Test
   void theSweepWaitsUntilTheNodeHasTakenTheKeysThatItWants() {
     left = 2 * ExpiredKeys.MOST;
-    expired.want(true);
+    expired.want(() -> true);
     while (sweep.onTurn() == 0) {
       assertThat(looks).isLessThanOrEqualTo(ExpiredKeys.MOST);
     }

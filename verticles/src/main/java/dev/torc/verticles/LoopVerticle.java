@@ -113,8 +113,14 @@ final class LoopVerticle extends VerticleBase {
       node.shared().follow(context, this::onView);
       if (!tasks.isEmpty()) {
         node.shared().carry(context, links::send);
+        node.notifications().invalidations().start(context, this::lateWrites);
       }
     });
+  }
+
+  private long lateWrites() {
+    return node.rounds().repaired() + node.events().of(Effect.Event.HINT_REPLAYED)
+        + node.events().of(Effect.Event.HINT_HANDED_OVER);
   }
 
   private void onNotice(PeerMessage.Notice it) {
@@ -125,6 +131,8 @@ final class LoopVerticle extends VerticleBase {
       case COUNTED -> node.clients().census().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
+      case TRACKING -> node.notifications().invalidations().onSubscribed(it);
+      case CHANGED -> node.notifications().invalidations().onReport(it);
       case KEY -> node.notifications().onSent(KeyEvent.decode(it.text()), it.name());
     }
   }
@@ -255,7 +263,7 @@ final class LoopVerticle extends VerticleBase {
     if (view.policies() != policies) {
       policies = view.policies();
       node.engine().onReplicaCounts(ReplicaCounts.of(policies));
-      node.engine().expired().want(policies.events().sends(KeyEvent.Kind.EXPIRED.letter()));
+
     }
     if (!ring.isEmpty()) {
       node.engine().onFormat(view.format());

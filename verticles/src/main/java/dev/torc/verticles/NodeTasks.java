@@ -7,6 +7,7 @@ import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.migration.Migration;
+import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.ExpiryWatch;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.reaping.Baselines;
@@ -20,7 +21,9 @@ import dev.torc.cluster.topology.GivenSlots;
 import dev.torc.cluster.topology.MoveWatch;
 import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;
@@ -55,6 +58,7 @@ final class NodeTasks {
     var settings = node.config().antiEntropy();
     var config = new AntiEntropyConfig(settings.intervalMillis(), REQUEST_MILLIS, settings.maxBytesPerSecond());
     var catchUp = catchUp(node);
+    node.engine().expired().want(node.notifications()::wantsExpired);
     return List.of(new AntiEntropy(config, node.engine().trees(), catchUp::isTakingIn, node.rounds()::note),
         new HintedHandoff(hintLimits(node), replicasOf(node), node.hints()::onTally),
         new NewSlots(node.engine().slots(), () -> replicas(node)), catchUp,
@@ -63,11 +67,18 @@ final class NodeTasks {
         new Migration(node.engine()::isMigrated, replicasOf(node)),
         new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()),
         new ElementSweep(DROP_MILLIS),
-        new CollectionExpiry(node.engine().expired()::nextOverdue, interpreter::finding, interpreter::onFound,
+        new CollectionExpiry(node.engine().expired()::nextOverdue, key -> finding(key, node, interpreter),
+            interpreter::onFound,
             replicasOf(node)),
         new ExpiryWatch(node.engine().expired()::next, node.notifications()::nextExpired, replicasOf(node),
-            node.notifications()::send),
+            node.notifications()::onExpired),
         new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES, READ_BYTES_PER_SECOND));
+  }
+
+  /** What has expired already reads as absent, so caches are invalidated whatever becomes of its removal. */
+  private static Bytes finding(Key key, NodeState node, NodeInterpreter interpreter) {
+    node.notifications().onChanged(ChangedKeys.of(key), Trackers.NO_CLIENT);
+    return interpreter.finding(key);
   }
 
   private static HintLimits hintLimits(NodeState node) {

@@ -20,6 +20,7 @@ import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.client.command.Arrivals;
+import dev.torc.verticles.client.command.Invalidations;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
@@ -207,7 +208,8 @@ public final class TorcNode {
         var state = new NodeState(config, shared, engine,
             NodeSettings.memory(config, engine.figures().estimatedRecords() > 0),
             clients, new RuntimeSettings(config, clients, shared::current),
-            new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked())),
+            new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
+                new Invalidations(shared, clients.trackers(), config.request().timeoutMillis())),
             new CommandMeters(registry), new EventCounts(), new ReplicaRounds(), new PendingHints(),
             new UpkeepFigures(),
             runId(random), SystemClock.wallMillis());

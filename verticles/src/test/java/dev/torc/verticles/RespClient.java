@@ -133,6 +133,7 @@ public final class RespClient implements AutoCloseable {
       case '=' -> "='" + bulk(rest).substring(4) + "'";
       case '_' -> "null";
       case '*' -> rest.equals("-1") ? "nil[]" : "[" + items(Integer.parseInt(rest)) + "]";
+      case '>' -> ">[" + items(Integer.parseInt(rest)) + "]";
       case '%' -> "{" + items(2 * Integer.parseInt(rest)) + "}";
       default -> line;
     };

@@ -10,6 +10,7 @@ import dev.torc.cluster.ring.RingMember;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.verticles.client.command.Arrivals;
+import dev.torc.verticles.client.command.Invalidations;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
@@ -48,7 +49,8 @@ public final class StateFixture implements AutoCloseable {
     var shared = new SharedView(view(), ClusterKey.none(Optional.empty()));
     state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients,
         new RuntimeSettings(config, clients, shared::current),
-        new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked())),
+        new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
+            new Invalidations(shared, clients.trackers(), 2_000)),
         new CommandMeters(new SimpleMeterRegistry()),
         new EventCounts(),
         new ReplicaRounds(), new PendingHints(),

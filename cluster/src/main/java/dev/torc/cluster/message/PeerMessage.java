@@ -95,7 +95,11 @@ public sealed interface PeerMessage {
     /** Clients of the sender wait for elements of these keys. */
     AWAITED,
     /** A key has got an element that clients of the receiver wait for. */
-    ADDED
+    ADDED,
+    /** Clients of the sender cache keys, so it wants to know which keys change. From format 3 on. */
+    TRACKING,
+    /** The answer to it, and each later report. */
+    CHANGED
   }
 
   /**

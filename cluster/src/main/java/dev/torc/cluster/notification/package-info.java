@@ -1,8 +1,9 @@
 /**
- * Notifications about keys, for clients that subscribe to them. The node of a client sends the events of its writes.
- * The first live replica of a key sends that the key has expired.
+ * What clients learn about changes of keys: notifications, and the invalidations of their caches. The node of a client
+ * reports its writes. The first live replica of a key reports that the key has expired.
  *
  * <p>
- * Start with {@link dev.torc.cluster.notification.KeyEvent} and {@link dev.torc.cluster.notification.ExpiryWatch}.
+ * Start with {@link dev.torc.cluster.notification.KeyEvent}, {@link dev.torc.cluster.notification.ExpiryWatch} and
+ * {@link dev.torc.cluster.notification.ChangeWatch}.
  */
 package dev.torc.cluster.notification;

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -53,6 +54,21 @@ class RedisSuiteTest {
   @MethodSource("units")
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfRedisPass(String unit) throws IOException {
+    pass(unit, cluster);
+  }
+
+  /**
+   * They expect exactly their own invalidations. On a busy machine, a node with peers may also invalidate everything.
+   */
+  @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void theTestsOfTrackingPass() throws IOException {
+    try (var alone = Cluster.start("redis-suite-tracking", 1, "request.timeout=20s")) {
+      pass("tracking", alone);
+    }
+  }
+
+  private static void pass(String unit, Cluster cluster) throws IOException {
     var run = Program.run(SUITE.resolve("run").toString(), Integer.toString(cluster.port(0)), "unit/" + unit);
     Files.writeString(cluster.data().resolve(unit.replace('/', '-') + ".log"), run.text());
     var lines = run.lines();

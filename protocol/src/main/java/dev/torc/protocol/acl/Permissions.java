@@ -102,6 +102,10 @@ record Permissions(CommandRules commands, boolean hasAllKeys, List<KeyPattern> k
             .map(use -> new Denial(Denial.Subject.CHANNEL, use.at()));
   }
 
+  boolean mayRead(Bytes key) {
+    return hasAllKeys || keys.stream().anyMatch(known -> known.isReadable() && known.glob().matches(key));
+  }
+
   /** A pattern to which a client listens must be one of the rules, because it has no single name. */
   boolean allows(ChannelUse use, Bytes name) {
     return hasAllChannels

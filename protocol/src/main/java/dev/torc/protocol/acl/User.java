@@ -161,6 +161,11 @@ public record User(Bytes name, boolean isOn, boolean isFree, List<Bytes> passwor
     return denials.stream().max(Comparator.comparing(Denial::subject).thenComparingInt(Denial::at));
   }
 
+  /** Whether a key pattern of the user allows reads of this key. */
+  public boolean mayRead(Bytes key) {
+    return all().stream().anyMatch(selector -> selector.mayRead(key));
+  }
+
   /** @param isPattern whether it is a pattern of channels */
   public boolean mayListen(Bytes channel, boolean isPattern) {
     return all().stream().anyMatch(selector -> selector.allows(new ChannelUse(0, isPattern), channel));

@@ -107,6 +107,36 @@ public sealed interface ConnectionCommand extends Command {
   record ClientTrackingOff() implements ConnectionCommand {}
 
   /**
+   * CLIENT TRACKING ON: the client gets an invalidation when a key changes that it may have cached.
+   *
+   * @param redirect the id of the connection that gets them; 0 for this one
+   * @param prefixes only with {@link TrackingMode#BCAST}. They are added to those that the connection has
+   * @param skipsOwn NOLOOP: whether the writes of this connection cause none
+   */
+  record ClientTracking(TrackingMode mode, long redirect, List<Bytes> prefixes, boolean skipsOwn)
+      implements
+        ConnectionCommand {}
+
+  /** CLIENT CACHING: whether the keys of the next command or transaction are tracked. */
+  record ClientCaching(boolean yes) implements ConnectionCommand {}
+
+  record ClientGetRedir() implements ConnectionCommand {}
+
+  record ClientTrackingInfo() implements ConnectionCommand {}
+
+  /** Which keys are tracked. */
+  enum TrackingMode {
+    /** All that the connection reads. */
+    READS,
+    /** Those that it reads after CLIENT CACHING YES. */
+    OPTIN,
+    /** Those that it reads without CLIENT CACHING NO. */
+    OPTOUT,
+    /** All keys with its prefixes, whether it reads them or not. */
+    BCAST
+  }
+
+  /**
    * With ON, all commands get replies. With OFF, none do. With SKIP, the next command gets none. OFF and SKIP
    * themselves have no reply.
    */

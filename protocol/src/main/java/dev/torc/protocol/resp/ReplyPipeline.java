@@ -62,6 +62,11 @@ public final class ReplyPipeline {
     complete(ticket, SKIPPED);
   }
 
+  /** The ticket of the latest request; -1 before the first one. */
+  public long lastTicket() {
+    return tail - 1;
+  }
+
   /** Whether the reply of a ticket has left the pipeline. */
   public boolean isWritten(long ticket) {
     return ticket < head;

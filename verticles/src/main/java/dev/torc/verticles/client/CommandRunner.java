@@ -22,6 +22,7 @@ import dev.torc.verticles.client.command.AclCommands;
 import dev.torc.verticles.client.command.BackupCommands;
 import dev.torc.verticles.client.command.ConnectionCommands;
 import dev.torc.verticles.client.command.ExplainCommand;
+import dev.torc.verticles.client.command.Invalidations;
 import dev.torc.verticles.client.command.KeyCommands;
 import dev.torc.verticles.client.command.KeyspaceCommands;
 import dev.torc.verticles.client.command.KvCommands;
@@ -38,6 +39,7 @@ import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CoordinatorShell;
+import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.Consumer;
@@ -57,18 +59,21 @@ public final class CommandRunner implements CommandHandler {
   private final ConnectionCommands connections;
   private final PubSubCommands messages;
   private final ScriptCommands scripts;
+  private final Invalidations invalidations;
+  private final Context context;
 
   /** Must be called on the event loop. */
   public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, NodeInterpreter interpreter) {
     var config = node.config();
-    var context = vertx.getOrCreateContext();
+    this.context = vertx.getOrCreateContext();
+    this.invalidations = node.notifications().invalidations();
     this.keys = new KeyCommands(node, shell, context);
     var levels = keys.requests().levels();
     var waits = new WaitCommands(shell, levels, config.engine().fsync() == WriteSync.ALWAYS);
     this.kv = new KvCommands(keys.requests());
     this.explains = new ExplainCommand(shell, levels, node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
-    this.keyspace = new KeyspaceCommands(shell, node::view, waits, config.client().outputLimitBytes());
+    this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond());
     this.backups = new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies());
@@ -118,6 +123,7 @@ public final class CommandRunner implements CommandHandler {
       case ServerCommand request -> reply.accept(server.reply(request, connection.localEnd()));
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
+      case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> scripts.run(request, connection, by, reply);
       case FunctionCommand request -> scripts.run(request, connection, by, reply);

@@ -154,7 +154,8 @@ public final class Errors {
   public static final String NO_KEY_ARGUMENTS = "ERR The command has no key arguments";
   public static final String GETKEYS_ARGUMENTS = "ERR Invalid arguments specified for command";
   public static final String GETKEYS_ARITY = "ERR Invalid number of arguments specified for command";
-  public static final String NO_TRACKING = "ERR Torc does not support client tracking";
+
+  public static final String NO_SUCH_REDIRECT = "ERR The client ID you want redirect to does not exist";
   public static final String NO_IDLE_TIMES = "ERR Torc does not record idle times";
   public static final String NO_FREQUENCIES = "ERR An LFU maxmemory policy is not selected, access frequency not "
       + "tracked. Please note that when switching between policies at runtime LRU and LFU data will take some "

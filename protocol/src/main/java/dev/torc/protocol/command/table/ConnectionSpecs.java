@@ -32,6 +32,7 @@ final class ConnectionSpecs {
     greetings(group);
     group.container("CLIENT", "2.4.0", "A container for client connection commands.", client -> {
       own(client);
+      tracking(client);
       others(client);
       pausing(client);
     });
@@ -72,8 +73,20 @@ final class ConnectionSpecs {
         words -> new ClientNoTouch(Words.onOrOff(words.get(2))));
     client.row("REPLY <ON | OFF | SKIP>", 3, ALWAYS, KeyRange.NONE, "3.2.0", "O(1)",
         "Instructs the server whether to reply to commands.", ClientParsing::reply);
-    client.row("TRACKING <ON | OFF>", -3, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
-        "Turns client-side caching off; ON is refused.", ClientParsing::tracking);
+  }
+
+  private static void tracking(CommandGroup client) {
+    client.row("TRACKING <ON | OFF> [REDIRECT client-id] [PREFIX prefix [PREFIX prefix ...]] [BCAST] [OPTIN] [OPTOUT]"
+        + " [NOLOOP]", -3, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
+        "Controls the invalidations for a cache in the client.", ClientParsing::tracking);
+    client.row("CACHING <YES | NO>", 3, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
+        "Says whether the keys of the next command are tracked.",
+        words -> new ConnectionCommand.ClientCaching(Words.either(words.get(2), "YES", "NO")));
+    client.row("GETREDIR", 2, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
+        "Returns the ID of the connection that gets the invalidations.",
+        words -> new ConnectionCommand.ClientGetRedir());
+    client.row("TRACKINGINFO", 2, ALWAYS, KeyRange.NONE, "6.2.0", "O(1)",
+        "Returns the tracking options of the connection.", words -> new ConnectionCommand.ClientTrackingInfo());
   }
 
   private static void others(CommandGroup client) {

@@ -51,6 +51,7 @@ public final class ConnectionCommands {
       case ConnectionCommand.Reset reset -> {
         session.reset();
         connection.ignoreAll();
+        connection.tracker().end();
         connection.logout();
         yield RespValue.RESET;
       }
@@ -96,7 +97,14 @@ public final class ConnectionCommands {
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
-      case ConnectionCommand.ClientTrackingOff off -> RespValue.OK;
+      case ConnectionCommand.ClientTracking on -> throw new IllegalArgumentException("it waits for the other nodes");
+      case ConnectionCommand.ClientTrackingOff off -> {
+        connection.tracker().end();
+        yield RespValue.OK;
+      }
+      case ConnectionCommand.ClientCaching caching -> connection.tracker().caching(caching.yes());
+      case ConnectionCommand.ClientGetRedir redirect -> RespValue.integer(connection.tracker().redirect());
+      case ConnectionCommand.ClientTrackingInfo info -> connection.tracker().info();
     };
   }
 

@@ -104,6 +104,7 @@ public final class InfoReport {
     line(text, "torc_sessions", node.clients().sessions());
     line(text, "maxclients", node.clients().limit());
     line(text, "blocked_clients", node.clients().blocked().size());
+    line(text, "tracking_clients", node.clients().trackers().figures().clients());
   }
 
   private void memory(StringBuilder text) {
@@ -140,6 +141,12 @@ public final class InfoReport {
   private void stats(StringBuilder text) {
     counters().forEach((name, count) -> line(text, name, node.meters().sinceReset(name, count)));
     line(text, "pubsub_channels", 0);
+    var tracking = node.clients().trackers().figures();
+    line(text, "tracking_total_keys", tracking.keys());
+    line(text, "tracking_total_items", tracking.items());
+    line(text, "tracking_total_prefixes", tracking.prefixes());
+    line(text, "torc_tracking_bytes", tracking.bytes());
+    line(text, "torc_tracking_drops", tracking.drops());
   }
 
   /** All counters, since the start of the node. */

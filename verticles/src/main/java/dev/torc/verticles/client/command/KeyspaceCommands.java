@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
@@ -46,10 +47,13 @@ public final class KeyspaceCommands {
   private final CoordinatorShell shell;
   private final Supplier<ClusterView> view;
   private final WaitCommands waits;
+  private final Invalidations invalidations;
   private final long keysLimitBytes;
 
   /** @param keysLimitBytes the greatest length of an answer to KEYS */
-  public KeyspaceCommands(CoordinatorShell shell, Supplier<ClusterView> view, WaitCommands waits, long keysLimitBytes) {
+  public KeyspaceCommands(CoordinatorShell shell, Supplier<ClusterView> view, WaitCommands waits,
+      Invalidations invalidations, long keysLimitBytes) {
+    this.invalidations = invalidations;
     this.shell = shell;
     this.view = view;
     this.waits = waits;
@@ -247,9 +251,12 @@ public final class KeyspaceCommands {
   private void flush(int database, boolean async, ConnectionTerms by, Consumer<RespValue> reply) {
     by.writes().wroteMany(Level.QUORUM.required(replicas()));
     if (async) {
+      invalidations.onChanged(ChangedKeys.EVERYTHING, by.line());
       reply.accept(RespValue.OK);
     }
-    shell.request(new Request.Flush(database), outcome -> {
+    var request = new Request.Flush(database);
+    shell.request(request, outcome -> {
+      invalidations.onChanged(ChangedKeys.of(request, outcome, true, terms -> replicas()), by.line());
       if (!async) {
         reply.accept(outcome instanceof Outcome.Flushed ? RespValue.OK : OutcomeReplies.error(outcome));
       }

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
+import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.wire.bytes.ByteWriter;
@@ -13,6 +14,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
+import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
@@ -29,9 +31,11 @@ public final class Notifications implements KeyEvents {
   private final SharedView shared;
   private final Channels channels;
   private final Arrivals arrivals;
+  private final Invalidations invalidations;
   private final LinkedBlockingQueue<Expired> expiredAtOthers = new LinkedBlockingQueue<>(MOST_EXPIRED);
 
-  public Notifications(SharedView shared, Channels channels, Arrivals arrivals) {
+  public Notifications(SharedView shared, Channels channels, Arrivals arrivals, Invalidations invalidations) {
+    this.invalidations = invalidations;
     this.arrivals = arrivals;
     this.shared = shared;
     this.channels = channels;
@@ -44,6 +48,34 @@ public final class Notifications implements KeyEvents {
 
   @Override
   public boolean isOn() { return classes().isOn() || arrivals.areAwaited(); }
+
+  /** The clients that cache keys. */
+  public Invalidations invalidations() {
+    return invalidations;
+  }
+
+  @Override
+  public boolean isTracked() { return invalidations.isOn(); }
+
+  @Override
+  public void onChanged(ChangedKeys keys, long client) {
+    invalidations.onChanged(keys, client);
+  }
+
+  /** Whether the store has to report the strings that expire. */
+  public boolean wantsExpired() {
+    return invalidations.isOn() || classes().sends(KeyEvent.Kind.EXPIRED.letter());
+  }
+
+  /** This replica reports that a string has expired. The others need the event too, or they report it again. */
+  public void onExpired(KeyEvent event) {
+    invalidations.onChanged(ChangedKeys.of(event.key()), Trackers.NO_CLIENT);
+    if (classes().sends(event.kind().letter())) {
+      send(event);
+    } else {
+      shared.postToAll(new Notice(PeerMessage.Subject.KEY, Bytes.EMPTY, event.encoded()));
+    }
+  }
 
   private EventClasses classes() {
     return shared.current().policies().events();
@@ -88,7 +120,9 @@ public final class Notifications implements KeyEvents {
       expiredAtOthers
           .offer(new Expired(event.key(), time.size() == Long.BYTES ? BigEndian.read(time) : Long.MAX_VALUE));
     }
-    deliver(event);
+    if (classes().sends(event.kind().letter())) {
+      deliver(event);
+    }
   }
 
   /** The next key for which another node has sent that it has expired, with the time of that event. */

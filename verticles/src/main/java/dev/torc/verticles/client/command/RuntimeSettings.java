@@ -32,6 +32,7 @@ public final class RuntimeSettings {
   private static final String EVENTS = "notify-keyspace-events";
   private static final String PASSWORD = "requirepass";
   private static final String PROTECTED = "protected-mode";
+  private static final String TRACKED_KEYS = "tracking-table-max-keys";
   /** Stands for a password. Nobody can read one, because only its hash is kept. */
   private static final String HIDDEN = "(hidden)";
   private final Map<String, Supplier<String>> values = new TreeMap<>();
@@ -63,6 +64,7 @@ public final class RuntimeSettings {
         : config.tls().clientCertificates().name().toLowerCase(Locale.ROOT));
     values.put("tls-cluster", () -> config.peer().tls().mode() == PeerTls.Mode.NO ? "no" : "yes");
     values.put("tls-port", () -> Integer.toString(config.tls().port()));
+    values.put(TRACKED_KEYS, () -> Long.toString(clients.trackers().mostKeys()));
     values.put("timeout", () -> Long.toString(config.client().idleTimeoutMillis() / 1000));
   }
 
@@ -121,6 +123,8 @@ public final class RuntimeSettings {
       clients.limitTo((int) Decimal.parse(setting.value()).orElseThrow());
     } else if (setting.key().equals(PROTECTED)) {
       clients.protect(setting.value().isWord("YES"));
+    } else if (setting.key().equals(TRACKED_KEYS)) {
+      clients.trackers().limitTo(Decimal.parse(setting.value()).orElseThrow());
     }
   }
 
@@ -135,6 +139,8 @@ public final class RuntimeSettings {
           ? null
           : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
       case PASSWORD -> null;
+      case TRACKED_KEYS ->
+        Decimal.parse(setting.value()).orElse(-1) < 0 ? "argument must be an integer from 0 on" : null;
       case PROTECTED ->
         setting.value().isWord("YES") || setting.value().isWord("NO") ? null : "argument must be 'yes' or 'no'";
       default -> "can't set immutable config";

@@ -118,6 +118,11 @@ public final class Channels {
     return new RespValue.Push(Stream.concat(Stream.of(RespValue.bulk(kind.word(event))), Stream.of(items)).toList());
   }
 
+  /** A message that counts in {@link #waitingBytes}. */
+  SharedMessage share(RespValue message) {
+    return new SharedMessage(message, waitingBytes);
+  }
+
   /** The memory of the messages that some listener of this node has not got yet. */
   public long waitingBytes() {
     return waitingBytes.get();

@@ -70,6 +70,7 @@ public final class ClientConnection {
   private final StrangerHold smallInput;
   private final Reservation watched;
   private final Listener listener;
+  private final Tracker tracker;
   private final CommandDispatch commands;
   private long partialSinceMillis;
   private long receivedNanos = SystemClock.nanos();
@@ -96,11 +97,12 @@ public final class ClientConnection {
     this.stranger = loop.clients().strangerHold();
     this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
     this.listener = new Listener(loop.clients().channels(), this, Reservation.forChannels(loop.memory()));
+    this.tracker = new Tracker(this, loop.clients().trackers(), pipeline);
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
     var memory = loop.memory();
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
     this.replies = new ReplyHold(memory.replies(), memory.sizes(), () -> loop.run(this::onReplyGranted));
-    this.output = new ClientOutput(pipeline, outlet, listener, replies);
+    this.output = new ClientOutput(pipeline, outlet, listener, tracker, replies);
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);
     socket.handler(this::onData);
     socket.closeHandler(nothing -> onClosed());
@@ -110,6 +112,10 @@ public final class ClientConnection {
 
   public ClientSession session() {
     return session;
+  }
+
+  public Tracker tracker() {
+    return tracker;
   }
 
   /** The client has logged in. */
@@ -163,6 +169,11 @@ public final class ClientConnection {
     return session.version() == RespVersion.RESP2 && listener.isActive();
   }
 
+  /** Sends a message that answers no command. On the event loop. */
+  void push(RespValue message) {
+    push(loop.clients().channels().share(message).retain());
+  }
+
   /** Sends a message that answers no command, and releases it. On the event loop. */
   void push(SharedMessage message) {
     if (closed || closing.isBegun()) {
@@ -190,7 +201,8 @@ public final class ClientConnection {
   }
 
   public String line() {
-    return session.line(loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(), outlet.unsentBytes(),
+    return session.line(tracker, loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(),
+        outlet.unsentBytes(),
         SystemClock.wallMillis());
   }
 
@@ -600,7 +612,7 @@ public final class ClientConnection {
     }
   }
 
-  private void flushLater() {
+  void flushLater() {
     if (!flushing) {
       flushing = true;
       loop.turn().atEnd(this::flush);
@@ -653,6 +665,7 @@ public final class ClientConnection {
     closed = true;
     unblock();
     listener.close();
+    tracker.end();
     commands.onClosed();
     watched.close();
     closing.begin(false);

@@ -25,12 +25,14 @@ final class ClientOutput {
   private final ReplyPipeline pipeline;
   private final ReplyOutlet outlet;
   private final Listener listener;
+  private final Tracker tracker;
   private final ReplyHold replies;
   /** The texts of the replies that are not encoded yet, and their objects. */
   private long heldBytes;
   private long overheadBytes;
 
-  ClientOutput(ReplyPipeline pipeline, ReplyOutlet outlet, Listener listener, ReplyHold replies) {
+  ClientOutput(ReplyPipeline pipeline, ReplyOutlet outlet, Listener listener, Tracker tracker, ReplyHold replies) {
+    this.tracker = tracker;
     this.pipeline = pipeline;
     this.outlet = outlet;
     this.listener = listener;
@@ -90,7 +92,8 @@ final class ClientOutput {
   void flush(RespBuffer out) {
     out.takePieces();
     out.clear();
-    while (outlet.isFree() && (listener.drainTo(out, WRITE_BYTES, pipeline) | pipeline.drainTo(out, WRITE_BYTES))) {
+    tracker.release();
+    while (outlet.isFree() && drainTo(out)) {
       long bytes = out.wholeSize();
       heldBytes = pipeline.isEmpty() ? 0 : Math.max(0, heldBytes - bytes);
       overheadBytes = pipeline.isEmpty() ? 0 : Math.max(0, overheadBytes - OVERHEAD_PER_BYTE * bytes);
@@ -102,6 +105,16 @@ final class ClientOutput {
       listener.onSent();
     }
     count();
+  }
+
+  /** An invalidation that has waited for a reply leaves in the same packet. */
+  private boolean drainTo(RespBuffer out) {
+    boolean hasAny = listener.drainTo(out, WRITE_BYTES, pipeline);
+    hasAny |= pipeline.drainTo(out, WRITE_BYTES);
+    if (tracker.release()) {
+      hasAny |= listener.drainTo(out, WRITE_BYTES, pipeline);
+    }
+    return hasAny;
   }
 
   /** Messages are shared with other listeners, and are counted once for the node. */

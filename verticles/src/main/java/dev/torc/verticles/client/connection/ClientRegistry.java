@@ -8,6 +8,7 @@ import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.socket.AcceptGate;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,6 +36,7 @@ public final class ClientRegistry {
   private final AclLog denials = new AclLog();
   private final Channels channels = new Channels();
   private final BlockedClients blocked = new BlockedClients();
+  private final Trackers trackers = new Trackers();
   private final Census census = new Census(channels);
   private final AtomicLong strangerBytes = new AtomicLong();
   private final AtomicLong smallInputBytes = new AtomicLong();
@@ -74,6 +76,11 @@ public final class ClientRegistry {
   /** Those that wait for an element of a collection. */
   public BlockedClients blocked() {
     return blocked;
+  }
+
+  /** Those that cache keys. */
+  public Trackers trackers() {
+    return trackers;
   }
 
   public Census census() {
@@ -142,6 +149,10 @@ public final class ClientRegistry {
   public boolean mayWait(long client) {
     var connection = connections.get(client);
     return connection != null && !connection.hasHungUp();
+  }
+
+  Optional<ClientConnection> find(long id) {
+    return Optional.ofNullable(connections.get(id));
   }
 
   public List<ClientConnection> all() {

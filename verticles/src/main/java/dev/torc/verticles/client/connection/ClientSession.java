@@ -165,8 +165,9 @@ public final class ClientSession {
    *
    * @param isBlocked whether the client waits for an element
    */
-  String line(boolean isBlocked, int queryBytes, long outputBytes, long nowMillis) {
-    String flags = (type().equals("pubsub") ? "P" : "") + (isBlocked ? "b" : "") + (terms.readOnly() ? "r" : "")
+  String line(Tracker tracker, boolean isBlocked, int queryBytes, long outputBytes, long nowMillis) {
+    String flags = (type().equals("pubsub") ? "P" : "") + (isBlocked ? "b" : "") + tracker.letters()
+        + (terms.readOnly() ? "r" : "")
         + (noEvict ? "e" : "")
         + (noTouch ? "T" : "");
     return "id=" + id + " addr=" + address + " laddr=" + localAddress + " fd=-1 name=" + name.text() + " age="
@@ -175,7 +176,8 @@ public final class ClientSession {
         + " qbuf-free=0 argv-mem=0 multi-mem=0 rbs=0 rbp=0 obl="
         + outputBytes + " oll=0 omem=" + outputBytes + " tot-mem=" + (queryBytes + outputBytes) + " events=r cmd="
         + lastCommand
-        + " user=" + identity().user().name().text() + " redir=-1 resp=" + version().number() + " lib-name="
+        + " user=" + identity().user().name().text() + " redir=" + tracker.redirect() + " resp=" + version().number()
+        + " lib-name="
         + libraryName.text() + " lib-ver="
         + libraryVersion.text();
   }

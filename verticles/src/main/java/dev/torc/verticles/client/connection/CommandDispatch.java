@@ -51,6 +51,7 @@ final class CommandDispatch {
   private final InputHold input;
   private final ReplyHold replies;
   private final Listener listener;
+  private final Tracker tracker;
   private final KeyOrder order = new KeyOrder();
   private final TimeShare time;
   /** The memory of transactions, and of a command that waits for long. */
@@ -74,6 +75,7 @@ final class CommandDispatch {
     this.input = input;
     this.replies = replies;
     this.listener = listener;
+    this.tracker = connection.tracker();
     this.time = new TimeShare(SystemClock::nanos, task -> loop.later(1, task), connection::readOn);
     this.kept = Reservation.forTransaction(loop.memory());
     this.transaction = new CommandQueue(kept);
@@ -137,6 +139,9 @@ final class CommandDispatch {
     boolean wasOpen = transaction.isOpen();
     var command = transaction.next(words, parsed, refusal == null && spec != null && spec.accepts(words.size()));
     var running = new Running(words, command, calls, startNanos);
+    if (tracker.isOn()) {
+      running.tracked = tracker.onCommand(command, transaction.isOpen() || calls.name().startsWith("client|"));
+    }
     if (wasOpen && !transaction.isOpen() || command instanceof TransactionCommand.Unwatch) {
       session.watch(Map.of());
     }
@@ -206,6 +211,8 @@ final class CommandDispatch {
     private long ticket = NO_TICKET;
     private ReplyMode mode;
     private KeyOrder.Claim claim;
+    /** The keys that the client may cache. */
+    private List<Bytes> tracked = List.of();
     private int keys;
     /** The memory for the reply that the command has got before it started. */
     private long readBytes;
@@ -264,6 +271,9 @@ final class CommandDispatch {
       if (command instanceof PubSubCommand.Subscribe) {
         listener.confirmBy(ticket);
       }
+      if (tracker.isOn()) {
+        tracker.onTicket(ticket, CommandHandler.mayWaitLong(command));
+      }
     }
 
     /** An ordered command does not pass one that waits for memory. */
@@ -291,6 +301,9 @@ final class CommandDispatch {
         kept.charge(InputHold.bytesOf(words));
         keptBytes = InputHold.bytesOf(words);
         arguments.release();
+      }
+      if (!tracked.isEmpty()) {
+        tracker.onRead(tracked);
       }
       if (isOrdered) {
         loop.handler().runOrdered(words, command, connection, terms, this::answer);
@@ -354,6 +367,9 @@ final class CommandDispatch {
     private void send(RespValue reply) {
       if (ticket == NO_TICKET) {
         takeTicket();
+      }
+      if (tracker.isOn() && command instanceof TransactionCommand.Exec exec) {
+        tracker.onExecuted(exec);
       }
       var wanted = mode == ReplyMode.ON ? reply : confirmations(reply);
       var given = reply;

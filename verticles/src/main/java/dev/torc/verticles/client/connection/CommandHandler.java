@@ -48,7 +48,7 @@ public interface CommandHandler {
   static boolean isAwaited(Command command) {
     return mayWaitLong(command) || command instanceof AclCommand.SetUser || command instanceof AclCommand.DelUser
         || command instanceof ServerCommand.ConfigSet || command instanceof TransactionCommand.Exec
-        || command instanceof TransactionCommand.Watch;
+        || command instanceof TransactionCommand.Watch || command instanceof ConnectionCommand.ClientTracking;
   }
 
   /** Whether the command waits for an element or for replicas, as long as its client wants. */
@@ -62,7 +62,8 @@ public interface CommandHandler {
    * sent.
    */
   static boolean isAtOnce(Command command) {
-    return command instanceof ConnectionCommand || command instanceof Command.Refused
+    return command instanceof ConnectionCommand && !(command instanceof ConnectionCommand.ClientTracking)
+        || command instanceof Command.Refused
         || command instanceof Command.Answered || command instanceof PubSubCommand.Subscribe
         || command instanceof PubSubCommand.Unsubscribe || command instanceof KvCommand.Levels
         || command instanceof KvCommand.SessionBegin || command instanceof KvCommand.SessionResume

@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -20,6 +21,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.NodeMemory;
@@ -174,7 +176,7 @@ public final class KeyRequests {
    */
   void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
     if (!mayLackMajority(by)) {
-      askNow(request, by, then);
+      askNow(request, usesAnyKey, by, then);
       return;
     }
     var named = SessionRules.orderedKeys(request);
@@ -189,7 +191,7 @@ public final class KeyRequests {
       }
     }, () -> {
       if (error[0] == null) {
-        askNow(request, by, then);
+        askNow(request, usesAnyKey, by, then);
       } else {
         then.accept(error[0]);
       }
@@ -221,9 +223,10 @@ public final class KeyRequests {
     return reads;
   }
 
-  private void askNow(Request request, ConnectionTerms by, Consumer<Outcome> then) {
+  private void askNow(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
     Consumer<Outcome> learning = outcome -> {
       learn(request, outcome, by.writes());
+      invalidate(request, outcome, usesAnyKey, by);
       then.accept(outcome);
     };
     if (by.session().isPresent()) {
@@ -280,6 +283,7 @@ public final class KeyRequests {
     }
     InParts.send(requests, sender(by), memory, (outcome, place) -> {
       learn(requests.get(place), outcome, by.writes());
+      invalidate(requests.get(place), outcome, false, by);
       each.accept(outcome, place);
     }, end);
   }
@@ -288,6 +292,16 @@ public final class KeyRequests {
     return by.session().isEmpty()
         ? shell::requestAll
         : (part, outcomes) -> sessions.sendAll(part, by.session().get(), outcomes);
+  }
+
+  /** A client does not know the result of an uncertain write, nor that its read has removed an expired key. */
+  private void invalidate(Request request, Outcome outcome, boolean usesAnyKey, ConnectionTerms by) {
+    if (events.isTracked() && !(request instanceof Request.Read)) {
+      boolean isKnown = !(outcome instanceof Outcome.Uncertain
+          || request instanceof Request.Ordered it && it.onlyReads());
+      events.onChanged(ChangedKeys.of(request, outcome, usesAnyKey, this::replicas),
+          isKnown ? by.line() : Trackers.NO_CLIENT);
+    }
   }
 
   private void learn(Request request, Outcome outcome, RecentWrites writes) {

@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
@@ -169,4 +170,10 @@ class PathsTest implements Requests, KeyEvents {
   public void send(KeyEvent event) {
     throw new AssertionError(event);
   }
+
+  @Override
+  public boolean isTracked() { return false; }
+
+  @Override
+  public void onChanged(ChangedKeys keys, long client) {}
 }

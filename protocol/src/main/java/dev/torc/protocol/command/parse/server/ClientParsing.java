@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
+import dev.torc.protocol.command.ConnectionCommand.TrackingMode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
@@ -17,6 +18,7 @@ import java.util.OptionalLong;
 /** <a href="https://redis.io/commands/client">CLIENT</a>. */
 public final class ClientParsing {
   private static final List<String> TYPES = List.of("normal", "master", "replica", "slave", "pubsub");
+  private static final List<String> TRACKING_FLAGS = List.of("bcast", "optin", "optout", "noloop");
 
   private ClientParsing() {}
 
@@ -91,13 +93,44 @@ public final class ClientParsing {
   }
 
   public static Command tracking(List<Bytes> words) {
-    if (Words.onOrOff(words.get(2))) {
-      throw new RefusedException(Errors.NO_TRACKING);
+    long redirect = 0;
+    var prefixes = new ArrayList<Bytes>();
+    var flags = new ArrayList<String>();
+    for (int i = 3; i < words.size(); i++) {
+      if (Words.isOption(words, i, "REDIRECT")) {
+        refuseIf(redirect != 0, "ERR A client can only redirect to a single other client");
+        redirect = Words.integer(words.get(++i));
+        refuseIf(redirect <= 0, Errors.NO_SUCH_REDIRECT);
+      } else if (Words.isOption(words, i, "PREFIX")) {
+        prefixes.add(words.get(++i));
+      } else {
+        flags.add(Words.lower(words.get(i)));
+        refuseIf(!TRACKING_FLAGS.contains(flags.getLast()), Errors.SYNTAX);
+      }
     }
-    if (words.size() > 3) {
-      throw Words.syntax();
+    if (!Words.onOrOff(words.get(2))) {
+      return new ConnectionCommand.ClientTrackingOff();
     }
-    return new ConnectionCommand.ClientTrackingOff();
+    refuseIf(!prefixes.isEmpty() && !flags.contains("bcast"), "ERR PREFIX option requires BCAST mode to be enabled");
+    return new ConnectionCommand.ClientTracking(trackingMode(flags), redirect, List.copyOf(prefixes),
+        flags.contains("noloop"));
+  }
+
+  private static TrackingMode trackingMode(List<String> flags) {
+    boolean optsIn = flags.contains("optin");
+    boolean optsOut = flags.contains("optout");
+    if (flags.contains("bcast")) {
+      refuseIf(optsIn || optsOut, "ERR OPTIN and OPTOUT are not compatible with BCAST");
+      return TrackingMode.BCAST;
+    }
+    refuseIf(optsIn && optsOut, "ERR You can't use both OPTIN and OPTOUT");
+    return optsIn ? TrackingMode.OPTIN : optsOut ? TrackingMode.OPTOUT : TrackingMode.READS;
+  }
+
+  private static void refuseIf(boolean isWrong, String error) {
+    if (isWrong) {
+      throw new RefusedException(error);
+    }
   }
 
   private static String type(Bytes word) {

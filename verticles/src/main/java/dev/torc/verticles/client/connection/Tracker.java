@@ -1,0 +1,346 @@
+package dev.torc.verticles.client.connection;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.ConnectionCommand.ClientTracking;
+import dev.torc.protocol.command.ConnectionCommand.TrackingMode;
+import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.resp.ReplyPipeline;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * CLIENT TRACKING for one connection: its options, and the invalidations that wait for it.
+ *
+ * <p>
+ * A read that is in progress may still return the old value of a key. If the invalidation passed that reply, the client
+ * would cache the old value for good. So each invalidation waits for the replies to all earlier commands.
+ */
+public final class Tracker {
+  private static final int MOST_PREFIXES = 256;
+  /** If more invalidations wait, the client gets one for everything. */
+  private static final int MOST_WAITING = 10_000;
+  private static final long NO_TICKET = -1;
+  private static final RespValue CHANNEL = RespValue.bulk("__redis__:invalidate");
+  private static final RespValue INVALIDATE = RespValue.bulk("invalidate");
+  private static final String SWITCH = " before disabling tracking for this client, and then re-enabling it with a"
+      + " different mode.";
+
+  private final ClientConnection connection;
+  private final Trackers trackers;
+  private final ReplyPipeline replies;
+  private final Set<Bytes> prefixes = new TreeSet<>();
+  /** Other event loops add to it, so it is guarded by this object. */
+  private final Deque<Invalid> waiting = new ArrayDeque<>(0);
+  /** Null while tracking is off. */
+  private volatile ClientTracking options;
+  /** That of the last command that does not wait for long. */
+  private volatile long lastTicket = NO_TICKET;
+  private long lastTicketOfAny = NO_TICKET;
+  /** Whether CLIENT CACHING has reversed the mode for the next command. */
+  private boolean isReversed;
+  private boolean isBroken;
+
+  /**
+   * @param name empty for everything
+   * @param ticket of the reply that it follows
+   */
+  private record Invalid(Optional<Bytes> name, Optional<Bytes> prefix, long ticket) {}
+
+  Tracker(ClientConnection connection, Trackers trackers, ReplyPipeline replies) {
+    this.connection = connection;
+    this.trackers = trackers;
+    this.replies = replies;
+  }
+
+  boolean isOn() { return options != null; }
+
+  // ---- the commands of CLIENT
+
+  /** CLIENT TRACKING ON. */
+  public RespValue begin(ClientTracking asked) {
+    var refusal = refusal(asked);
+    if (refusal.isPresent()) {
+      return RespValue.error(refusal.get());
+    }
+    var added = asked.mode() == TrackingMode.BCAST && asked.prefixes().isEmpty()
+        ? List.of(Bytes.EMPTY)
+        : asked.prefixes();
+    if (!trackers.add(this, added)) {
+      return ErrorCode.BUSY.error("the prefixes of all clients take half of the tracking table, try again later");
+    }
+    prefixes.addAll(added);
+    options = asked;
+    onTicket(replies.lastTicket(), false);
+    isBroken = false;
+    isReversed = false;
+    return RespValue.OK;
+  }
+
+  /** The error if the connection cannot have these options. */
+  public Optional<String> refusal(ClientTracking asked) {
+    if (asked.redirect() != 0 && target(asked.redirect()).isEmpty()) {
+      return Optional.of(Errors.NO_SUCH_REDIRECT);
+    }
+    var present = isOn() ? options.mode() : asked.mode();
+    if ((present == TrackingMode.BCAST) != (asked.mode() == TrackingMode.BCAST)) {
+      return Optional.of("ERR You can't switch BCAST mode on/off" + SWITCH);
+    }
+    if (present != asked.mode() && present != TrackingMode.READS && asked.mode() != TrackingMode.READS) {
+      return Optional.of("ERR You can't switch OPTIN/OPTOUT mode" + SWITCH);
+    }
+    int mostBytes = connection.loop().limits().maxKeyBytes();
+    if (prefixes.size() + asked.prefixes().size() > MOST_PREFIXES
+        || asked.prefixes().stream().anyMatch(prefix -> prefix.size() > mostBytes)) {
+      return Optional.of("ERR a connection may track " + MOST_PREFIXES + " prefixes of up to " + mostBytes + " bytes");
+    }
+    return IntStream.range(0, asked.prefixes().size()).boxed().flatMap(i -> {
+      var prefix = asked.prefixes().get(i);
+      return Stream.concat(overlaps(prefix, prefixes.stream(), "an existing"),
+          overlaps(prefix, asked.prefixes().stream().skip(i + 1L), "another provided"));
+    }).findFirst();
+  }
+
+  private static Stream<String> overlaps(Bytes prefix, Stream<Bytes> others, String kind) {
+    return others.filter(other -> {
+      int length = Math.min(prefix.size(), other.size());
+      return Arrays.equals(prefix.array(), 0, length, other.array(), 0, length);
+    }).map(other -> "ERR Prefix '" + prefix + "' overlaps with " + kind + " prefix '" + other
+        + "'. Prefixes for a single client must not overlap.");
+  }
+
+  /** A user with restricted rights cannot send messages to the connections of other users. */
+  private Optional<ClientConnection> target(long id) {
+    var own = connection.session().identity();
+    return connection.loop().clients().find(id)
+        .filter(other -> own.isUnrestricted() || other.session().identity().user().name().equals(own.user().name()));
+  }
+
+  /** CLIENT TRACKING OFF, RESET, or the end of the connection. */
+  public void end() {
+    if (isOn()) {
+      trackers.remove(this, prefixes);
+      prefixes.clear();
+      options = null;
+      isReversed = false;
+      isBroken = false;
+      synchronized (this) {
+        waiting.clear();
+      }
+    }
+  }
+
+  /** CLIENT CACHING. */
+  public RespValue caching(boolean yes) {
+    if (!isOn()) {
+      return ErrorCode.ERR.error(
+          "CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled");
+    }
+    var needed = yes ? TrackingMode.OPTIN : TrackingMode.OPTOUT;
+    if (options.mode() != needed) {
+      return ErrorCode.ERR.error(
+          "CLIENT CACHING " + (yes ? "YES" : "NO") + " is only valid when tracking is enabled in " + needed + " mode.");
+    }
+    isReversed = true;
+    return RespValue.OK;
+  }
+
+  /** CLIENT GETREDIR. From any thread. */
+  public long redirect() {
+    var present = options;
+    return present == null ? -1 : present.redirect();
+  }
+
+  /** CLIENT TRACKINGINFO. */
+  public RespValue info() {
+    var flags = new ArrayList<>(List.of(isOn() ? "on" : "off"));
+    if (isOn() && options.mode() != TrackingMode.READS) {
+      flags.add(options.mode().name().toLowerCase(Locale.ROOT));
+    }
+    if (isReversed) {
+      flags.add(options.mode() == TrackingMode.OPTIN ? "caching-yes" : "caching-no");
+    }
+    if (isOn() && options.skipsOwn()) {
+      flags.add("noloop");
+    }
+    if (isBroken) {
+      flags.add("broken_redirect");
+    }
+    return RespValue.map(RespValue.bulk("flags"), new RespValue.SetReply(flags.stream().map(RespValue::bulk).toList()),
+        RespValue.bulk("redirect"), RespValue.integer(redirect()), RespValue.bulk("prefixes"), bulks(prefixes));
+  }
+
+  /** The flags for CLIENT LIST. From any thread. */
+  String letters() {
+    var present = options;
+    return present == null ? "" : "t" + (isBroken ? "R" : "") + (present.mode() == TrackingMode.BCAST ? "B" : "");
+  }
+
+  // ---- the other commands, while tracking is on
+
+  /**
+   * Returns the keys that are tracked when the command begins.
+   *
+   * @param keepsCaching whether CLIENT CACHING also holds for the command after it
+   */
+  List<Bytes> onCommand(Command command, boolean keepsCaching) {
+    boolean isTracked = switch (options.mode()) {
+      case READS -> true;
+      case OPTIN -> isReversed || command instanceof TransactionCommand.Exec exec
+          && exec.commands().contains(new ConnectionCommand.ClientCaching(true));
+      case OPTOUT -> !isReversed;
+      case BCAST -> false;
+    };
+    isReversed &= keepsCaching;
+    return isTracked ? readKeys(command) : List.of();
+  }
+
+  /** A script may read each key that it declares. */
+  private static List<Bytes> readKeys(Command command) {
+    return switch (command) {
+      case TransactionCommand.Exec exec -> exec.commands().stream().flatMap(it -> readKeys(it).stream()).toList();
+      case TransactionCommand other -> List.of();
+      case ScriptCommand.Eval eval -> eval.keys();
+      case FunctionCommand.Call call -> call.keys();
+      default -> command.onlyReads() ? command.keys() : List.of();
+    };
+  }
+
+  /** @param mayWaitLong whether invalidations must not wait for its reply */
+  void onTicket(long ticket, boolean mayWaitLong) {
+    lastTicketOfAny = ticket;
+    if (!mayWaitLong) {
+      lastTicket = ticket;
+    }
+  }
+
+  void onRead(List<Bytes> names) {
+    if (isOn()) {
+      trackers.onRead(this, names);
+    }
+  }
+
+  /** The CLIENT commands of a transaction run after its reads. So they neither cover these nor the next command. */
+  void onExecuted(TransactionCommand.Exec exec) {
+    if (exec.commands().stream().anyMatch(ConnectionCommand.ClientCaching.class::isInstance)) {
+      isReversed = false;
+    }
+    if (exec.commands().stream().anyMatch(ClientTracking.class::isInstance) && !readKeys(exec).isEmpty()) {
+
+      onEverything();
+    }
+  }
+
+  // ---- invalidations, from any thread
+
+  boolean skipsWritesOf(long client) {
+    var present = options;
+    return client == connection.session().id && present != null && present.skipsOwn();
+  }
+
+  /** @param writer the client that has made the change. The call is on its event loop */
+  synchronized void onInvalid(Bytes name, Optional<Bytes> prefix, long writer) {
+    if (waiting.size() == MOST_WAITING) {
+      onEverything();
+    } else {
+      add(new Invalid(Optional.of(name), prefix, writer == connection.session().id ? lastTicketOfAny : lastTicket));
+    }
+  }
+
+  /** It takes the place of all that wait. */
+  synchronized void onEverything() {
+    waiting.clear();
+    add(new Invalid(Optional.empty(), Optional.empty(), lastTicket));
+  }
+
+  private void add(Invalid invalid) {
+    if (waiting.isEmpty()) {
+      connection.loop().run(connection::flushLater);
+    }
+    waiting.add(invalid);
+  }
+
+  // ---- messages
+
+  /** Sends the invalidations whose replies are written. True if there was one. */
+  boolean release() {
+    if (!isOn()) {
+      return false;
+    }
+    var due = due();
+    var identity = connection.session().identity();
+    var byPrefix = new LinkedHashMap<Bytes, Set<Bytes>>();
+    for (var invalid : due) {
+      if (invalid.prefix.isEmpty()) {
+        send(invalid.name.map(name -> bulks(List.of(name))).orElse(RespValue.NIL));
+      } else if (identity.isUnrestricted() || identity.user().mayRead(invalid.name.orElseThrow())) {
+        byPrefix.computeIfAbsent(invalid.prefix.get(), first -> new LinkedHashSet<>()).add(invalid.name.orElseThrow());
+      }
+    }
+    byPrefix.values().forEach(names -> send(bulks(names)));
+    return !due.isEmpty();
+  }
+
+  private synchronized List<Invalid> due() {
+    var due = new ArrayList<Invalid>(0);
+    while (!waiting.isEmpty() && replies.isWritten(waiting.peek().ticket)) {
+      due.add(waiting.poll());
+    }
+    return due;
+  }
+
+  private void send(RespValue names) {
+    long id = redirect();
+    if (id > 0) {
+      target(id).ifPresentOrElse(other -> other.loop().run(() -> sendAt(other, names)), () -> onBroken(id));
+    } else if (connection.session().version() == RespVersion.RESP3) {
+      connection.push(new RespValue.Push(List.of(INVALIDATE, names)));
+    }
+  }
+
+  /**
+   * On the event loop of the other connection. With RESP2, it gets invalidations only while it listens to a channel.
+   */
+  private void sendAt(ClientConnection other, RespValue names) {
+    if (other.isLeaving()) {
+      connection.loop().run(() -> onBroken(other.session().id));
+    } else if (other.session().version() == RespVersion.RESP3) {
+      other.push(new RespValue.Push(List.of(INVALIDATE, names)));
+    } else if (other.mayOnlyListen()) {
+      other.push(Channels.push(PubSubCommand.Kind.CHANNEL, "message", CHANNEL, names));
+    }
+  }
+
+  private void onBroken(long id) {
+    if (redirect() == id) {
+      isBroken = true;
+      if (connection.session().version() == RespVersion.RESP3) {
+        connection.push(new RespValue.Push(List.of(RespValue.bulk("tracking-redir-broken"), RespValue.integer(id))));
+      }
+    }
+  }
+
+  private static RespValue bulks(Collection<Bytes> names) {
+    return RespValue.array(names.stream().map(RespValue::bulk).toList());
+  }
+}
