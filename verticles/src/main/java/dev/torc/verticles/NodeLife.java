@@ -6,6 +6,7 @@ import dev.torc.verticles.start.Removal;
 import dev.torc.verticles.start.StartException;
 import io.vertx.core.Future;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,16 +26,23 @@ public final class NodeLife implements TorcNode.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
 
   private final NodeConfig config;
+  private final IntConsumer exit;
   private Future<TorcNode> node;
   private boolean stopping;
 
-  private NodeLife(NodeConfig config) {
+  private NodeLife(NodeConfig config, IntConsumer exit) {
+    this.exit = exit;
     this.config = config;
   }
 
   /** Succeeds when the node accepts connections. If it fails, everything is closed again. */
   public static Future<NodeLife> start(NodeConfig config) {
-    var life = new NodeLife(config);
+    return start(config, TorcNode::exit);
+  }
+
+  /** @param exit gets the exit code when the node has ended by itself, in a process that continues without it */
+  public static Future<NodeLife> start(NodeConfig config, IntConsumer exit) {
+    var life = new NodeLife(config, exit);
     return life.begin().map(life);
   }
 
@@ -60,7 +68,7 @@ public final class NodeLife implements TorcNode.Listener {
       // The exit of the process calls stop(), which then finds no node to stop.
       node = node.compose(TorcNode::stop).transform(stopped -> {
         System.err.println("torc: " + new Removal(config).setAside());
-        TorcNode.exit(0);
+        exit.accept(0);
         return Future.failedFuture("this node has left the cluster");
       });
     }
@@ -76,7 +84,7 @@ public final class NodeLife implements TorcNode.Listener {
       } else {
         LOG.error("the node cannot start again: {}", failed.getMessage(), failed);
       }
-      TorcNode.exit(1);
+      exit.accept(1);
     });
   }
 
@@ -90,5 +98,16 @@ public final class NodeLife implements TorcNode.Listener {
     stopping = true;
     // A node that has left, or whose second start failed, has already closed everything.
     return node.transform(begun -> begun.succeeded() ? begun.result().retire() : Future.succeededFuture());
+  }
+
+  /** Stops without notice to clients and members. Open requests get no reply. */
+  public synchronized Future<Void> halt() {
+    stopping = true;
+    return node.transform(begun -> begun.succeeded() ? begun.result().stop() : Future.succeededFuture());
+  }
+
+  /** Cuts the running node off from all other nodes, or ends that. Clients still reach it. */
+  public synchronized void cutOff(boolean isCut) {
+    node.onSuccess(running -> running.cable().pull(isCut));
   }
 }

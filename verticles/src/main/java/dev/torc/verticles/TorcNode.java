@@ -30,6 +30,7 @@ import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.GossipVerticle;
 import dev.torc.verticles.gossip.SharedView;
@@ -142,6 +143,10 @@ public final class TorcNode {
       closing.onComplete(closed -> started.fail(failure));
     });
     return started.future();
+  }
+
+  Cable cable() {
+    return Cable.of(vertx);
   }
 
   NodeState state() {

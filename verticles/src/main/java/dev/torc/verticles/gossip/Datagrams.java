@@ -39,6 +39,9 @@ final class Datagrams {
   }
 
   void send(Vertx vertx, byte[] gossip, Contact to) {
+    if (Cable.of(vertx).isPulled()) {
+      return;
+    }
     boolean isOnlySealed = isOnlySealed();
     if (isOnlySealed || key.isWanted()) {
       seal().sealed(gossip, SystemClock.wallMillis()).ifPresent(sealed -> post(vertx, sealed, to));

@@ -102,6 +102,9 @@ public final class GossipVerticle extends VerticleBase {
   }
 
   private void onPacket(DatagramPacket packet) {
+    if (Cable.of(vertx).isPulled()) {
+      return;
+    }
     try {
       var datagram = datagrams.read(packet);
       var message = GossipCodec.decode(datagram);

@@ -32,7 +32,10 @@ final class ExecutorThread implements AutoCloseable {
 
   /** @param ended gets the fault that has ended the round, if any, on the executor's thread */
   void run(Round<?> round, Consumer<Optional<String>> ended) {
-    thread.execute(() -> ended.accept(run(round)));
+    // A node that is halted still has requests in its last turn.
+    if (!thread.isShutdown()) {
+      thread.execute(() -> ended.accept(run(round)));
+    }
   }
 
   private Optional<String> run(Round<?> round) {

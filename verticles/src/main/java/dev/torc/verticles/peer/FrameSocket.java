@@ -5,6 +5,7 @@ import dev.torc.cluster.wire.bytes.FrameAssembler;
 import dev.torc.cluster.wire.bytes.FrameQueue;
 import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.verticles.config.PeerSettings;
+import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
@@ -25,6 +26,7 @@ final class FrameSocket {
   private static final int UNCOUNTED_BYTES = 1 << 20;
 
   private final Vertx vertx;
+  private final Cable cable;
   private final NetSocket socket;
   private final LoopTurn turn;
   private final FrameQueue outgoing;
@@ -47,6 +49,7 @@ final class FrameSocket {
   FrameSocket(NetSocket socket, LoopTurn turn, PeerSettings settings, NodeMemory memory, Context context,
       Consumer<byte[]> onMessage) {
     this.vertx = context.owner();
+    this.cable = Cable.of(vertx);
     this.socket = socket;
     this.turn = turn;
     this.onMessage = onMessage;
@@ -150,6 +153,9 @@ final class FrameSocket {
 
   private void write() {
     leaving = false;
+    if (closesIfCut()) {
+      return;
+    }
     while (!outgoing.isEmpty() && !socket.writeQueueFull()) {
       moved = true;
       outgoing.next(this::write);
@@ -169,6 +175,15 @@ final class FrameSocket {
     });
   }
 
+  private boolean closesIfCut() {
+    boolean isCut = cable.isPulled();
+    if (isCut) {
+      isRefused = true;
+      socket.close();
+    }
+    return isCut;
+  }
+
   private void holdUnfinished() {
     long bytes = incoming.unfinishedBytes();
     if (ended || bytes == 0 && !holdsIn) {
@@ -184,7 +199,7 @@ final class FrameSocket {
 
   private void onData(Buffer data) {
     moved = true;
-    if (isRefused) {
+    if (isRefused || closesIfCut()) {
       return;
     }
     try {
