@@ -52,6 +52,7 @@ final class Operations {
     return switch (asked) {
       case Request.Ordered ordered -> OrderedCoordination.of(ordered, executor, target);
       case Request.Swap swap -> OrderedCoordination.of(swap, executor, target, context.now().wallMillis());
+      case Request.Once once -> OrderedCoordination.of(once, executor, target, context.now().wallMillis());
       case Request.Publish publish -> new PublicationCoordination(publish, executor, publications, target);
       case Request.Execute execute -> executor.of(execute, target);
       case Request.Write write when write.level() == Level.STRONG ->

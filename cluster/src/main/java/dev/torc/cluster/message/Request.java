@@ -49,6 +49,16 @@ public sealed interface Request {
       boolean wantsVersions) implements Request {}
 
   /**
+   * An ordered request under an id of its client, which may send it through several nodes. It is applied once at most.
+   *
+   * @param request one that is {@link Ordered}, a {@link Swap} or a {@link Write}
+   * @param deadlineMillis in wall time, and the same for each attempt. Replicas keep the reply until then
+   * @param sending {@code AFTER_LOSS} if an earlier attempt may be applied. With {@code AGAIN}, replicas keep the reply
+   *   even if it writes nothing
+   */
+  record Once(Request request, long id, long deadlineMillis, Sending sending) implements Request {}
+
+  /**
    * Compare-and-swap. The outcome is {@link Outcome.Swapped}.
    *
    * @param expected must cover all siblings. {@link Context#NOTHING} stands for a key without a value

@@ -119,6 +119,22 @@ public sealed interface KvCommand extends Command {
   /** KV.SESSION END. */
   record SessionEnd() implements KvCommand {}
 
+  /**
+   * KV.ONCE: a command under an id of the client, which is applied once however often it is sent.
+   *
+   * @param deadlineMillis in Unix time. No attempt is applied after it
+   * @param attempt 1, unless an earlier attempt may have been applied
+   * @param words of the command
+   */
+  record Once(Bytes id, long deadlineMillis, long attempt, List<Bytes> words) implements KvCommand {}
+
+  /**
+   * KV.RING: the nodes, and the replicas of each slot.
+   *
+   * @param version of the answer that the client has; empty if it has none
+   */
+  record ShowRing(Bytes version) implements KvCommand {}
+
   /** What KV.TOPOLOGY does. */
   enum TopologyVerb {
     /** Shows the epoch, the members, and the changes in progress. */

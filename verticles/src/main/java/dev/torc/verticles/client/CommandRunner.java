@@ -35,6 +35,7 @@ import dev.torc.verticles.client.command.TopologyCommands;
 import dev.torc.verticles.client.command.WaitCommands;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
+import dev.torc.verticles.client.reply.RingReplies;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.session.ConnectionTerms;
@@ -59,6 +60,7 @@ public final class CommandRunner implements CommandHandler {
   private final ConnectionCommands connections;
   private final PubSubCommands messages;
   private final ScriptCommands scripts;
+  private final RingReplies ring;
   private final Invalidations invalidations;
   private final Context context;
 
@@ -70,6 +72,7 @@ public final class CommandRunner implements CommandHandler {
     this.keys = new KeyCommands(node, shell, context);
     var levels = keys.requests().levels();
     var waits = new WaitCommands(shell, levels, config.engine().fsync() == WriteSync.ALWAYS);
+    this.ring = new RingReplies(node::view);
     this.kv = new KvCommands(keys.requests());
     this.explains = new ExplainCommand(shell, levels, node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
@@ -91,7 +94,7 @@ public final class CommandRunner implements CommandHandler {
 
   @Override
   public boolean isOrdered(Command command, ConnectionTerms by) {
-    return ScriptCommands.isOrdered(command, by) || keys.isOrdered(command, by);
+    return by.requestId().isPresent() || ScriptCommands.isOrdered(command, by) || keys.isOrdered(command, by);
   }
 
   @Override
@@ -147,6 +150,11 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand.SessionToken request -> reply.accept(sessions.token(by));
       case KvCommand.SessionResume request -> reply.accept(sessions.resume(request, connection.session()));
       case KvCommand.SessionEnd request -> reply.accept(sessions.end(connection.session()));
+      case KvCommand.Once request -> throw new IllegalArgumentException("the connection takes its command out");
+      case KvCommand.ShowRing request -> {
+        connection.session().seeWholeCluster();
+        reply.accept(ring.reply(request.version(), connection.localEnd()));
+      }
       case KvCommand.Topology request -> topology.run(request, reply);
       case KvCommand.Backup request -> backups.run(request, reply);
       case KvCommand.PolicyGet request -> reply.accept(policies.get(request));

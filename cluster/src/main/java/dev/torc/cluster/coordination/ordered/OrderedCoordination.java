@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  * <p>
  * <b>Exactly once.</b> If the executor is lost or silent, the request goes to the next replica under the same id. The
  * replicas of its first key keep the reply of a committed batch, so the votes find a duplicate. The first executor may
- * still commit it. So from then on only a committed batch answers, and no error says that nothing was applied.
+ * still commit it. So from then on only a committed batch answers, and no error says that nothing was applied. A client
+ * that gives the id itself continues this through another node: {@link Request.Once}.
  */
 public final class OrderedCoordination extends Coordination {
   /** After this time without an answer, a question finds out whether the executor's node answers at all. */
@@ -52,6 +53,8 @@ public final class OrderedCoordination extends Coordination {
   private final UnaryOperator<Outcome> shaped;
   private final Executor own;
   private final Routes routes;
+  /** Null unless the client gives id and deadline. */
+  private Request.Once once;
   private long requestId;
   private long deadlineMillis;
   private int anchor;
@@ -82,7 +85,7 @@ public final class OrderedCoordination extends Coordination {
     this.routes = own.routes();
   }
 
-  public static Coordination of(Request.Ordered asked, Executor own, ReplyTarget target) {
+  public static OrderedCoordination of(Request.Ordered asked, Executor own, ReplyTarget target) {
     return new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.terms(), asked.onlyReads(),
         asked.wantsVersions(), outcome -> outcome, own, target);
   }
@@ -92,7 +95,7 @@ public final class OrderedCoordination extends Coordination {
         read.bound().latestOnly() ? reply.record().latestOnly() : reply.record(), replicas, 0));
   }
 
-  public static Coordination of(Request.Write write, Executor own, ReplyTarget target) {
+  public static OrderedCoordination of(Request.Write write, Executor own, ReplyTarget target) {
     var work = new Work.OnRecord(Optional.empty(), Optional.of(write.content()), write.keepsExpiry());
     return onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
       var version = reply.record().version();
@@ -100,7 +103,7 @@ public final class OrderedCoordination extends Coordination {
     });
   }
 
-  public static Coordination of(Request.Swap swap, Executor own, ReplyTarget target, long nowMillis) {
+  public static OrderedCoordination of(Request.Swap swap, Executor own, ReplyTarget target, long nowMillis) {
     var work = new Work.OnRecord(Optional.of(swap.expected()), Optional.of(swap.content()), swap.keepsExpiry());
     return onRecord(swap.key(), work, swap.terms(), own, target, (reply, replicas) -> {
       var held = reply.record().latestLive(nowMillis).map(Sibling::content);
@@ -108,6 +111,18 @@ public final class OrderedCoordination extends Coordination {
           ? Refusals.wrongType()
           : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), reply.record().version());
     });
+  }
+
+  public static Coordination of(Request.Once once, Executor own, ReplyTarget target, long nowMillis) {
+    var coordination = switch (once.request()) {
+      case Request.Ordered it -> of(it, own, target);
+      case Request.Swap it -> of(it, own, target, nowMillis);
+      case Request.Write it -> of(it, own, target);
+      default -> throw new IllegalArgumentException("it is not ordered: " + once.request());
+    };
+    coordination.once = once;
+    coordination.sending = once.sending();
+    return coordination;
   }
 
   /** @param changed the outcome if a source has changed */
@@ -126,7 +141,8 @@ public final class OrderedCoordination extends Coordination {
     }, own, target);
   }
 
-  private static Coordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own, ReplyTarget target,
+  private static OrderedCoordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own,
+      ReplyTarget target,
       BiFunction<RecordReply, Integer, Outcome> shaped) {
     return new OrderedCoordination(List.of(key), work, terms, work.content().isEmpty(), false,
         outcome -> outcome instanceof Outcome.Executed it
@@ -139,20 +155,31 @@ public final class OrderedCoordination extends Coordination {
   public void start(EventContext context) {
     var refusal = refusal(context);
     if (refusal.isPresent()) {
-      finish(refusal.get(), context);
+      refuse(refusal.get(), context);
       return;
     }
     allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
-    requestId = own.nextId();
-    deadlineMillis = context.now().wallMillis() + leftMillis(context);
+    requestId = once == null ? own.nextId() : once.id();
+    deadlineMillis = deadlineMillis(context);
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     routes.onBegun(this, context.now());
     // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
     // they stay here, unless they meet the locks of another executor.
-    isNearby = keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
-        && own.place(mainKey(), context).nodes().isOwner(context.self());
+    isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
+        && own.place(mainKey(), context).nodes().isOwner(context.self()));
     send(context);
+  }
+
+  private long deadlineMillis(EventContext context) {
+    return once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
+  }
+
+  /** This node cannot know what has become of an earlier attempt of the client. */
+  private void refuse(Outcome refusal, EventContext context) {
+    finish(refusal instanceof Outcome.Refused it && mayBeApplied()
+        ? new Outcome.Uncertain("an earlier attempt may be applied; this one was refused: " + it.detail())
+        : refusal, context);
   }
 
   /** A publication may have to read all of its source, so it runs at a replica of that. */
@@ -163,6 +190,9 @@ public final class OrderedCoordination extends Coordination {
   private Optional<Outcome> refusal(EventContext context) {
     if (!keys.isEmpty() && context.format() < Executor.FORMAT) {
       return Optional.of(Executor.UPGRADING);
+    }
+    if (once != null && once.deadlineMillis() <= context.now().wallMillis()) {
+      return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
     }
     for (var key : keys) {
       var place = own.place(key, context);
@@ -178,7 +208,8 @@ public final class OrderedCoordination extends Coordination {
   private void send(EventContext context) {
     context.dropCalls(this);
     executor = isNearby ? context.self() : choose(context);
-    long left = leftMillis(context);
+    long left = Math.min(leftMillis(context),
+        once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0);
@@ -273,11 +304,11 @@ public final class OrderedCoordination extends Coordination {
     return sending.isAgain() && !onlyReads;
   }
 
-  /** Replicas keep a reply until the deadline. It may move only because no batch has had the request. */
+  /** Replicas keep a reply until the deadline. That of a node may move, because no batch has had the request. */
   private void prolong(long bytes, EventContext context) {
     isProlonged = true;
     allowFor(bytes, context.config());
-    deadlineMillis = context.now().wallMillis() + leftMillis(context);
+    deadlineMillis = deadlineMillis(context);
     send(context);
   }
 

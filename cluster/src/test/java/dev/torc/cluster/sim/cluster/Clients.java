@@ -116,6 +116,7 @@ public final class Clients {
       case Request.Read read -> causal.follows(read.key());
       case Request.Swap swap -> causal.follows(swap.key());
       case Request.Ordered ordered -> false;
+      case Request.Once once -> false;
       case Request.ToReplica it -> causal.follows(it.key());
       case Request.WriteElements write -> false;
       default -> causal.followsAny();

@@ -29,6 +29,7 @@ final class KvSpecs {
     oneKey(group);
     manyKeys(group);
     connection(group);
+    clients(group);
     group.row(
         "KV.TOPOLOGY [LEAVE node | REMOVE node | WEIGHT node weight | REPLICAS [data-centre] n | PACE bytes-per-second"
             + " | CANCEL node | RECOVER [lost-nodes]] [FORCE]",
@@ -38,6 +39,16 @@ final class KvSpecs {
     group.container("KV.POLICY", SINCE, "A container for the policies of key prefixes.", KvSpecs::policy);
     group.container("KV.BACKUP", SINCE, "A container for the steps of torc backup.", KvSpecs::backup);
     return group.rows();
+  }
+
+  private static void clients(CommandGroup group) {
+    group.row("KV.ONCE id deadline=integer attempt=integer command [argument [argument ...]]", -5, "noscript",
+        KeyRange.NONE,
+        SINCE, "That of the command.", "Runs a command exactly once, through whichever nodes it is sent.",
+        KvParsing::once);
+    group.row("KV.RING [version]", -1, "noscript loading stale @connection tip:nondeterministic_output", KeyRange.NONE,
+        SINCE, "O(N) where N is the number of slot ranges.", "Returns the nodes, and the replicas of each slot.",
+        KvParsing::ring);
   }
 
   private static void backup(CommandGroup backup) {

@@ -54,6 +54,14 @@ final class CommandDocs {
       | `KV.MGET`, `KV.MSET` | | An array with one such map, or an error, for each key. `KV.MSET` answers once for a \
       key that is given twice |
       | `KV.SESSION TOKEN` | | [a text](sessions.md#how-does-a-session-move-to-another-connection) of at most 8 KiB |
+      | `KV.ONCE` | | the reply of its command: [exactly once](ordered-commands.md#how-do-i-repeat-a-command-safely) |
+      | `KV.RING` | `time`, `data-center` | the clock of this node in Unix milliseconds, and its data centre |
+      | | `version` | If the client names the present one, `nodes` and `slots` are left out |
+      | | `nodes` | An array of maps with `name`, `host`, `port`, `zone`, `data-center` and `state` (`up`, `starting`, \
+      `stopping`, `suspect` or `down`). With TLS, `port` is one for TLS. After `KV.RING`, a connection sees all keys \
+      and databases at any port |
+      | | `slots` | An array for each range: its first slot, its last slot, the node that executes its ordered \
+      commands, and its replicas. A node is its index in `nodes` |
       | `KV.LEVEL` | `read`, `write` | the connection's levels; OK if it sets one |
       """;
 

@@ -158,7 +158,7 @@ public final class KeyCommands {
   }
 
   private void onError(Command command, Outcome error, ConnectionTerms by, Line.Place place) {
-    if (error instanceof Outcome.Refused refused && hasOtherPath(command, refused, by)) {
+    if (error instanceof Outcome.Refused refused && by.requestId().isEmpty() && hasOtherPath(command, refused, by)) {
       runInstead(command, by, place);
     } else {
       place.fail(error);

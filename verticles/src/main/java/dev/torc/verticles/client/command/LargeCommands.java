@@ -24,6 +24,7 @@ import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Line;
 import dev.torc.verticles.client.request.ProgramWork;
 import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.client.session.RequestId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -57,7 +58,31 @@ final class LargeCommands {
     this.merged = merged;
   }
 
+  /**
+   * The parts of a command have no common id. So replicas first keep the answer that it is too large. Each later
+   * attempt finds that answer, and does not run the parts again.
+   */
   void goOn(Call call, ProgramResult first) {
+    var id = call.by.requestId();
+    if (id.isPresent() && id.get().isRepeated()) {
+      call.place.fail(new Outcome.Uncertain("the command is too large for one batch, so it is not repeated"));
+    } else if (id.isPresent() && first.isTooLarge() && id.get().keepAnyReply()) {
+      call.place.send(call.work, kept -> onKept(call, kept), call.place::fail);
+    } else {
+      id.ifPresent(RequestId::spend);
+      runParts(call, first);
+    }
+  }
+
+  private void onKept(Call call, ProgramResult kept) {
+    if (kept.isTooLarge() || kept.rest().isPresent()) {
+      goOn(call, kept);
+    } else {
+      call.place.answer(ProgramReplies.of(kept));
+    }
+  }
+
+  private void runParts(Call call, ProgramResult first) {
     switch (call.command) {
       case Command trim when first.rest().isPresent() -> trim(call, first, 0);
       case StrongCommand.Rename rename ->

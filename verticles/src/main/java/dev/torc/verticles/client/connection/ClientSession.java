@@ -114,6 +114,11 @@ public final class ClientSession {
     terms = newTerms;
   }
 
+  /** A client that has asked for the ring does not add up the answers of the nodes, as a cluster client does. */
+  public void seeWholeCluster() {
+    scope = KeyspaceScope.CLUSTER;
+  }
+
   public KeyspaceScope scope() {
     return scope;
   }

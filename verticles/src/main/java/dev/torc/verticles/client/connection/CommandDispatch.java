@@ -6,6 +6,7 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -23,6 +24,7 @@ import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.client.session.RequestId;
 import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.TimeShare;
 import dev.torc.verticles.time.SystemClock;
@@ -119,8 +121,12 @@ final class CommandDispatch {
   }
 
   /** @param startNanos when the connection began to read this command and those that came with it */
-  void onCommand(List<Bytes> words, long startNanos) {
-    var spec = CommandTable.find(words);
+  void onCommand(List<Bytes> sent, long startNanos) {
+    var spec = CommandTable.find(sent);
+    // Rights, limits and figures are those of the command in KV.ONCE.
+    var once = spec == OnceRules.SPEC && parse(sent) instanceof KvCommand.Once it ? it : null;
+    var words = once == null ? sent : once.words();
+    spec = once == null ? spec : CommandTable.find(words);
     var calls = loop.meters().of(spec);
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
     var refusal = session.identity().isUnrestricted() ? null : refusal(words, spec);
@@ -133,12 +139,16 @@ final class CommandDispatch {
       refusal = new Command.Refused(excess);
       parsed = refusal;
     }
-    if (hold(words, spec, parsed)) {
+    if (once != null) {
+      parsed = OnceRules.checked(once, spec, parsed, transaction.isOpen(), SystemClock.wallMillis());
+      refusal = parsed instanceof Command.Refused ? parsed : refusal;
+    }
+    if (hold(sent, spec, parsed)) {
       return;
     }
     boolean wasOpen = transaction.isOpen();
     var command = transaction.next(words, parsed, refusal == null && spec != null && spec.accepts(words.size()));
-    var running = new Running(words, command, calls, startNanos);
+    var running = new Running(words, command, once, calls, startNanos);
     if (tracker.isOn()) {
       running.tracked = tracker.onCommand(command, transaction.isOpen() || calls.name().startsWith("client|"));
     }
@@ -221,14 +231,16 @@ final class CommandDispatch {
     private boolean isOrdered;
     private boolean hasEnded;
 
-    Running(List<Bytes> words, Command command, CommandMeters.Calls calls, long startNanos) {
+    /** @param once null unless the client has given the command an id */
+    Running(List<Bytes> words, Command command, KvCommand.Once once, CommandMeters.Calls calls, long startNanos) {
       this.words = words;
       this.command = command;
       this.calls = calls;
       this.startNanos = startNanos;
       this.arguments = input.take(words);
       this.isPlain = command instanceof DataCommand.Get || command instanceof DataCommand.Set;
-      this.terms = isPlain ? session.terms : session.terms.withMemory(Reservation.forWork(loop.memory()));
+      var own = isPlain ? session.terms : session.terms.withMemory(Reservation.forWork(loop.memory()));
+      this.terms = once == null ? own : own.withRequestId(new RequestId(once, own.identity()));
     }
 
     /** A command about the connection gets its ticket after it has run, because HELLO changes the form of its reply. */

@@ -45,9 +45,10 @@ final class InSession {
     });
   }
 
-  void send(Request request, Session session, Consumer<Outcome> outcome) {
+  /** @param sent the request, perhaps with an id */
+  void send(Request request, Request sent, Session session, Consumer<Outcome> outcome) {
     shell.onSeen(session.greatestHlc());
-    shell.request(request, answer -> {
+    shell.request(sent, answer -> {
       rules(session).learn(request, answer);
       outcome.accept(answer);
     });

@@ -229,10 +229,11 @@ public final class KeyRequests {
       invalidate(request, outcome, usesAnyKey, by);
       then.accept(outcome);
     };
+    var sent = by.requestId().isPresent() ? by.requestId().get().attachTo(request) : request;
     if (by.session().isPresent()) {
-      sessions.send(request, by.session().get(), learning);
+      sessions.send(request, sent, by.session().get(), learning);
     } else {
-      shell.request(request, learning);
+      shell.request(sent, learning);
     }
   }
 

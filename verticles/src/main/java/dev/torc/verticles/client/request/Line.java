@@ -145,7 +145,9 @@ public final class Line extends CommandScope {
     }
   }
 
-  Line(ClientConnection connection, Sender sender) {
+  /** @param sendsTexts for a request with an id, because replicas would keep the answer that a text is lacking */
+  Line(ClientConnection connection, Sender sender, boolean sendsTexts) {
+    this.sendsTexts = sendsTexts;
     this.connection = connection;
     this.sender = sender;
   }

@@ -30,9 +30,10 @@ public final class Lines {
    */
   public void enter(ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<Line.Place> first) {
-    var line = lines.get(connection);
+    // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
+    var line = by.requestId().isPresent() ? new Line(connection, sender, true) : lines.get(connection);
     if (line == null) {
-      line = new Line(connection, sender);
+      line = new Line(connection, sender, false);
       lines.put(connection, line);
     }
     var place = line.add(by, reply);

@@ -128,7 +128,10 @@ final class Transactions {
       commands.add(command);
       foreign = foreign < 0 && !isStep(command) && !isLater(command) ? i : foreign;
     }
-    if (connection.session().scope() == KeyspaceScope.NODE
+    if (by.requestId().isPresent() && !isOrdered(exec, by)) {
+      reply.accept(RespValue.error("EXECABORT Transaction discarded: with KV.ONCE it must use keys, and may have only "
+          + "commands on keys, scripts and PUBLISH"));
+    } else if (connection.session().scope() == KeyspaceScope.NODE
         && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
       reply.accept(RespValue.error(Errors.SELECT_IN_CLUSTER));
     } else if (!usesKeys(exec.commands(), by) || foreign >= 0 && commands.size() == 1 && by.watched().isEmpty()) {

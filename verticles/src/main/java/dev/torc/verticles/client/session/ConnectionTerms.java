@@ -25,16 +25,17 @@ import java.util.Optional;
  * @param identity whose rights hold
  * @param watched the keys that a transaction depends on, with their fingerprints
  * @param memory takes what the command reads or makes, until its reply
+ * @param requestId of a command in KV.ONCE
  */
 public record ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write,
     boolean readOnly, Optional<Session> session, RecentWrites writes, RespVersion version, Identity identity,
-    Map<Key, Long> watched, Reservation memory) {
+    Map<Key, Long> watched, Reservation memory, Optional<RequestId> requestId) {
   private static final Optional<Level> ONE = Optional.of(Level.ONE);
   /** For RESP2 and a client that has not logged in. */
   public ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write, boolean readOnly,
       Optional<Session> session, RecentWrites writes) {
     this(line, database, read, write, readOnly, session, writes, RespVersion.RESP2, Identity.UNKNOWN, Map.of(),
-        Reservation.NONE);
+        Reservation.NONE, Optional.empty());
   }
 
   /** The terms of a client that has not changed any setting. */
@@ -55,40 +56,46 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
 
   public ConnectionTerms withLevels(Optional<Level> newRead, Optional<Level> newWrite) {
     return new ConnectionTerms(line, database, newRead, newWrite, readOnly, session, writes, version, identity, watched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withDatabase(int selected) {
     return new ConnectionTerms(line, selected, read, write, readOnly, session, writes, version, identity, watched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withReadOnly(boolean on) {
-    return new ConnectionTerms(line, database, read, write, on, session, writes, version, identity, watched, memory);
+    return new ConnectionTerms(line, database, read, write, on, session, writes, version, identity, watched, memory,
+        requestId);
   }
 
   public ConnectionTerms withSession(Optional<Session> newSession) {
     return new ConnectionTerms(line, database, read, write, readOnly, newSession, writes, version, identity, watched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withVersion(RespVersion newVersion) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, newVersion, identity, watched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withIdentity(Identity newIdentity) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, newIdentity, watched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withWatched(Map<Key, Long> newWatched) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, newWatched,
-        memory);
+        memory, requestId);
   }
 
   public ConnectionTerms withMemory(Reservation newMemory) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
-        newMemory);
+        newMemory, requestId);
+  }
+
+  public ConnectionTerms withRequestId(RequestId id) {
+    return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
+        memory, Optional.of(id));
   }
 }

@@ -16,6 +16,8 @@ import java.util.List;
 
 /** Torc's own commands, except KV.POLICY. */
 public final class KvParsing {
+  private static final int MOST_ID_BYTES = 64;
+
   private KvParsing() {}
 
   public static Command get(List<Bytes> words) {
@@ -72,6 +74,22 @@ public final class KvParsing {
       throw new RefusedException(Errors.TOO_MANY_KEYS);
     }
     return (int) count;
+  }
+
+  public static Command once(List<Bytes> words) {
+    var id = words.get(1);
+    if (id.size() < 1 || id.size() > MOST_ID_BYTES) {
+      throw new RefusedException(Errors.notAllowed("id", id, "1 to " + MOST_ID_BYTES + " bytes"));
+    }
+    return new KvCommand.Once(id, Words.between("deadline", words.get(2), 1, Long.MAX_VALUE),
+        Words.between("attempt", words.get(3), 1, Integer.MAX_VALUE), Words.from(words, 4));
+  }
+
+  public static Command ring(List<Bytes> words) {
+    if (words.size() > 2) {
+      throw Words.syntax();
+    }
+    return new KvCommand.ShowRing(words.size() == 2 ? words.get(1) : Bytes.EMPTY);
   }
 
   public static Command level(List<Bytes> words) {

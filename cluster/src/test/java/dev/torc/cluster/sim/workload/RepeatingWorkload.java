@@ -1,0 +1,155 @@
+package dev.torc.cluster.sim.workload;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Clients that give each command an id, and send it through other nodes until it has a reply. They also give up on a
+ * node that is only slow, so attempts overlap and arrive in any order.
+ *
+ * <p>
+ * A command pushes a name of its own onto a list, or moves the first name of a list to another one. The committed
+ * batches show how often each was applied, and with which reply. The lists at the end must agree with them.
+ */
+public final class RepeatingWorkload implements JudgedWorkload {
+  private static final List<String> LISTS = List.of("{r}a", "{r}b", "r-other");
+  private static final long DEADLINE_MILLIS = 4_000;
+
+  private final SimCluster cluster;
+  private final List<Repeated> commands = new ArrayList<>();
+
+  /** One command with all its attempts. */
+  private final class Repeated {
+    private final int number = commands.size() + 1;
+    private final long id = cluster.kernel().random().nextLong();
+    private final long begunAt = cluster.kernel().now();
+    private final boolean isPush = cluster.kernel().happens(0.5);
+    private final Request request = SimPrograms.request(number, List.of(SimPrograms.program(isPush
+        ? "RPUSH " + anyList() + " name" + number
+        : "LMOVE " + anyList() + " " + anyList() + " LEFT RIGHT")));
+    private long deadlineMillis;
+    private int attempts;
+    private boolean isInDoubt;
+    private boolean hasEnded;
+    /** Null without a reply. */
+    private String reply;
+
+    private void attempt() {
+      var kernel = cluster.kernel();
+      var node = cluster.node((int) kernel.between(0, cluster.nodes().size() - 1));
+      // Some attempts come long after the deadline, when the replicas have dropped the reply.
+      if (kernel.now() - begunAt > DEADLINE_MILLIS && !kernel.happens(0.5)) {
+        end();
+      } else if (!node.isUp() || kernel.now() > cluster.config().activeMillis()) {
+        kernel.after(20, this::attempt);
+      } else {
+        deadlineMillis = attempts == 0 ? node.moment().wallMillis() + DEADLINE_MILLIS : deadlineMillis;
+        int attempt = ++attempts;
+        var sending = isInDoubt ? Request.Sending.AFTER_LOSS : Request.Sending.FIRST;
+        cluster.clients().ask(node.index(), new Request.Once(request, id, deadlineMillis, sending), -1, false,
+            outcome -> onOutcome(attempt, outcome));
+        if (kernel.happens(0.4)) {
+          kernel.after(kernel.between(0, 30), () -> onOutcome(attempt, null));
+        }
+      }
+    }
+
+    /** @param outcome null if the connection has ended. The client reads nothing from it afterwards */
+    private void onOutcome(int attempt, Outcome outcome) {
+      if (attempt != attempts || hasEnded) {
+        return;
+      }
+      attempts++;
+      if (outcome instanceof Outcome.Executed) {
+        reply = SimPrograms.text(outcome);
+        end();
+      } else {
+        isInDoubt |= !(outcome instanceof Outcome.Refused);
+        cluster.kernel().after(cluster.kernel().happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
+      }
+    }
+
+    private void end() {
+      hasEnded = true;
+      go();
+    }
+  }
+
+  public RepeatingWorkload(SimCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  private String anyList() {
+    return LISTS.get((int) cluster.kernel().between(0, LISTS.size() - 1));
+  }
+
+  @Override
+  public List<Key> keys() {
+    return LISTS.stream().map(name -> Key.of(Bytes.of(name))).toList();
+  }
+
+  @Override
+  public void go() {
+    if (cluster.kernel().now() < cluster.config().activeMillis()) {
+      cluster.kernel().after(cluster.kernel().between(0, 2L * cluster.config().thinkMillis()), () -> {
+        commands.add(new Repeated());
+        commands.getLast().attempt();
+      });
+    }
+  }
+
+  /** How many commands got their reply after an attempt that may have been applied. */
+  public long recovered() {
+    return commands.stream().filter(it -> it.isInDoubt && it.reply != null).count();
+  }
+
+  @Override
+  public void check() {
+    var applied = new TreeMap<Long, List<String>>();
+    for (var run : cluster.batches().committed()) {
+      SimPrograms.Run.of(run.reply()).filter(it -> run.hasWritten())
+          .ifPresent(it -> applied.computeIfAbsent(it.number(), number -> new ArrayList<>()).add(it.text()));
+    }
+    var pushed = new ArrayList<String>();
+    for (var command : commands) {
+      var replies = applied.getOrDefault((long) command.number, List.of());
+      judge(command, replies);
+      if (command.isPush && !replies.isEmpty()) {
+        pushed.add("name" + command.number);
+      }
+    }
+    var found = new ArrayList<String>();
+    cluster.clients().ask(0, SimPrograms.request("EVAL show 3 " + String.join(" ", LISTS)), -1, false,
+        outcome -> Stream.of(SimPrograms.text(outcome).split(" ")).filter(it -> it.startsWith("name"))
+            .forEach(found::add));
+    cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
+    Collections.sort(pushed);
+    Collections.sort(found);
+    cluster.violations().check(found.equals(pushed), Invariant.ELEMENTS_ARE_AS_WRITTEN,
+        () -> "the lists have " + found + ", and not " + pushed);
+  }
+
+  private void judge(Repeated command, List<String> applied) {
+    var violations = cluster.violations();
+    Supplier<String> story = () -> "command " + command.number + " has got " + command.reply + ", applied: " + applied;
+    violations.check(applied.size() <= 1, Invariant.APPLIED_ONCE, story);
+    if (command.reply == null) {
+      violations.check(command.isInDoubt || applied.isEmpty(), Invariant.REFUSED_IS_NOT_APPLIED, story);
+    } else {
+      boolean foundNothing = command.reply.equals("$-1");
+      violations.check(foundNothing ? applied.isEmpty() : applied.contains(command.reply), Invariant.ANSWERS_BELONG,
+          story);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.torc.verticles.client.connection;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.table.CommandTable;
+import java.util.Optional;
+
+/** Which commands KV.ONCE takes, and with which deadline. */
+final class OnceRules {
+  static final CommandSpec SPEC = CommandTable.find(Bytes.of("KV.ONCE"));
+
+  /** Replicas keep a reply until the deadline. */
+  private static final long MOST_AHEAD_MILLIS = 60_000;
+
+  private OnceRules() {}
+
+  /**
+   * The command, or what answers in its place.
+   *
+   * @param spec of the command; null if it is unknown
+   */
+  static Command checked(KvCommand.Once once, CommandSpec spec, Command command, boolean isInTransaction,
+      long nowMillis) {
+    if (command instanceof Command.Refused) {
+      return command;
+    }
+    if (isInTransaction ? !(command instanceof TransactionCommand.Exec) : !isOrderedWrite(spec, command)) {
+      return new Command.Refused(Errors.notAllowed("command", once.words().getFirst(), isInTransaction
+          ? "EXEC, because a transaction is open"
+          : "one that writes keys, a script, or EXEC. KV.SET and KV.DEL need LEVEL STRONG, and no FIELD"));
+    }
+    long leftMillis = once.deadlineMillis() - nowMillis;
+    if (leftMillis > MOST_AHEAD_MILLIS) {
+      return new Command.Refused((once.attempt() == 1 ? ErrorCode.ERR : ErrorCode.UNCERTAIN).text("the deadline is "
+          + leftMillis + " ms ahead of this node's clock, allowed is " + MOST_AHEAD_MILLIS));
+    }
+    if (once.attempt() == 1 && command instanceof BlockingCommand blocking
+        && blocking.waitMillis().stream().anyMatch(millis -> millis == 0 || millis > leftMillis)) {
+      return new Command.Refused(
+          "ERR the command may wait beyond its deadline; allowed is a wait of up to " + leftMillis + " ms");
+    }
+    return command;
+  }
+
+  private static boolean isOrderedWrite(CommandSpec spec, Command command) {
+    return switch (command) {
+      case KvCommand.Set set -> set.field().isEmpty() && isStrong(set.terms());
+      case KvCommand.Del del -> isStrong(del.terms());
+      case KvCommand other -> false;
+      case ScriptCommand.Eval eval -> true;
+      case FunctionCommand.Call call -> true;
+      case TransactionCommand.Exec exec -> true;
+      case Command.Answered answered -> true;
+      default -> spec.flags().contains("write") && !command.keys().isEmpty();
+    };
+  }
+
+  private static boolean isStrong(KvCommand.WriteTerms terms) {
+    return terms.level().equals(Optional.of(Level.STRONG));
+  }
+}

@@ -1,0 +1,100 @@
+package dev.torc.verticles.client.reply;
+
+import dev.torc.cluster.coordination.ordered.Routes;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Xxh3;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.resp.RespBuffer;
+import dev.torc.protocol.resp.RespEncoder;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+
+/** KV.RING: all that a client needs to send each request to a replica. There is one for each event loop. */
+public final class RingReplies {
+  private final Supplier<ClusterView> view;
+  // Each client asks every second, so the parts are built again only after a change.
+  private ClusterView nodesView;
+  private LocalEnd nodesEnd;
+  private RespValue nodes;
+  private Bytes version = Bytes.EMPTY;
+  /** Null until a client needs them for this version. */
+  private RespValue slots;
+
+  public RingReplies(Supplier<ClusterView> view) {
+    this.view = view;
+  }
+
+  /** @param known the version that the client has. If it is the present one, nodes and slots are left out */
+  public RespValue reply(Bytes known, LocalEnd end) {
+    var current = view.get();
+    if (!current.isFormed()) {
+      return ErrorCode.LOADING.error("the cluster has not formed");
+    }
+    if (current != nodesView || !end.equals(nodesEnd)) {
+      describeNodes(current, end);
+    }
+    var fields = new ArrayList<>(List.of(RespValue.bulk("time"), RespValue.integer(SystemClock.wallMillis()),
+        RespValue.bulk("data-center"), RespValue.bulk(current.self().dataCenter()),
+        RespValue.bulk("version"), RespValue.bulk(version)));
+    if (!known.equals(version)) {
+      slots = slots == null ? slots(current) : slots;
+      fields.addAll(List.of(RespValue.bulk("nodes"), nodes, RespValue.bulk("slots"), slots));
+    }
+    return new RespValue.MapReply(fields);
+  }
+
+  /** The version is a hash, so it is the same at all nodes that have the same view. */
+  private void describeNodes(ClusterView current, LocalEnd end) {
+    nodesView = current;
+    nodesEnd = end;
+    nodes = RespValue.array(current.ringMembers().stream().map(member -> node(member, current, end)).toList());
+    var encoded = new RespBuffer();
+    RespEncoder.encode(RespValue.array(nodes, RespValue.integer(current.ring().digest())), RespVersion.RESP3, encoded);
+    var next = Bytes.of(Xxh3.hex(Bytes.of(encoded.take())));
+    slots = next.equals(version) ? slots : null;
+    version = next;
+  }
+
+  private static RespValue node(Member member, ClusterView current, LocalEnd end) {
+    var host = NodeNames.host(member, current.self(), end);
+    return RespValue.map(RespValue.bulk("name"), RespValue.bulk(member.name()),
+        RespValue.bulk("host"), RespValue.bulk(host.equals("0.0.0.0") || host.equals("::") ? "" : host),
+        RespValue.bulk("port"), RespValue.integer(end.isSecure() ? NodeNames.port(member, end) : member.clientPort()),
+        RespValue.bulk("zone"), RespValue.bulk(member.zone()),
+        RespValue.bulk("data-center"), RespValue.bulk(member.dataCenter()),
+        RespValue.bulk("state"), RespValue.bulk(state(member, current)));
+  }
+
+  private static String state(Member member, ClusterView current) {
+    var standing = current.standing(member.id());
+    if (standing != ClusterView.Standing.UP) {
+      return standing.name().toLowerCase(Locale.ROOT);
+    }
+    return member.service() == Member.Service.SERVING ? "up" : member.service().name().toLowerCase(Locale.ROOT);
+  }
+
+  private static RespValue slots(ClusterView current) {
+    var places = new HashMap<NodeId, RespValue>();
+    current.ringMembers().forEach(member -> places.put(member.id(), RespValue.integer(places.size())));
+    var ranges = new ArrayList<RespValue>();
+    for (var range : current.ring().ranges()) {
+      var owners = current.ring().preferenceList(range.from()).owned();
+      Routes.executors(owners).stream().filter(places::containsKey).findFirst().ifPresent(executor -> {
+        var numbers = new ArrayList<>(
+            List.of(RespValue.integer(range.from()), RespValue.integer(range.to()), places.get(executor)));
+        owners.nodes().stream().filter(places::containsKey).forEach(owner -> numbers.add(places.get(owner)));
+        ranges.add(RespValue.array(numbers));
+      });
+    }
+    return RespValue.array(ranges);
+  }
+}

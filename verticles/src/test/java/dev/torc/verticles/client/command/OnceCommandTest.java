@@ -1,0 +1,113 @@
+package dev.torc.verticles.client.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.SharedNode;
+import dev.torc.verticles.time.SystemClock;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** KV.ONCE and KV.RING. */
+class OnceCommandTest extends SharedNode {
+  private final long deadline = SystemClock.wallMillis() + 55_000;
+
+  @BeforeAll
+  static void start() {
+    node = OneNode.start(directory);
+  }
+
+  private String once(String id, int attempt, String command) {
+    return "KV.ONCE " + id + " " + deadline + " " + attempt + " " + command;
+  }
+
+  @Test
+  void aRepetitionGetsTheFirstReplyAndAnotherIdIsAnotherCommand() {
+    assertThat(client.ask(once("a", 1, "INCR n"))).isEqualTo(":1");
+    try (var other = node.connect()) {
+      assertThat(other.ask(once("b", 1, "INCR n"))).isEqualTo(":2");
+      assertThat(other.ask(once("a", 2, "INCR n"))).isEqualTo(":1");
+    }
+    assertThat(client.ask(once("a", 1, "INCRBY n 5"))).as("other words").isEqualTo(":7");
+  }
+
+  @Test
+  void aLateFirstAttemptFindsTheReplyOfARepetitionThatWroteNothing() {
+    assertThat(client.ask(once("a", 2, "LPOP queue"))).isEqualTo("nil");
+    client.ask("RPUSH queue job");
+    assertThat(client.ask(once("a", 1, "LPOP queue"))).isEqualTo("nil");
+    assertThat(client.ask(once("b", 1, "BLPOP queue 1"))).isEqualTo("['queue', 'job']");
+    assertThat(client.ask(once("b", 2, "BLPOP queue 1"))).isEqualTo("['queue', 'job']");
+  }
+
+  @Test
+  void scriptsTransactionsSwapsAndStrongWritesAreAppliedOnce() {
+    for (int attempt = 1; attempt <= 2; attempt++) {
+      assertThat(client.ask(once("a", attempt, "EVAL return(redis.call('INCR',ARGV[1])) 0 s"))).isEqualTo(":1");
+      assertThat(client.askAll("MULTI", "INCR t", once("b", attempt, "EXEC"))).endsWith("[:1]");
+      assertThat(client.ask(once("c", attempt, "KV.CAS c  v"))).startsWith("['swapped', :1");
+      client.ask(once("d", attempt, "KV.SET d 10 LEVEL STRONG"));
+      client.ask(once("e", attempt, "SET e 10"));
+      assertThat(client.askAll("INCR d", "INCR e")).containsOnly(":" + (10 + attempt));
+    }
+  }
+
+  @Test
+  void anIdBelongsToItsUserAndTheCommandNeedsItsRights() {
+    client.ask("ACL SETUSER shop on nopass ~shop:* +incr");
+    assertThat(client.ask(once("a", 1, "INCR shop:n"))).isEqualTo(":1");
+    client.ask("AUTH shop any");
+    assertThat(client.ask(once("a", 2, "INCR shop:n"))).isEqualTo(":2");
+    assertThat(client.ask(once("a", 1, "INCR n"))).startsWith("-NOPERM");
+  }
+
+  @Test
+  void aCommandThatRunsInPartsIsNotRepeated() {
+    for (int i = 0; i < 30; i++) {
+      client.ask("RPUSH long" + " x".repeat(1_000));
+    }
+    assertThat(client.ask(once("a", 1, "COPY long copy"))).isEqualTo(":1");
+    assertThat(client.ask(once("a", 2, "COPY long copy"))).startsWith("-UNCERTAIN the command is too large");
+    assertThat(client.ask(once("b", 1, "LTRIM long 29000 -1"))).isEqualTo("+OK");
+    assertThat(client.ask(once("b", 2, "LTRIM long 29000 -1"))).startsWith("-UNCERTAIN the command is too large");
+    assertThat(client.askAll("LLEN long", "LLEN copy")).containsExactly(":1000", ":30000");
+  }
+
+  @Test
+  void aDeadlineMustBeAheadButNotFar() {
+    assertThat(client.ask("KV.ONCE a 1 1 INCR late")).startsWith("-BUSY the deadline has passed");
+    assertThat(client.ask("KV.ONCE a 1 2 INCR late")).startsWith("-UNCERTAIN an earlier attempt may be applied");
+    assertThat(client.ask("KV.ONCE a " + Long.MAX_VALUE + " 1 INCR late")).startsWith("-ERR the deadline is");
+    assertThat(client.ask(once("a", 1, "BLPOP late 0"))).startsWith("-ERR the command may wait beyond its deadline");
+    assertThat(client.ask("EXISTS late")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"GET k", "FLUSHALL", "SELECT 1", "MULTI", "PUBLISH c m", "KV.SET k v", "KV.ONCE a 1 1 DEL k"})
+  void onlyOrderedWritesHaveAnId(String command) {
+    assertThat(client.ask(once("a", 1, command))).startsWith("-ERR command ").contains("one that writes keys");
+  }
+
+  @Test
+  void wrongWordsAreRefused() {
+    assertThat(client.askAll(once("a", 0, "DEL k"), once("x".repeat(65), 1, "DEL k"), once("a", 1, "NOPE"),
+        once("a", 1, "INCR"), once("a", 1, "EXEC"))).allMatch(reply -> reply.startsWith("-ERR "));
+    assertThat(client.askAll("MULTI", once("a", 1, "INCR k"), "EXEC").getLast()).startsWith("-EXECABORT");
+    assertThat(client.askAll("MULTI", "FLUSHALL", once("a", 1, "EXEC")).getLast()).startsWith("-EXECABORT");
+  }
+
+  @Test
+  void theRingIsLeftOutForAClientThatHasIt() {
+    var ring = client.ask("KV.RING");
+    assertThat(ring).contains("'host', '127.0.0.1', 'port', :" + node.config().client().port(),
+        "'slots', [[:0, :16383, :0, :0]]");
+    assertThat(client.ask("KV.RING other")).contains("'slots'");
+    // The node may announce meanwhile that it has started.
+    var answers = Stream.iterate(ring,
+        last -> client.ask("KV.RING " + last.replaceAll(".*'version', '(\\w+)'.*", "$1")));
+    assertThat(answers.limit(10)).anyMatch(answer -> !answer.contains("'nodes'"));
+  }
+}
