@@ -21,7 +21,9 @@
     <module>commands</module>
     <module>cluster</module>
     <module>engine</module>
+    <module>client</module>
     <module>verticles</module>
+    <module>junit</module>
     <module>compat-tests</module>
   </modules>
 
@@ -35,6 +37,9 @@
     <tests.excluded>system</tests.excluded>
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
+
+    <!-- Whether a library gets no sources, no Javadoc and no check of its API. -->
+    <library.skip>false</library.skip>
 
     <!-- The one place for versions. -->
     <vertx.version>5.2.3</vertx.version>
@@ -132,6 +137,11 @@
       <dependency>
         <groupId>dev.torc</groupId>
         <artifactId>torc-verticles</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.torc</groupId>
+        <artifactId>torc-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -283,6 +293,11 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.11.0</version>
         </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-install-plugin</artifactId>
+          <version>3.2.0</version>
+        </plugin>
       </plugins>
     </pluginManagement>
     <plugins>
@@ -359,7 +374,82 @@
       </modules>
       <properties>
         <tests.excluded>nothing</tests.excluded>
+        <library.skip>true</library.skip>
       </properties>
+    </profile>
+    <profile>
+      <!-- A module with api.jar, the classes of its last release, is a library for other projects. -->
+      <id>library</id>
+      <activation>
+        <file>
+          <exists>${basedir}/api.jar</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+            <version>0.27.0</version>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <skip>${library.skip}</skip>
+                  <oldVersion>
+                    <file>
+                      <path>${project.basedir}/api.jar</path>
+                    </file>
+                  </oldVersion>
+                  <parameter>
+                    <onlyModified>true</onlyModified>
+                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-source-plugin</artifactId>
+            <version>3.4.0</version>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+                <configuration>
+                  <skipSource>${library.skip}</skipSource>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <version>3.12.0</version>
+            <executions>
+              <execution>
+                <phase>verify</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <skip>${library.skip}</skip>
+                  <quiet>true</quiet>
+                  <doclint>all,-missing</doclint>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <!-- A class that -Dtest names runs whole. -->

@@ -1,0 +1,201 @@
+package dev.torc.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.client.ScriptedNode.Received;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What the client does about each kind of answer, and about none. */
+@Timeout(120)
+class DispatcherTest {
+  private static final TorcOptions PATIENT = TorcOptions.defaults().withTimeout(Duration.ofMinutes(2));
+
+  private final Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(2));
+  private final BlockingQueue<Received> received = new LinkedBlockingQueue<>();
+  private final ScriptedNode first = new ScriptedNode(vertx, received::add);
+  private final ScriptedNode second = new ScriptedNode(vertx, received::add);
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  private TorcClient client(TorcOptions options) {
+    return TorcClient.create(vertx, first.host() + "," + second.host(), options);
+  }
+
+  private TorcClient clientOfOne(TorcOptions options) {
+    return TorcClient.create(vertx, first.host(), options);
+  }
+
+  @Test
+  void aCommandWithoutAReplyIsRepeatedUnderItsIdAndDeadline() throws InterruptedException {
+    var sum = client(PATIENT).send("INCR", "n");
+    var lost = received.take();
+    lost.socket().close();
+    var uncertain = received.take();
+    uncertain.answer("-UNCERTAIN no answer");
+    var last = received.take();
+    last.answer(":1");
+
+    assertThat(sum.await().asLong()).isEqualTo(1);
+    var id = lost.words().get(1);
+    var deadline = lost.words().get(2);
+    assertThat(List.of(lost, uncertain, last)).map(it -> String.join(" ", it.words())).containsExactly(
+        "KV.ONCE " + id + " " + deadline + " 1 INCR n", "KV.ONCE " + id + " " + deadline + " 2 INCR n",
+        "KV.ONCE " + id + " " + deadline + " 3 INCR n");
+    assertThat(Long.parseLong(deadline)).as("by the node's clock").isBetween(ScriptedNode.CLOCK_MILLIS,
+        ScriptedNode.CLOCK_MILLIS + 200_000);
+  }
+
+  @Test
+  void aSuspendedNodeLosesItsRequestsToAnother() throws InterruptedException {
+    var sum = client(PATIENT).send("INCR", "n");
+    var unanswered = received.take();
+    unanswered.node().isSilent = true;
+    var repeated = received.take();
+    repeated.answer(":1");
+
+    assertThat(sum.await().asLong()).isEqualTo(1);
+    assertThat(repeated.node()).isNotEqualTo(unanswered.node());
+  }
+
+  @Test
+  void aLateReadAlsoGoesToAnotherNode() throws InterruptedException {
+    var registry = new SimpleMeterRegistry();
+    var value = client(PATIENT.withMetrics(registry)).keys(Codec.text()).value("k");
+    var late = received.take();
+    var hedge = received.take();
+    hedge.answer("$1\r\nv");
+
+    assertThat(value.await()).contains("v");
+    assertThat(hedge.node()).isNotEqualTo(late.node());
+    assertThat(registry.get("torc.client.hedges").counter().count()).isEqualTo(1);
+    assertThat(registry.get("torc.client.requests").tag("outcome", "ok").timer().count()).isEqualTo(1);
+  }
+
+  @Test
+  void aCommandWithoutAnIdIsRepeatedAfterARefusalButNotAfterALoss() throws InterruptedException {
+    var sum = client(PATIENT).send(TorcCommand.of("INCR", "n").atMostOnce());
+    received.take().answer("-NOREPLICAS too few");
+    var repeated = received.take();
+    repeated.socket().close();
+
+    assertThatThrownBy(sum::await).isInstanceOf(TorcException.Uncertain.class);
+    assertThat(repeated.words()).containsExactly("INCR", "n");
+  }
+
+  @Test
+  void afterADoubtNoErrorSaysThatNothingWasApplied() throws InterruptedException {
+    var sum = client(PATIENT).send("INCR", "n");
+    received.take().answer("-UNCERTAIN no answer");
+    received.take().answer("-NOPERM not any more");
+
+    assertThatThrownBy(sum::await).isInstanceOf(TorcException.Uncertain.class).hasMessageContaining("NOPERM");
+  }
+
+  @Test
+  void anErrorOfTheCommandIsNotRepeated() throws InterruptedException {
+    var sum = client(PATIENT).send("INCR", "n");
+    received.take().answer("-WRONGTYPE no number");
+
+    assertThatThrownBy(sum::await).isInstanceOfSatisfying(TorcException.Rejected.class,
+        rejected -> assertThat(rejected.code()).isEqualTo("WRONGTYPE"));
+  }
+
+  @Test
+  void aWriteThatWasNeverSentIsNotUncertain() {
+    first.isSilent = true;
+    var set = clientOfOne(PATIENT).keys(Codec.text()).within(Duration.ofMillis(50)).set("k", "v");
+
+    assertThatThrownBy(set::await).isInstanceOf(TorcException.Unavailable.class).hasMessageContaining("50 ms");
+  }
+
+  @Test
+  void aRequestAboveALimitFailsAtOnceAndAnEndedOneMakesRoom() throws InterruptedException {
+    var keys = clientOfOne(PATIENT.withMaxOpen(1, 100)).keys(Codec.text());
+    assertThat(keys.set("k", "x".repeat(100)).cause()).isInstanceOf(TorcException.Overloaded.class);
+    var open = keys.set("k", "1");
+    assertThat(keys.set("k", "2").cause()).isInstanceOf(TorcException.Overloaded.class);
+    received.take().answer("+OK");
+    open.await();
+
+    keys.set("k", "3");
+    assertThat(received.take().words()).containsExactly("SET", "k", "3");
+  }
+
+  @Test
+  void aClientClosesAfterItsOpenRequestsAndRefusesLaterOnes() throws InterruptedException {
+    var client = clientOfOne(PATIENT);
+    var open = client.keys(Codec.text()).set("k", "v");
+    var closed = client.close();
+    received.take().answer("+OK");
+    closed.await();
+
+    assertThat(open.succeeded()).isTrue();
+    assertThat(client.send("PING").cause()).isInstanceOf(TorcException.Unavailable.class);
+  }
+
+  @Test
+  void theEndOfVertxEndsTheOpenRequests() throws InterruptedException {
+    var own = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+    var open = TorcClient.create(own, first.host(), PATIENT).keys(Codec.text()).set("k", "v");
+    received.take();
+    own.close().await();
+
+    assertThatThrownBy(open::await).isInstanceOf(TorcException.Uncertain.class);
+  }
+
+  @Test
+  void aFutureCompletesOnTheContextOfItsCaller() throws InterruptedException {
+    var keys = clientOfOne(PATIENT).keys(Codec.text());
+    var isOwn = Promise.<Boolean>promise();
+    vertx.deployVerticle(context -> {
+      keys.value("k").onComplete(ended -> isOwn.complete(Vertx.currentContext().equals(context)));
+      return Future.succeededFuture();
+    }).await();
+    received.take().answer("_");
+
+    assertThat(isOwn.future().await()).isTrue();
+  }
+
+  @Test
+  void aReplyThatAnInvalidationHasPassedIsNotCached() throws InterruptedException {
+    var keys = clientOfOne(PATIENT.withNearCache(1 << 20, Duration.ofHours(1))).keys(Codec.text()).cached();
+    var outdated = keys.value("k");
+    received.take().answer(">2\r\n+invalidate\r\n*1\r\n+k\r\n$3\r\nold");
+    assertThat(outdated.await()).contains("old");
+    var present = keys.value("k");
+    received.take().answer("$3\r\nnew");
+    present.await();
+
+    assertThat(keys.value("k").result()).contains("new");
+  }
+
+  @Test
+  void theCacheDropsTheKeyThatWasUsedLeastRecently() {
+    var cache = new NearCache(700, Duration.ofHours(1), new ClientMeters(PATIENT, new AtomicInteger()));
+    var asked = new ArrayList<String>();
+    for (var key : List.of("a", "b", "c", "a", "d", "a", "b")) {
+      cache.read(key, "", () -> {
+        asked.add(key);
+        return Future.succeededFuture(TorcReply.NIL);
+      });
+    }
+    assertThat(asked).containsExactly("a", "b", "c", "d", "b");
+  }
+}

@@ -1,0 +1,61 @@
+package dev.torc.client;
+
+import io.vertx.core.Vertx;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** A server that logs clients in, and leaves each other command to the test. */
+final class ScriptedNode {
+  static final long CLOCK_MILLIS = 5_000_000;
+
+  /** A command that waits for the test. */
+  record Received(ScriptedNode node, List<String> words, NetSocket socket) {
+    void answer(String reply) {
+      socket.write(reply + "\r\n");
+    }
+  }
+
+  private final NetServer server;
+  /** Like a process that is suspended. */
+  volatile boolean isSilent;
+
+  ScriptedNode(Vertx vertx, Consumer<Received> onCommand) {
+    server = vertx.createNetServer().connectHandler(socket -> {
+      var parser = new ReplyParser(command -> {
+        var received = new Received(this, command.asList().stream().map(TorcReply::asText).toList(), socket);
+        var usual = usualReply(received.words);
+        if (usual.isEmpty()) {
+          onCommand.accept(received);
+        } else if (!isSilent) {
+          received.answer(usual.get());
+        }
+      }, push -> {});
+      socket.exceptionHandler(closed -> {}).handler(data -> {
+        try {
+          parser.feed(data);
+        } catch (IOException malformed) {
+          throw new UncheckedIOException(malformed);
+        }
+      });
+    });
+    server.listen(0, "127.0.0.1").await();
+  }
+
+  private static Optional<String> usualReply(List<String> words) {
+    return Optional.ofNullable(switch (words.getFirst()) {
+      case "HELLO", "PING", "CLIENT" -> "+OK";
+      case "KV.RING" -> "%2\r\n+time\r\n:" + CLOCK_MILLIS + "\r\n+data-center\r\n+default";
+      case "COMMAND" -> "*1\r\n*10\r\n+incr\r\n:2\r\n*1\r\n+write\r\n:1\r\n:1\r\n:1\r\n*0\r\n*0\r\n*0\r\n*0";
+      default -> null;
+    });
+  }
+
+  String host() {
+    return "127.0.0.1:" + server.actualPort();
+  }
+}
