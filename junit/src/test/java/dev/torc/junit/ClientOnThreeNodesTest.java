@@ -1,0 +1,183 @@
+package dev.torc.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.client.Codec;
+import dev.torc.client.Consistency;
+import dev.torc.client.TorcClient;
+import dev.torc.client.TorcCommand;
+import dev.torc.client.TorcKeys;
+import dev.torc.client.TorcOptions;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** The client while nodes die, return, join and are cut off. */
+@Timeout(300)
+@Tag("system")
+class ClientOnThreeNodesTest {
+  private static final int CALLERS = 32;
+  private static final int BETWEEN_FAULTS = 300;
+
+  @RegisterExtension
+  static final TorcCluster CLUSTER = TorcCluster.of(3).withClientOptions(Waiting.PATIENT);
+
+  private final List<TorcClient> clients = new ArrayList<>();
+
+  @AfterEach
+  void closeClients() {
+    clients.forEach(client -> client.close().await());
+  }
+
+  private TorcClient client(int node, TorcOptions options) {
+    clients.add(TorcClient.create(CLUSTER.vertx(), CLUSTER.node(node).address(), options));
+    return clients.getLast();
+  }
+
+  private TorcClient pinnedTo(int node) {
+    return client(node, Waiting.PATIENT.withSeedsOnly());
+  }
+
+  @Test
+  void whileNodesDieInTurnNoRequestFailsAndEachCountsOnce() {
+    var registry = new SimpleMeterRegistry();
+    var torc = client(1, Waiting.PATIENT.withMetrics(registry));
+    var sums = new ConcurrentLinkedQueue<Long>();
+    var goesOn = new AtomicBoolean(true);
+    var callers = IntStream.range(0, CALLERS).mapToObj(caller -> Promise.<Void>promise()).toList();
+    IntStream.range(0, CALLERS).forEach(caller -> keepCounting(torc, caller, sums, goesOn, callers.get(caller)));
+    var all = Future.all(callers.stream().map(Promise::future).toList());
+
+    for (int node = 1; node <= 3; node++) {
+      int enough = sums.size() + BETWEEN_FAULTS;
+      Waiting.until(() -> sums.size() > enough || all.failed());
+      CLUSTER.node(node).kill();
+      Waiting.until(() -> sums.size() > enough + BETWEEN_FAULTS || all.failed());
+      CLUSTER.node(node).start();
+    }
+    goesOn.set(false);
+    all.await();
+
+    assertThat(sums.stream().sorted().toList()).isEqualTo(LongStream.rangeClosed(1, sums.size()).boxed().toList());
+    assertThat(torc.send("GET", "count").await().asLong()).isEqualTo(sums.size());
+    assertThat(registry.get("torc.client.retries").counter().count()).isPositive();
+  }
+
+  /** Callers count by a command, a script or a transaction, between a write and a read of their own key. */
+  private static void keepCounting(TorcClient torc, int caller, Queue<Long> sums, AtomicBoolean goesOn,
+      Promise<Void> done) {
+    var own = torc.keys(Codec.text());
+    own.set("caller:" + caller, "v").compose(written -> switch (caller % 3) {
+      case 0 -> torc.send("INCR", "count");
+      case 1 -> torc.send("EVAL", "return redis.call('INCR', KEYS[1])", 1, "count");
+      default -> torc.transaction(List.of(TorcCommand.of("INCR", "count"))).map(List::getFirst);
+    }).map(sum -> sums.add(sum.asLong())).compose(added -> own.value("caller:" + caller)).onComplete(read -> {
+      if (goesOn.get()) {
+        keepCounting(torc, caller, sums, goesOn, done);
+      } else {
+        done.complete();
+      }
+    }, done::fail);
+  }
+
+  @Test
+  void aRepetitionThroughAnotherNodeGetsTheFirstReplyAfterAllNodesHaveRestarted() {
+    var torc = client(2, Waiting.PATIENT);
+    torc.send("RPUSH", "queue", "first", "second").await();
+    long deadline = System.currentTimeMillis() + 55_000;
+    assertThat(pop(1, deadline)).isEqualTo("first");
+
+    IntStream.rangeClosed(1, 3).forEach(node -> CLUSTER.node(node).kill());
+    CLUSTER.heal();
+
+    assertThat(pop(3, deadline)).isEqualTo("first");
+    assertThat(torc.send("LRANGE", "queue", 0, -1).await()).hasToString("[second]");
+  }
+
+  /** The client repeats it after a refusal. */
+  private String pop(int node, long deadline) {
+    return pinnedTo(node).send("KV.ONCE", "id", deadline, 1, "LPOP", "queue").await().asText();
+  }
+
+  @Test
+  void concurrentUpdatesInAPartitionMergeAfterIt() {
+    BinaryOperator<String> union = (a, b) -> Stream.of((a + " " + b).split(" ")).distinct().sorted()
+        .collect(Collectors.joining(" "));
+    var here = pinnedTo(1).keys(Codec.text()).resolvingWith(union).at(Consistency.ONE).startingWith("basket");
+    var there = pinnedTo(3).keys(Codec.text()).resolvingWith(union).at(Consistency.ONE).startingWith("basket");
+    var inThirdZone = client(3, Waiting.PATIENT.withZone("n3"));
+    inThirdZone.send("PING").await();
+    CLUSTER.node(3).cutOff();
+
+    assertThat(here.update("cart", it -> it + " milk").await()).isEqualTo("basket milk");
+    assertThat(there.update("cart", it -> it + " bread").await()).isEqualTo("basket bread");
+    assertThat(inThirdZone.send("INCR", "visits").await().asLong()).as("it finds the majority").isEqualTo(1);
+    CLUSTER.node(3).reconnect();
+
+    assertThat(here.at(Consistency.ALL).value("cart").await()).contains("basket bread milk");
+  }
+
+  @Test
+  void aSessionReadsNothingOlderThanItsWriteThroughAnotherNode() {
+    CLUSTER.node(3).cutOff();
+    var writer = pinnedTo(1);
+    var session = writer.session();
+    Future.all(writer.keys(Codec.text()).in(session).set("profile", "new"),
+        session.send(TorcCommand.of("INCR", "edits"))).await();
+
+    var reader = pinnedTo(3);
+    var alone = reader.keys(Codec.text()).at(Consistency.ONE);
+    var resumed = alone.in(reader.resumeSession(session.token().await()).await());
+    assertThat(alone.value("profile").await()).isEmpty();
+    var profile = resumed.value("profile");
+    var edits = resumed.value("edits");
+    CLUSTER.node(3).reconnect();
+
+    assertThat(profile.await()).contains("new");
+    assertThat(edits.await()).contains("1");
+    assertThatThrownBy(reader.resumeSession("nonsense")::await).hasMessageStartingWith("BADCONTEXT");
+  }
+
+  @Test
+  void theNearCacheAnswersUntilAnotherNodeTakesAWrite() {
+    var options = Waiting.PATIENT.withSeedsOnly().withNearCache(1 << 20, Duration.ofHours(1));
+    var cached = client(1, options).keys(Codec.text()).cached();
+    cached.set("price", "10").await();
+    Waiting.until(() -> isCached(cached, "price"));
+
+    pinnedTo(2).send("INCR", "price").await();
+    Waiting.until(() -> cached.value("price").await().equals(Optional.of("11")));
+
+    var merging = cached.resolvingWith((a, b) -> a);
+    Waiting.until(() -> isCached(merging, "price"));
+    pinnedTo(3).send("SET", "price", 12).await();
+    Waiting.until(() -> merging.value("price").await().equals(Optional.of("12")));
+
+    merging.set("price", "13").await();
+    assertThat(merging.value("price").await()).as("its own write").contains("13");
+  }
+
+  private static boolean isCached(TorcKeys<String> keys, String key) {
+    var value = keys.value(key);
+    boolean isAtOnce = value.isComplete();
+    return value.await().isPresent() && isAtOnce;
+  }
+}

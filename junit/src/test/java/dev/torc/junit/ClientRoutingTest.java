@@ -1,0 +1,46 @@
+package dev.torc.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.client.Codec;
+import dev.torc.client.TorcClient;
+import dev.torc.client.TorcKeys;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Where requests go, in a cluster in which each key has one replica. */
+@Timeout(300)
+@Tag("system")
+class ClientRoutingTest {
+  @RegisterExtension
+  final TorcCluster cluster = TorcCluster.of(2).withClientOptions(Waiting.PATIENT)
+      .withSetting("cluster.replicas", "1");
+
+  @Test
+  void requestsFollowTheReplicasWhileANodeJoinsAndTheOnlySeedLeaves() {
+    var torc = TorcClient.create(cluster.vertx(), cluster.node(1).address(), Waiting.PATIENT);
+    var keys = torc.keys(Codec.text());
+    var names = IntStream.range(0, 20).mapToObj(i -> "key" + i).toList();
+    names.forEach(name -> keys.set(name, name).await());
+
+    cluster.addNode();
+    Waiting.until(() -> torc.send("KV.TOPOLOGY").await().asText().contains("all slots are where they belong"));
+    torc.send("KV.TOPOLOGY", "LEAVE", "n1", "FORCE").await();
+    Waiting.until(() -> !cluster.node(1).isRunning());
+
+    for (var name : names) {
+      int replica = torc.send("KV.EXPLAIN", name).await().toString().contains("n2") ? 2 : 3;
+      Waiting.until(() -> reachesOnly(keys, name, replica));
+    }
+  }
+
+  private boolean reachesOnly(TorcKeys<String> keys, String name, int replica) {
+    long atReplica = Waiting.calls(cluster, replica, "get");
+    long atOther = Waiting.calls(cluster, 5 - replica, "get");
+    assertThat(keys.value(name).await()).contains(name);
+    return Waiting.calls(cluster, replica, "get") > atReplica && Waiting.calls(cluster, 5 - replica, "get") == atOther;
+  }
+}

@@ -1,0 +1,78 @@
+package dev.torc.junit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The example builds outside the checkout, from the jars and poms that mvn install would put into a repository. */
+@Tag("system")
+@Timeout(900)
+class ExampleShopTest {
+  private static final Path HOME = Path.of("").toAbsolutePath().getParent();
+  private static final String VERSION = System.getProperty("torc.version");
+  private static final List<String> MODULES = List.of("protocol", "script", "commands", "cluster", "engine", "client",
+      "verticles", "junit");
+
+  @TempDir
+  Path directory;
+
+  @Test
+  void theShopBuildsAndItsCartsMergeAfterAPartition() throws Exception {
+    var project = copy(HOME.resolve("client/example"), directory.resolve("shop"));
+    var log = directory.resolve("maven.log");
+    var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test",
+        "-Dmaven.repo.local=" + repository(),
+        "-Dtorc.test.ports=" + System.getProperty("torc.test.ports", "20000-32000"))
+        .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
+    build.environment().put("JAVA_HOME", System.getProperty("java.home"));
+    build.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
+    var maven = build.start();
+    try {
+      int code = maven.waitFor();
+      assertThat(Files.readString(log)).contains("Tests run: 1, Failures: 0, Errors: 0, Skipped: 0");
+      assertThat(code).isZero();
+    } finally {
+      maven.descendants().forEach(ProcessHandle::destroyForcibly);
+      maven.destroyForcibly();
+    }
+  }
+
+  private static Path copy(Path from, Path to) throws IOException {
+    try (var files = Files.walk(from)) {
+      for (var file : files.filter(it -> !it.startsWith(from.resolve("target"))).toList()) {
+        Files.copy(file, to.resolve(from.relativize(file).toString()));
+      }
+    }
+    return to;
+  }
+
+  /** It shares the libraries of the user's repository by links. Torc's own artifacts never get there. */
+  private Path repository() throws IOException {
+    var repository = Files.createDirectory(directory.resolve("repository"));
+    try (var groups = Files.list(Path.of(System.getProperty("maven.repository")))) {
+      for (var group : groups.filter(it -> Files.isDirectory(it) && !it.endsWith("dev")).toList()) {
+        Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
+      }
+    }
+    install(repository, "torc", HOME.resolve("pom.xml"), ".pom");
+    for (var module : MODULES) {
+      var artifact = "torc-" + module;
+      var jar = module.equals("verticles") ? "torc.jar" : artifact + "-" + VERSION + ".jar";
+      install(repository, artifact, HOME.resolve(module).resolve("pom.xml"), ".pom");
+      install(repository, artifact, HOME.resolve(module).resolve("target").resolve(jar), ".jar");
+    }
+    return repository;
+  }
+
+  private static void install(Path repository, String artifact, Path file, String ending) throws IOException {
+    var place = Files.createDirectories(repository.resolve("dev/torc").resolve(artifact).resolve(VERSION));
+    Files.copy(file, place.resolve(artifact + "-" + VERSION + ending));
+  }
+}
