@@ -18,7 +18,8 @@ import java.util.Set;
  *
  * <p>
  * For each element that comes, one client tries to remove it. That is the one that has waited longest and does not try
- * already.
+ * already. The first in the line may be trying without an element, because a notice can be late and each key is checked
+ * once a second. So one element waits for the end of that attempt, and only further ones go to the next clients.
  *
  * <p>
  * Redis serves such a client before any other command. So a read of its keys waits for the end of that attempt.
@@ -147,6 +148,11 @@ public final class BlockedClients {
     if (line == null) {
       return;
     }
+    var first = line.iterator().next();
+    if (first.isTrying && !first.missed.contains(key)) {
+      first.missed.add(key);
+      return;
+    }
     for (var place : line) {
       if (!place.isTrying) {
         place.beginAttempt();
@@ -155,9 +161,8 @@ public final class BlockedClients {
         return;
       }
     }
-    var missed = line.iterator().next().missed;
-    if (Collections.frequency(missed, key) < line.size()) {
-      missed.add(key);
+    if (Collections.frequency(first.missed, key) < line.size()) {
+      first.missed.add(key);
     }
   }
 

@@ -47,7 +47,31 @@ class BlockedClientsTest {
     clients.onElement(B);
     clients.onElement(A);
     clients.onElement(A);
+    clients.onElement(A);
     assertThat(called).containsExactly("2 tries [b]", "1 tries [a]", "3 tries [a]");
+  }
+
+  @Test
+  void anElementThatComesDuringAnAttemptInVainGoesToTheSameClient() {
+    var first = waiting(1, A);
+    waiting(2, A);
+    clients.onElement(A);
+    clients.onElement(A);
+    assertThat(first.onNothing()).containsExactly(A);
+    assertThat(called).containsExactly("1 tries [a]");
+  }
+
+  @Test
+  void aLateNoticeDoesNotLetAClientOvertake() {
+    var first = waiting(1, A);
+    var second = waiting(2, A);
+    waiting(3, A);
+    clients.onElement(A);
+    first.leave(Optional.of(A));
+    clients.onElement(A);
+    clients.onElement(A);
+    assertThat(second.onNothing()).containsExactly(A);
+    assertThat(called).containsExactly("1 tries [a]", "2 tries [a]");
   }
 
   @Test
