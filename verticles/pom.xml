@@ -19,6 +19,17 @@
       <artifactId>torc-script</artifactId>
     </dependency>
     <dependency>
+      <!-- For torc status and the other commands. They store no JSON. -->
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-client</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>com.fasterxml.jackson.core</groupId>
+          <artifactId>jackson-databind</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>dev.torc</groupId>
       <artifactId>torc-cluster</artifactId>
       <type>test-jar</type>

@@ -13,11 +13,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Torc keeps every rule of {@link Architecture}, and the losing code breaks each of them. */
+/** The server keeps every rule of {@link Architecture}, and the losing code breaks each of them. */
 class ArchitectureTest {
   private static final JavaClasses TORC = new ClassFileImporter()
       .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
       .withImportOption(location -> !location.contains("-tests.jar"))
+      .withImportOption(location -> !location.contains("/dev/torc/client/"))
       .importPackages("dev.torc");
   private static final JavaClasses LOSING = new ClassFileImporter().importPackages("dev.torc.losing");
 

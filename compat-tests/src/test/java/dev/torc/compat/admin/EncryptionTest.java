@@ -19,6 +19,7 @@ import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.Torc;
 import dev.torc.verticles.security.ClientTls;
+import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -35,6 +36,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -136,8 +139,8 @@ class EncryptionTest {
     var peer = cluster.port(0) + 10_000;
     var hello = new PeerHello("torc", new NodeId(1), Format.CURRENT).encode();
     var frame = ByteBuffer.allocate(5 + hello.length).putInt(1 + hello.length).put((byte) 0).put(hello).array();
-    var client = ClientTls.of(Optional.of(authority()), Optional.of(files.resolve("shop.pem")),
-        Optional.of(files.resolve("shop-key.pem")), false);
+    var client = sockets(ClientTls.of(Optional.of(authority()), Optional.of(files.resolve("shop.pem")),
+        Optional.of(files.resolve("shop-key.pem")), false));
     for (var socket : List.of(new Socket("127.0.0.1", peer), client.createSocket("127.0.0.1", peer))) {
       try (socket) {
         socket.setSoTimeout(60_000);
@@ -191,6 +194,18 @@ class EncryptionTest {
         assertThat(socket.call("INFO", "server").toString()).contains("torc_tls_engine:boringssl");
       }
       clients.check();
+    }
+  }
+
+  private static SSLSocketFactory sockets(ClientSSLOptions tls) {
+    try {
+      var context = SSLContext.getInstance("TLS");
+      var key = tls.getKeyCertOptions();
+      context.init(key == null ? null : key.getKeyManagerFactory(null).getKeyManagers(),
+          tls.getTrustOptions().getTrustManagerFactory(null).getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (Exception failed) {
+      throw new AssertionError(failed);
     }
   }
 }

@@ -35,9 +35,8 @@ final class FakeNode {
         var server = new ServerSocket(Integer.parseInt(value(flags, "--port")), 50, InetAddress.getLoopbackAddress())) {
       while (true) {
         try (Socket client = server.accept()) {
-          // Reads the whole request. If a socket is closed with unread data, its answer is lost.
-          int asked = client.getInputStream().read(new byte[1 << 10]);
-          if (asked > 0) {
+          // HELLO gets the same answer as INFO, which follows it.
+          while (client.getInputStream().read(new byte[1 << 10]) > 0) {
             byte[] info = info(value(flags, "--name"), value(flags, "--seeds")).getBytes(StandardCharsets.UTF_8);
             client.getOutputStream().write(("$" + info.length + "\r\n").getBytes(StandardCharsets.UTF_8));
             client.getOutputStream().write(info);

@@ -10,6 +10,7 @@ import dev.torc.verticles.security.Authority;
 import dev.torc.verticles.security.Authority.Use;
 import dev.torc.verticles.security.ClientTls;
 import dev.torc.verticles.time.SystemClock;
+import io.vertx.core.net.ClientSSLOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -22,6 +23,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.AfterAll;
@@ -67,8 +69,8 @@ class TlsClientsTest {
   }
 
   private static SSLSocketFactory tls(Optional<String> certificate) {
-    return ClientTls.of(Optional.of(directory.resolve("ca.pem")),
-        certificate.map(name -> directory.resolve(name + ".pem")), Optional.empty(), false);
+    return sockets(ClientTls.of(Optional.of(directory.resolve("ca.pem")),
+        certificate.map(name -> directory.resolve(name + ".pem")), Optional.empty(), false));
   }
 
   private static RespClient connect(Optional<String> certificate) {
@@ -143,6 +145,18 @@ class TlsClientsTest {
   void theSlotMapNamesThePortForTls() {
     try (var shop = connect(Optional.of("shop"))) {
       assertThat(shop.ask("CLUSTER SLOTS")).contains(":" + node.config().clusterPort().number());
+    }
+  }
+
+  private static SSLSocketFactory sockets(ClientSSLOptions tls) {
+    try {
+      var context = SSLContext.getInstance("TLS");
+      var key = tls.getKeyCertOptions();
+      context.init(key == null ? null : key.getKeyManagerFactory(null).getKeyManagers(),
+          tls.getTrustOptions().getTrustManagerFactory(null).getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (Exception failed) {
+      throw new AssertionError(failed);
     }
   }
 }

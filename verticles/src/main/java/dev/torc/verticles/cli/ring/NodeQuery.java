@@ -1,26 +1,32 @@
 package dev.torc.verticles.cli.ring;
 
+import dev.torc.client.TorcCommand;
+import dev.torc.client.TorcConnection;
+import dev.torc.client.TorcException;
+import dev.torc.client.TorcReply;
+import dev.torc.verticles.security.TlsFailure;
 import dev.torc.verticles.start.StartException;
-import java.io.BufferedInputStream;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.file.FileSystemOptions;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.InetSocketAddress;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
-/** Asks a node for its view of the ring, or for a change, over a socket. */
+/** Asks one node for its view of the ring, or for a change, and waits for the answer. */
 public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
-  private static final int LONGEST = 16 << 20;
   private static final int CONNECT_MILLIS = 5_000;
 
-  /**
-   * A reply that is a text.
-   *
-   * @param kind the first character: $ for a bulk string, + for a short one, - for an error
-   */
-  private record Reply(char kind, String text) {
-    private boolean isError() { return kind == '-'; }
+  /** It starts with the first question, and ends with the process. */
+  private static final class SharedVertx {
+    private static final Vertx INSTANCE = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1)
+        .setUseDaemonThread(true).setMaxEventLoopExecuteTime(1).setMaxEventLoopExecuteTimeUnit(TimeUnit.HOURS)
+        .setFileSystemOptions(
+            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
   }
 
   /** The same node, with another limit for each answer. */
@@ -49,65 +55,50 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
    * @throws IOException if the node cannot be reached
    */
   public String text(List<String> words) throws IOException {
-    try (var socket = login.connect(new InetSocketAddress(host, port), Math.min(timeoutMillis, CONNECT_MILLIS))) {
-      socket.setSoTimeout(timeoutMillis);
-      var in = new BufferedInputStream(socket.getInputStream());
-      var refusal = "";
-      if (!login.words().isEmpty()) {
-        // If the node needs no password, it answers an error here, and the command all the same.
-        var answer = exchange(login.words(), socket, in);
-        refusal = answer.isError() ? answer.text() : "";
+    var command = TorcCommand.of(words.getFirst(), words.subList(1, words.size()).toArray())
+        .within(Duration.ofMillis(timeoutMillis));
+    try {
+      var reply = connect().compose(connection -> connection.send(command).eventually(connection::close)).await();
+      if (reply.kind() != TorcReply.Kind.STRING) {
+        throw new IOException("the answer is " + reply);
       }
-      var reply = exchange(words, socket, in);
-      if (reply.isError()) {
-        throw new StartException(refusal(reply.text(), refusal));
+      return reply.asText();
+    } catch (TorcException failure) {
+      if (failure.getCause() == null) {
+        throw new StartException(refusal(failure.getMessage()), failure);
       }
-      return reply.text();
+      throw new IOException(reason(failure.getCause()), failure);
     }
   }
 
-  private String refusal(String error, String ofLogin) {
-    return !error.startsWith("NOAUTH")
-        ? error.replaceFirst("^ERR ", "")
-        : host + ":" + port + (ofLogin.isEmpty()
-            ? " asks for a password: set REDISCLI_AUTH, or use --pass and --user"
-            : " refuses the password: " + ofLogin);
+  /** The system's resolver finds the host. A node that needs no password is asked whatever the login is. */
+  private Future<TorcConnection> connect() throws IOException {
+    var found = InetAddress.getByName(host);
+    var address = (found instanceof Inet6Address ? "[" + found.getHostAddress() + "]" : found.getHostAddress()) + ":"
+        + port;
+    var options = login.options().withTimeout(Duration.ofMillis(Math.min(timeoutMillis, CONNECT_MILLIS)));
+    return TorcConnection.open(SharedVertx.INSTANCE, address, options)
+        .recover(refused -> refused instanceof TorcException.Rejected it && it.code().equals("WRONGPASS")
+            ? TorcConnection.open(SharedVertx.INSTANCE, address, options.withUser("", ""))
+                .recover(again -> Future.failedFuture(refused))
+            : Future.failedFuture(refused));
   }
 
-  private static Reply exchange(List<String> words, Socket socket, InputStream in) throws IOException {
-    var command = new StringBuilder("*" + words.size() + "\r\n");
-    words.forEach(word -> command.append('$').append(word.getBytes(StandardCharsets.UTF_8).length).append("\r\n")
-        .append(word).append("\r\n"));
-    socket.getOutputStream().write(command.toString().getBytes(StandardCharsets.UTF_8));
-    var head = line(in);
-    if (head.startsWith("$")) {
-      return new Reply('$', bulk(Integer.parseInt(head.substring(1)), in));
+  private String refusal(String error) {
+    if (error.startsWith("NOAUTH")) {
+      return host + ":" + port + " asks for a password: set REDISCLI_AUTH, or use --pass and --user";
     }
-    if (!head.startsWith("+") && !head.startsWith("-")) {
-      throw new IOException("the answer is " + head);
-    }
-    return new Reply(head.charAt(0), head.substring(1));
+    return error.startsWith("WRONGPASS")
+        ? host + ":" + port + " refuses the password: " + error
+        : error.replaceFirst("^ERR ", "");
   }
 
-  private static String bulk(int length, InputStream in) throws IOException {
-    if (length < 0 || length > LONGEST) {
-      throw new IOException("the answer is " + length + " bytes long");
-    }
-    byte[] body = in.readNBytes(length + 2);
-    if (body.length < length + 2) {
-      throw new IOException("the connection was closed within the answer");
-    }
-    return new String(body, 0, length, StandardCharsets.UTF_8);
-  }
-
-  private static String line(InputStream in) throws IOException {
-    var text = new StringBuilder();
-    for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0 || text.length() > 1_000) {
-        throw new IOException(next < 0 ? "the connection was closed" : "the answer is not RESP");
-      }
-      text.append((char) next);
-    }
-    return text.toString().strip();
+  /** Netty repeats the address in its messages. */
+  private static String reason(Throwable cause) {
+    return TlsFailure.reason(cause)
+        .map(why -> "TLS has failed: " + why + (why.equals(TlsFailure.UNKNOWN_AUTHORITY)
+            ? ". Name the file of the node's authority with --cacert, such as ca.pem of torc certificates"
+            : ""))
+        .orElseGet(() -> String.valueOf(cause.getMessage()).replaceFirst(": /\\S+$", ""));
   }
 }
