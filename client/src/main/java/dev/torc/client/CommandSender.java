@@ -29,6 +29,7 @@ final class CommandSender {
       "KV.SESSION", "MONITOR", "MULTI", "PSUBSCRIBE", "PUNSUBSCRIBE", "QUIT", "READONLY", "READWRITE", "RESET",
       "SELECT", "SSUBSCRIBE", "SUBSCRIBE", "SUNSUBSCRIBE", "UNSUBSCRIBE", "UNWATCH", "WAIT", "WAITAOF", "WATCH");
   private static final Set<String> HARMLESS = Set.of("PING", "ECHO", "TIME", "INFO", "COMMAND", "CLUSTER", "KV.RING");
+  private static final Set<String> PLAIN_READS = Set.of("GET", "MGET", "EXISTS");
   private static final Set<String> SCRIPTS = Set.of("EVAL", "EVALSHA", "FCALL");
   private static final Set<String> EXPIRIES = Set.of("EX", "PX", "EXAT", "PXAT");
 
@@ -131,7 +132,8 @@ final class CommandSender {
     if (!wait.isZero()) {
       call.lane = Lane.EXCLUSIVE;
       call.blocks = true;
-    } else if (call.safety == Safety.READ && traits.keyAt > 0 && !command.name.matches("M?GET|KV\\..*|EXISTS")) {
+    } else if (call.safety == Safety.READ && traits.keyAt > 0 && !PLAIN_READS.contains(command.name)
+        && !command.name.startsWith("KV.")) {
       call.lane = Lane.ORDERED;
     }
     return call;

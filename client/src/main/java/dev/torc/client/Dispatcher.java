@@ -6,6 +6,7 @@ import io.vertx.core.Closeable;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.CloseFuture;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
@@ -49,6 +50,7 @@ final class Dispatcher implements KnownNode.Owner {
   /** Nodes whose clocks differ must all accept the deadline of a request, however short its timeout is. */
   private static final long LEAST_DEADLINE_MILLIS = 10_000;
   private static final long MOST_DEADLINE_MILLIS = 50_000;
+  private static final long SKEW_MILLIS = 1_000;
   /** So many reads earn one second read. A slow cluster thus gets a tenth more load at most. */
   private static final int READS_OF_A_HEDGE = 10;
   private static final int MOST_CREDIT = 100 * READS_OF_A_HEDGE;
@@ -64,6 +66,8 @@ final class Dispatcher implements KnownNode.Owner {
   private final ClientRing ring;
   private final String idPrefix = Long.toUnsignedString(new SecureRandom().nextLong(), 36) + ".";
   private final Closeable closeHook = done -> abort().onComplete(done);
+  /** The end of the verticle that has made the client, or else that of Vert.x. */
+  private final CloseFuture lifetime;
   private final Promise<Void> closed = Promise.promise();
 
   private final Queue<ClientCall> inbox = new ConcurrentLinkedQueue<>();
@@ -88,12 +92,15 @@ final class Dispatcher implements KnownNode.Owner {
     var options = cluster.options();
     this.cluster = cluster;
     this.context = NodeSocket.loopOf(vertx);
+    this.lifetime = Vertx.currentContext() instanceof ContextInternal own && own.owner().equals(vertx)
+        ? own.closeFuture()
+        : context.closeFuture();
     this.client = vertx.createNetClient(new NetClientOptions().setTcpKeepAlive(true));
     this.ring = new ClientRing(cluster, host -> new KnownNode(host, this, 2 * options.maxOpenRequests));
     this.meters = new ClientMeters(options, openCalls);
     this.cache = new NearCache(options.cacheBytes, options.cacheAge, meters);
     Stream.of(Lane.values()).forEach(lane -> parked.put(lane, new LinkedHashSet<>()));
-    context.closeFuture().add(closeHook);
+    lifetime.add(closeHook);
     context.runOnContext(nothing -> {
       ringTimer = context.setPeriodic(RING_MILLIS, timer -> onSecond());
       onSecond();
@@ -241,7 +248,7 @@ final class Dispatcher implements KnownNode.Owner {
     if (!hasEnded) {
       hasEnded = true;
       context.owner().cancelTimer(ringTimer);
-      context.closeFuture().remove(closeHook);
+      lifetime.remove(closeHook);
       List.copyOf(open).forEach(call -> finish(call, null, call.failure("the client is closed", null)));
       ring.nodes().forEach(node -> node.retire("the client is closed"));
       meters.close();
@@ -349,12 +356,19 @@ final class Dispatcher implements KnownNode.Owner {
     }
   }
 
-  /** Once an attempt may have been applied, id and deadline stay the same. */
+  /**
+   * Once an attempt may have been applied, id and deadline stay the same. After a refusal they stay while the deadline
+   * fits the node's clock, because a script may have returned the same error after its writes.
+   */
   private byte[][] withId(ClientCall call, long nowNanos) {
-    if (call.doubts == 0) {
+    long wallMillis = call.node.wallMillis(nowNanos);
+    long leftMillis = call.leftNanos(nowNanos) / MILLI;
+    long aheadMillis = call.deadlineMillis - wallMillis;
+    boolean fits = call.id != null && aheadMillis <= MOST_DEADLINE_MILLIS + SKEW_MILLIS
+        && aheadMillis >= Math.min(leftMillis, LEAST_DEADLINE_MILLIS) - SKEW_MILLIS;
+    if (call.doubts == 0 && !fits) {
       call.id = TorcCommand.word(idPrefix + Long.toString(ids++, 36));
-      call.deadlineMillis = call.node.wallMillis(nowNanos)
-          + Math.clamp(call.leftNanos(nowNanos) / MILLI, LEAST_DEADLINE_MILLIS, MOST_DEADLINE_MILLIS);
+      call.deadlineMillis = wallMillis + Math.clamp(leftMillis, LEAST_DEADLINE_MILLIS, MOST_DEADLINE_MILLIS);
     }
     var head = TorcCommand.words(ONCE, call.id, call.deadlineMillis, call.doubts + 1);
     var words = Arrays.copyOf(head, head.length + call.words.length);

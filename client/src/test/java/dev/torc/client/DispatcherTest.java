@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.client.ScriptedNode.Received;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.time.Duration;
@@ -15,9 +17,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the client does about each kind of answer, and about none. */
 @Timeout(120)
@@ -60,6 +65,16 @@ class DispatcherTest {
         "KV.ONCE " + id + " " + deadline + " 3 INCR n");
     assertThat(Long.parseLong(deadline)).as("by the node's clock").isBetween(ScriptedNode.CLOCK_MILLIS,
         ScriptedNode.CLOCK_MILLIS + 200_000);
+  }
+
+  /** The error may be that of a script, after its writes. */
+  @Test
+  void aRefusedCommandKeepsItsId() throws InterruptedException {
+    clientOfOne(PATIENT).send("INCR", "n");
+    var refused = received.take();
+    refused.answer("-BUSY for now");
+
+    assertThat(received.take().words()).isEqualTo(refused.words());
   }
 
   @Test
@@ -158,6 +173,23 @@ class DispatcherTest {
     own.close().await();
 
     assertThatThrownBy(open::await).isInstanceOf(TorcException.Uncertain.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource(value = ThreadingModel.class, names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
+  void aClientEndsWithItsVerticle(ThreadingModel model) throws InterruptedException {
+    var client = new AtomicReference<TorcClient>();
+    var verticle = vertx.deployVerticle(context -> {
+      client.set(clientOfOne(PATIENT));
+      return Future.succeededFuture();
+    }, new DeploymentOptions().setThreadingModel(model)).await();
+    var open = client.get().keys(Codec.text()).set("k", "v");
+    received.take();
+
+    vertx.undeploy(verticle).await();
+
+    assertThatThrownBy(open::await).isInstanceOf(TorcException.Uncertain.class).hasMessageContaining("is closed");
+    assertThat(client.get().send("PING").cause()).isInstanceOf(TorcException.Unavailable.class);
   }
 
   @Test
