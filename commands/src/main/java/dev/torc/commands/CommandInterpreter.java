@@ -7,7 +7,9 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
+import dev.torc.commands.stream.Streams;
 import dev.torc.commands.type.AnyKeys;
+import dev.torc.commands.type.GeoSets;
 import dev.torc.commands.type.Hashes;
 import dev.torc.commands.type.KeyListings;
 import dev.torc.commands.type.Lists;
@@ -18,11 +20,13 @@ import dev.torc.commands.type.Strings;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.HashCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.List;
@@ -36,8 +40,9 @@ public record CommandInterpreter(CommandLimits limits) {
   /**
    * @param events of all classes, in their order. The caller sends those that are switched on, after its commit
    * @param isTooLarge whether the reply is the error for a command that needs too much memory or too many elements
+   * @param lastIds see {@link CommandRun#lastIds}
    */
-  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest) {}
+  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest, List<Long> lastIds) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
   public static boolean executes(Command command) {
@@ -65,15 +70,15 @@ public record CommandInterpreter(CommandLimits limits) {
   /** As {@link #execute}, for a blocking command that has waited. It passes over keys that have got another type. */
   public Executed retry(Command command, Keyspace keyspace, CommandInput input) {
     var run = new CommandRun(keyspace, input, limits);
-    run.passOverOtherTypes();
+    run.onWaited();
     return execute(command, run);
   }
 
   private static Executed execute(Command command, CommandRun run) {
     try {
-      return new Executed(reply(command, run), run.events(), false, run.rest());
+      return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds());
     } catch (CommandError refused) {
-      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty());
+      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty(), List.of());
     }
   }
 
@@ -85,6 +90,8 @@ public record CommandInterpreter(CommandLimits limits) {
       case SetCommand set -> new Sets(run).execute(set);
       case SortedSetCommand sorted -> new SortedSets(run).execute(sorted);
       case ListCommand list -> new Lists(run).execute(list);
+      case StreamCommand stream -> new Streams(run).execute(stream);
+      case GeoCommand geo -> new GeoSets(run).execute(geo);
       case CollectionCommand.Sort sort -> new Sorts(run).sort(sort);
       case CollectionCommand.ByType query -> new AnyKeys(run).byType(query);
       case KeyspaceCommand keyspace -> new KeyListings(run).execute(keyspace);

@@ -68,7 +68,7 @@ class CostTest {
   private Keyspace counting() {
     return (Keyspace) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Keyspace.class},
         (proxy, method, arguments) -> {
-          touched += method.getName().equals("inOrder") ? 1 + (long) arguments[3] : 1;
+          touched += method.getReturnType() == Stream.class ? 1 + (long) arguments[arguments.length - 1] : 1;
           var result = method.invoke(KEYS, arguments);
           touched += method.getName().equals("countBetween") ? (int) result : 0;
           if (result instanceof Keyspace.Page<?> page) {

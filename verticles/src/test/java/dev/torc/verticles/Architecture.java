@@ -48,7 +48,7 @@ record Architecture(String root) {
       "protocol", List.of(List.of(""), List.of("resp"), List.of("value"), List.of("command.error"),
           List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
           List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl")),
-      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("type"), List.of(""),
+      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
           List.of("program")),
       "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
           List.of("")),

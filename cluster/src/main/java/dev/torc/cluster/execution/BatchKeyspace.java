@@ -7,8 +7,10 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ItemName;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
@@ -176,7 +178,9 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public long fingerprint(KeyName key) {
     var state = state(key);
-    return state.summary().fingerprint(state.copy.key, state.record());
+    // A stream has no checksum after a trimming. Only batches write its elements, so its record shows each change.
+    var summary = state.type() == ValueType.STREAM ? Summary.NONE : state.summary();
+    return summary.fingerprint(state.copy.key, state.record());
   }
 
   /**
@@ -303,8 +307,29 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
-  public Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped) {
-    return ordered(key).from(from, isDescending, skipped);
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+    return ordered(key).between(from, to, isDescending, skipped);
+  }
+
+  @Override
+  public void append(KeyName key, KeyElement entry) {
+    state(key).append(Element.id(ValueType.STREAM, entry.name()), entry);
+  }
+
+  @Override
+  public boolean trim(KeyName key, Bytes first, Bytes last, int count) {
+    var state = state(key);
+    var dot = appended(state, first).flatMap(any -> appended(state, last));
+    dot.ifPresent(it -> state.trim(new SortPosition(Bytes.EMPTY, last), it, count));
+    return dot.isPresent();
+  }
+
+  /** The dot of an entry, unless it was put or published. */
+  private Optional<Dot> appended(KeyState state, Bytes name) {
+    var id = Element.id(ValueType.STREAM, name);
+    var change = state.layer().changes.get(id);
+    return new Element(id, change != null ? change.record() : copied(state, id)).live(state.copy.deleted, 0)
+        .map(Sibling::dot).filter(dot -> dot.actor() == Dot.ENTRIES);
   }
 
   @Override

@@ -13,7 +13,7 @@ public final class KeyResult {
   enum Elements {
     KEPT,
     DELETED,
-    /** Staged ones replace them. */
+    /** Staged ones replace them, or some are trimmed. */
     UNKNOWN
   }
 

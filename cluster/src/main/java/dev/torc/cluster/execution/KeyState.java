@@ -13,6 +13,7 @@ import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
@@ -50,9 +51,12 @@ final class KeyState {
   static final class Layer {
     final NavigableMap<Bytes, Change> changes = new TreeMap<>();
 
-    /** Of a sorted set or a list: the new elements, and the positions of the copy's that are replaced or removed. */
+    /** Of an ordered collection: the new elements, and the positions of the copy's that are replaced or removed. */
     final NavigableMap<SortPosition, KeyElement> added = new TreeMap<>();
     final NavigableSet<SortPosition> hidden = new TreeSet<>();
+    /** Of a stream: the copy's entries before this position are trimmed. */
+    SortPosition floor = SortPosition.FIRST;
+
     private final boolean isOrdered;
 
     private Layer(ValueType type) {
@@ -182,10 +186,17 @@ final class KeyState {
   /** The record of the key, without elements. */
   StoredRecord record() {
     if (head.isBehind) {
-      head = new Head(head.record.replacedBy(collection(), VersionVector.EMPTY, new Dot(Dot.BATCHES, head.hlc)),
+      head = new Head(renewed(collection(), new Dot(Dot.BATCHES, head.hlc)),
           head.deleted, head.summary, head.hlc, false, head.first, head.layer, head.bytes);
     }
     return head.record;
+  }
+
+  /** The next record of a collection that goes on. Its version covers all elements so far. */
+  private StoredRecord renewed(Content content, Dot dot) {
+    boolean isStream = content.collection().type() == ValueType.STREAM;
+    return head.record.replacedBy(content,
+        isStream ? VersionVector.of(new Dot(Dot.ENTRIES, dot.hlc())) : VersionVector.EMPTY, dot);
   }
 
   private Content collection() {
@@ -202,14 +213,14 @@ final class KeyState {
       replace(Content.of(root.value(), root.expiresAtMillis()));
     } else if (root().filter(it -> it.type() == root.type()).isPresent()) {
       var dot = new Dot(Dot.BATCHES, tick());
-      var record = head.record.replacedBy(collection().withExpiry(root.expiresAtMillis(), nowMillis),
-          VersionVector.EMPTY, dot);
+      var record = renewed(collection().withExpiry(root.expiresAtMillis(), nowMillis), dot);
       change(new Head(record, head.deleted, head.summary, dot.hlc(), false, head.first, head.layer, head.bytes));
     } else {
       if (head.record.collectionType().isPresent()) {
         replace(Content.TOMBSTONE);
       }
-      var created = Content.of(CollectionState.of(root.type()).deleting(head.deleted));
+      var origin = root.type() == ValueType.STREAM ? new Dot(Dot.BATCHES, tick()) : CollectionState.NO_ORIGIN;
+      var created = Content.of(new CollectionState(root.type(), head.deleted, VersionVector.EMPTY, 0, origin));
       replace(root.expiresAtMillis() == Root.NEVER ? created : created.withExpiry(root.expiresAtMillis(), nowMillis));
     }
   }
@@ -254,7 +265,8 @@ final class KeyState {
   /** The element as the interpreter sees it. */
   Optional<KeyElement> view(Bytes id, StoredRecord record) {
     boolean hidesExpired = copy.origin == KeyCopy.Origin.MERGED;
-    return new Element(id, record).live(copy.deleted, hidesExpired ? nowMillis : 0).map(value -> {
+    var deleted = isTrimmed() ? head.deleted : copy.deleted;
+    return new Element(id, record).live(deleted, hidesExpired ? nowMillis : 0).map(value -> {
       var name = Element.name(id);
       var content = value.content();
       return switch (copy.type) {
@@ -270,10 +282,19 @@ final class KeyState {
    * @param now empty to remove the element
    */
   void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> now) {
+    write(id, before, now, Dot.BATCHES);
+  }
+
+  /** As {@link Keyspace#append}. */
+  void append(Bytes id, KeyElement entry) {
+    write(id, () -> StoredRecord.EMPTY, Optional.of(entry), Dot.ENTRIES);
+  }
+
+  private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> now, long actor) {
     var layer = head.layer;
     var earlier = layer.changes.get(id);
     var base = earlier != null ? earlier.before : isCleared() ? StoredRecord.EMPTY : before.get();
-    var dot = new Dot(Dot.BATCHES, tick());
+    var dot = new Dot(actor, tick());
     var record = new StoredRecord(base.seenVersion(copy.deleted).with(dot), List.of(sibling(dot, now)));
     var change = new Change(base, earlier != null ? earlier.old : view(id, base), record, now, log.epoch());
     layer.set(id, change);
@@ -284,6 +305,39 @@ final class KeyState {
     var summary = head.summary.changing(id, earlier != null ? earlier.record : base, record, head.deleted);
     long bytes = head.bytes + change.bytes(id) - (earlier == null ? 0 : earlier.bytes(id));
     change(new Head(head.record, head.deleted, summary, dot.hlc(), true, head.first, layer, bytes));
+  }
+
+  /**
+   * Deletes the entries of a stream up to one, by the record of the key. Those that were appended in this round are not
+   * written at all. The others are not read, so the checksum is unknown afterwards.
+   *
+   * @param last the position of that entry
+   * @param appended its dot
+   */
+  void trim(SortPosition last, Dot appended, int count) {
+    var layer = head.layer;
+    long bytes = head.bytes;
+    for (var entry : List.copyOf(layer.added.headMap(last, true).values())) {
+      var id = Element.id(ValueType.STREAM, entry.name());
+      var unwritten = layer.set(id, null);
+      log.add(() -> layer.set(id, unwritten));
+      log.onWritten(0, -1);
+      bytes -= unwritten.bytes(id);
+    }
+    var floor = layer.floor;
+    layer.floor = last.next();
+    log.add(() -> layer.floor = floor);
+    var content = collection();
+    var dot = new Dot(Dot.BATCHES, tick());
+    var record = renewed(new Content(false, Bytes.EMPTY, content.expiresAtMillis(),
+        content.collection().deleting(VersionVector.of(appended))), dot);
+    var summary = new Summary(head.summary.count() - count, 0, Summary.NO_EXPIRY);
+    change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
+  }
+
+  /** Whether the summary lacks its checksum. */
+  private boolean isTrimmed() {
+    return head.layer != null && !head.layer.floor.equals(SortPosition.FIRST);
   }
 
   private Sibling sibling(Dot dot, Optional<KeyElement> element) {
@@ -316,7 +370,7 @@ final class KeyState {
       return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
     }
     return new KeyResult(copy, record.withElements(elements()), head.summary,
-        isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
+        isTrimmed() ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
   }
 
   /**

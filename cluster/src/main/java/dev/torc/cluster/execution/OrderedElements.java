@@ -4,6 +4,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -16,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The elements of a sorted set or a list in their order: those of the copy, merged with those that were written. */
+/** The elements of a sorted set, a list or a stream in their order: those of the copy, merged with those that were written. */
 final class OrderedElements {
   /** Most commands need one element. A page that must be fetched has more, because that takes a round trip. */
   private static final int FIRST_LOCAL_PAGE = 2;
@@ -34,23 +35,26 @@ final class OrderedElements {
     this.pages = pages;
   }
 
-  /** As {@link Keyspace#inOrder}. The store skips most elements, so they are not read. */
-  Stream<KeyElement> from(SortPosition from, boolean isDescending, long skipped) {
-    var added = isDescending ? layer.added.headMap(from, false).descendingMap() : layer.added.tailMap(from, true);
+  /** As {@link Keyspace#between}. The store skips most elements, so they are not read. */
+  Stream<KeyElement> between(SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+    if (from.compareTo(to) >= 0) {
+      return Stream.empty();
+    }
+    var inside = layer.added.subMap(from, true, to, false);
+    var added = isDescending ? inside.descendingMap() : inside;
     long skippedInCopy = state.isCleared()
         ? 0
         : layer.changes.isEmpty() ? skipped : Math.max(0, skipped - layer.added.size());
-    var copied = new Copied(isDescending ? range(SortPosition.FIRST, from, true) : range(from, SortPosition.END, false),
-        skippedInCopy);
+    var copied = new Copied(range(untrimmed(from), to, isDescending), skippedInCopy);
     long left = skipped - skippedInCopy;
     if (skippedInCopy > 0 && !layer.changes.isEmpty()) {
       if (copied.peek() == null) {
-        return fromOtherEnd(from, isDescending, skipped);
+        return fromOtherEnd(from, to, isDescending, skipped);
       }
       var reached = copied.peek().position();
       var hidden = isDescending
-          ? layer.hidden.subSet(reached, false, from, false)
-          : layer.hidden.subSet(from, true, reached, false);
+          ? layer.hidden.subSet(reached, false, to, false)
+          : layer.hidden.subSet(untrimmed(from), true, reached, false);
       left += hidden.size() - added.headMap(reached, false).size();
       added = added.tailMap(reached, true);
     }
@@ -58,11 +62,9 @@ final class OrderedElements {
   }
 
   /** All elements of the copy are skipped, so few are left. */
-  private Stream<KeyElement> fromOtherEnd(SortPosition from, boolean isDescending, long skipped) {
-    long all = isDescending ? countBetween(SortPosition.FIRST, from) : countBetween(from, SortPosition.END);
-    return from(isDescending ? SortPosition.FIRST : SortPosition.END, !isDescending, 0)
-        .limit(Math.max(0, all - skipped))
-        .toList().reversed().stream();
+  private Stream<KeyElement> fromOtherEnd(SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+    return between(from, to, !isDescending, 0).limit(Math.max(0, countBetween(from, to) - skipped)).toList().reversed()
+        .stream();
   }
 
   private Stream<KeyElement> merged(Copied copied, Iterator<KeyElement> added, boolean isDescending) {
@@ -113,15 +115,17 @@ final class OrderedElements {
     if (from.compareTo(to) >= 0) {
       return 0;
     }
-    long written = layer.added.subMap(from, to).size() - layer.hidden.subSet(from, to).size();
-    if (state.isCleared()) {
-      return written;
+    var kept = untrimmed(from);
+    long added = layer.added.subMap(from, to).size();
+    if (state.isCleared() || kept.compareTo(to) >= 0) {
+      return added;
     }
-    var inside = new Count(range(from, to, false));
+    long written = added - layer.hidden.subSet(kept, to).size();
+    var inside = new Count(range(kept, to, false));
     if (state.copy.origin != KeyCopy.Origin.LOCAL) {
       return written + inside.all();
     }
-    var before = new Count(range(SortPosition.FIRST, from, false));
+    var before = new Count(range(SortPosition.FIRST, kept, false));
     var behind = new Count(range(to, SortPosition.END, false));
     for (long more = FIRST_COUNTED; !inside.isDone(); more *= 2) {
       if (before.goOn(more) && behind.goOn(more)) {
@@ -161,6 +165,11 @@ final class OrderedElements {
       counted += survey.count() + survey.listed().size();
       rest = survey.next().map(next -> range.behind(survey));
     }
+  }
+
+  /** The position, or a later one if the copy's entries there are trimmed. */
+  private SortPosition untrimmed(SortPosition from) {
+    return from.compareTo(layer.floor) < 0 ? layer.floor : from;
   }
 
   /** Empty if the copy has no element in it for certain. */

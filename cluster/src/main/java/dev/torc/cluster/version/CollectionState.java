@@ -69,6 +69,20 @@ public record CollectionState(ValueType type, VersionVector deleted, VersionVect
     return type == ValueType.STRING && strong.size() > 0;
   }
 
+  /**
+   * Whether a deletion has removed the beginning of a stream beside a batch that wrote it. The elements of a stream
+   * depend on each other, so those of that batch are no stream, and the deletion follows it.
+   */
+  boolean isBrokenStream() {
+    return type == ValueType.STREAM && origin.equals(NO_ORIGIN);
+  }
+
+  /** Whether the later deletions differ from the earlier ones only by trimmed entries of a stream. */
+  public static boolean isTrimming(VersionVector earlier, VersionVector later) {
+    long trimmed = later.hlcOf(Dot.ENTRIES);
+    return trimmed > earlier.hlcOf(Dot.ENTRIES) && earlier.with(new Dot(Dot.ENTRIES, trimmed)).equals(later);
+  }
+
   /** What both say together, with the type of this one. */
   CollectionState join(CollectionState other) {
     var both = deleted.merge(other.deleted);

@@ -13,6 +13,11 @@ public record Dot(long actor, long hlc) implements Comparable<Dot> {
    * replica draws it.
    */
   public static final long BATCHES = 1;
+  /**
+   * The actor under which batches append entries to a stream. So one entry of a version vector deletes a prefix of the
+   * entries, and no other element. No replica draws it.
+   */
+  public static final long ENTRIES = 0x7374_7265_616d_7321L;
 
   @Override
   public int compareTo(Dot other) {

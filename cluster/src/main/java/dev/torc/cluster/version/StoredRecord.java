@@ -152,7 +152,7 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     for (var sibling : siblings) {
       content = content.join(sibling.content());
     }
-    return Optional.of(first.with(content));
+    return Optional.of(first.with(content.collection().isBrokenStream() ? Content.TOMBSTONE : content));
   }
 
   /**

@@ -14,6 +14,9 @@ import java.util.stream.Stream;
  * a run must have no effect but its result.
  */
 public interface Keyspace {
+  /** The entries of a stream have lesser names, and its other elements do not. */
+  Bytes ENTRIES_END = Bytes.of(new byte[] {1});
+
   /**
    * A part of a listing. Listings are in the order of a hash, so every unsigned number is a cursor, and 0 is the first.
    * What exists during a whole listing is on one of its pages.
@@ -73,14 +76,19 @@ public interface Keyspace {
   Page<KeyElement> elements(KeyName key, long cursor, int count);
 
   /**
-   * The elements of a sorted set or a list. They are read while the stream is used, which ends before the next write.
+   * The elements of a sorted set, a list or a stream. They are read while the stream is used, which ends before the next write.
    *
-   * @param from an ascending stream begins at this position, and a descending one before it
+   * @param to the position behind the last element. A descending stream begins there
    * @param skipped how many elements to leave out at the beginning
    */
-  Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped);
+  Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending, long skipped);
 
-  /** The number of elements of a sorted set or a list from one position to before a later one. */
+  /** @param from an ascending stream begins at this position, and a descending one before it */
+  default Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped) {
+    return between(key, isDescending ? SortPosition.FIRST : from, isDescending ? from : SortPosition.END, isDescending, skipped);
+  }
+
+  /** The number of elements of a sorted set, a list or a stream from one position to before a later one. */
   int countBetween(KeyName key, SortPosition from, SortPosition to);
 
   /** The names of the fields of a hash that expire at this time or earlier. */
@@ -94,4 +102,18 @@ public interface Keyspace {
 
   /** A number for a new field, above those of all other fields of the hash. */
   long nextNumber(KeyName key);
+
+  /**
+   * Adds an entry to a stream, so that it can be {@linkplain #trim trimmed}. Its name is before {@link #ENTRIES_END}, and
+   * above those of all entries that were appended since the key was created. It is never put again.
+   */
+  void append(KeyName key, KeyElement entry);
+
+  /**
+   * Removes the first entries of a stream by one write. If the first one was appended, all must have been.
+   *
+   * @param count of the entries from the first name to the last one, both included
+   * @return false if nothing was removed, because the store has got the first entry in another way
+   */
+  boolean trim(KeyName key, Bytes first, Bytes last, int count);
 }

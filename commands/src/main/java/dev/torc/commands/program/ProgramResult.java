@@ -4,9 +4,11 @@ import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.PubSubCommand;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * What a program returns to its client's node, which sends the events and the messages after the commit.
@@ -17,7 +19,7 @@ import java.util.Optional;
  * @param rest of a single command that has done a part
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
- * @param fingerprints of the keys of WATCH, in their order
+ * @param fingerprints of the keys of WATCH, in their order. For an XREAD that waits, the state of a key is an id
  */
 public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
     List<Message> messages,
@@ -27,6 +29,12 @@ public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest
 
   /** What a script's user was not allowed to use, for ACL LOG. */
   public record Denied(Denial.Subject subject, Bytes object) {}
+
+  /** The ids after which an XREAD has found nothing. Empty for other results. */
+  public List<StreamId> lastIds() {
+    return IntStream.range(0, fingerprints.size() / 2)
+        .mapToObj(i -> new StreamId(fingerprints.get(2 * i), fingerprints.get(2 * i + 1))).toList();
+  }
 
   public static Bytes encode(List<ProgramResult> results) {
     return ProgramCodec.write(results);

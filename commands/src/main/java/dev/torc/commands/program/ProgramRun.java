@@ -163,6 +163,7 @@ final class ProgramRun {
       throw new Stopped("ERR the command writes more than " + writtenLimit(true) + " bytes" + NOTHING_WRITTEN);
     }
     rest = executed.rest();
+    fingerprints = executed.lastIds();
     keep(executed.events(), BlockingCommand.waits(command));
     answer(executed.reply());
   }

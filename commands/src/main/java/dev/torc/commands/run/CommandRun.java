@@ -5,6 +5,7 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Expiry;
@@ -12,6 +13,7 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The keys as one command sees them. It removes what has expired when it finds it, as Redis does. It collects the
@@ -28,7 +30,8 @@ public final class CommandRun {
   private long readBytes;
   private boolean hasTooManyElements;
   private Optional<Rest> rest = Optional.empty();
-  private boolean passesOverOtherTypes;
+  private List<Long> lastIds = List.of();
+  private boolean hasWaited;
 
   public CommandRun(Keyspace keyspace, CommandInput input, CommandLimits limits) {
     this.keyspace = keyspace;
@@ -113,7 +116,7 @@ public final class CommandRun {
   /** The first of the keys that has elements. */
   public Optional<Bytes> firstExisting(List<Bytes> names, ValueType type) {
     for (var name : names) {
-      var root = find(key(name)).filter(it -> !passesOverOtherTypes || it.type() == type);
+      var root = find(key(name)).filter(it -> !hasWaited || it.type() == type);
       if (ofType(root, type).isPresent()) {
         return Optional.of(name);
       }
@@ -121,9 +124,13 @@ public final class CommandRun {
     return Optional.empty();
   }
 
-  /** From now on, another type is no error for {@link #firstExisting}. */
-  public void passOverOtherTypes() {
-    passesOverOtherTypes = true;
+  /** The command has waited. So another type is no error for {@link #firstExisting}. */
+  public void onWaited() {
+    hasWaited = true;
+  }
+
+  public boolean hasWaited() {
+    return hasWaited;
   }
 
   /** @param root what {@link #find} has returned */
@@ -247,5 +254,15 @@ public final class CommandRun {
 
   public Optional<Rest> rest() {
     return rest;
+  }
+
+  /** XREAD has found nothing after these ids, and is going to wait. */
+  public void waitAfter(List<StreamId> ids) {
+    lastIds = ids.stream().flatMap(id -> Stream.of(id.millis(), id.sequence())).toList();
+  }
+
+  /** Two numbers for each id of {@link #waitAfter}. */
+  public List<Long> lastIds() {
+    return lastIds;
   }
 }

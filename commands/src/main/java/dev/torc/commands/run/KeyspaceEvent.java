@@ -9,7 +9,7 @@ import dev.torc.protocol.collection.ValueType;
  * @param letter its class in {@code notify-keyspace-events}
  */
 public record KeyspaceEvent(char letter, String name, KeyName key) {
-  /** Whether a list or a sorted set may have got elements, so that a blocked client tries again. */
+  /** Whether a list, a sorted set or a stream may have got elements, so that a blocked client tries again. */
   public boolean addsElements() {
     return addsElements(name);
   }
@@ -17,7 +17,7 @@ public record KeyspaceEvent(char letter, String name, KeyName key) {
   public static boolean addsElements(String name) {
     return switch (name) {
       case "lpush", "rpush", "sortstore", "zadd", "zincr", "zunionstore", "zinterstore", "zdiffstore", "zrangestore",
-          "rename_to", "move_to", "copy_to", "restore" ->
+          "georadiusstore", "geosearchstore", "xadd", "xgroup-setid", "xgroup-destroy", "rename_to", "move_to", "copy_to", "restore" ->
         true;
       default -> false;
     };
@@ -30,6 +30,7 @@ public record KeyspaceEvent(char letter, String name, KeyName key) {
       case SET -> 's';
       case SORTED_SET -> 'z';
       case LIST -> 'l';
+      case STREAM -> 't';
     };
   }
 }

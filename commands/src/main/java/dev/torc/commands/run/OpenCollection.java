@@ -107,8 +107,17 @@ public final class OpenCollection {
       switch (type) {
         case LIST -> push(ListCommand.Side.RIGHT, element.value());
         case HASH -> putField(element.name(), element.value(), element.expiresAtMillis());
+        case STREAM -> putOfStream(element);
         default -> put(element);
       }
+    }
+  }
+
+  private void putOfStream(KeyElement element) {
+    if (element.name().compareTo(Keyspace.ENTRIES_END) < 0) {
+      keyspace.append(key, element);
+    } else {
+      put(element);
     }
   }
 
@@ -146,7 +155,7 @@ public final class OpenCollection {
 
   /** All elements, in the order in which Redis returns them wherever programs can rely on it. */
   public List<KeyElement> all() {
-    if (type == ValueType.LIST || type == ValueType.SORTED_SET) {
+    if (type == ValueType.LIST || type == ValueType.SORTED_SET || type == ValueType.STREAM) {
       return range(0, count());
     }
     var all = new ArrayList<KeyElement>();
@@ -225,6 +234,11 @@ public final class OpenCollection {
   /** As {@link Keyspace#inOrder}. The caller counts the elements that it keeps. */
   public Stream<KeyElement> inOrder(SortPosition from, boolean isDescending, long skipped) {
     return exists ? keyspace.inOrder(key, from, isDescending, skipped) : Stream.empty();
+  }
+
+  /** As {@link Keyspace#between}. The caller counts the elements that it keeps. */
+  public Stream<KeyElement> between(SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+    return exists ? keyspace.between(key, from, to, isDescending, skipped) : Stream.empty();
   }
 
   /** The elements from one end on. */

@@ -4,7 +4,7 @@ import dev.torc.protocol.collection.IndexRange;
 import java.util.Optional;
 
 /**
- * What is left to do of LTRIM or a ZREMRANGE command that has removed as many elements as one batch takes.
+ * What is left to do of a command such as LTRIM or XTRIM that has removed as many elements as one batch takes.
  *
  * @param indexes replace those of the command; empty if it has none
  */

@@ -47,6 +47,7 @@ public record AnyKeys(CommandRun run) {
       case HASH, SET -> "hashtable";
       case SORTED_SET -> "skiplist";
       case LIST -> "quicklist";
+      case STREAM -> "stream";
     })).orElse(RespValue.NIL);
   }
 

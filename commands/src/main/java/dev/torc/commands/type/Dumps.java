@@ -5,6 +5,7 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.stream.StreamDumps;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.StrongCommand;
@@ -12,6 +13,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.value.DumpPayload;
 import dev.torc.protocol.value.DumpedElement;
+import dev.torc.protocol.value.DumpedStream;
 import java.util.List;
 
 /** DUMP and RESTORE. */
@@ -24,6 +26,9 @@ public record Dumps(CommandRun run) {
     var type = root.get().type();
     if (type == ValueType.STRING) {
       return RespValue.bulk(DumpPayload.of(root.get().value()));
+    }
+    if (type == ValueType.STREAM) {
+      return RespValue.bulk(DumpPayload.of(StreamDumps.dump(run, name)));
     }
     var elements = run.collection(run.key(name), root, type).all().stream().map(it -> switch (type) {
       case LIST -> new DumpedElement(Bytes.EMPTY, it.value());
@@ -41,6 +46,7 @@ public record Dumps(CommandRun run) {
       case DumpPayload.Content.Value value -> put(key, Root.string(value.bytes(), expiresAtMillis), List.of());
       case DumpPayload.Content.Elements dumped ->
         put(key, Root.collection(dumped.type()).expiringAt(expiresAtMillis), elements(dumped));
+      case DumpedStream stream -> put(key, Root.collection(ValueType.STREAM).expiringAt(expiresAtMillis), StreamDumps.elements(run, stream));
       case DumpPayload.Content.Damaged damaged -> RespValue.error(Errors.RESTORE_CHECKSUM);
       case DumpPayload.Content.Malformed malformed -> RespValue.error(Errors.RESTORE_FORMAT);
       case DumpPayload.Content.OtherType other -> RespValue.error(Errors.RESTORE_TYPE);

@@ -35,6 +35,7 @@ public record Strings(CommandRun run) {
       case DataCommand.Set set -> set(set.key(), set.value(), set.expiry());
       case DataCommand.MSet set -> setAll(set.entries());
       case DataCommand.Lcs lcs -> commonSubsequence(lcs);
+      case DataCommand.PfCount count -> new HyperLogLogs(run).count(count.keys());
       case DataCommand.BitOp operation -> combine(operation);
       case DataCommand.Del del -> keys.delete(del.keys());
       case DataCommand.Exists exists -> keys.existing(exists.keys());
@@ -61,6 +62,8 @@ public record Strings(CommandRun run) {
       case StrongCommand.Append append -> append(append);
       case StrongCommand.SetRange range -> setRange(range);
       case StrongCommand.SetBitFields fields -> setBits(fields);
+      case StrongCommand.PfAdd add -> new HyperLogLogs(run).add(add);
+      case StrongCommand.PfMerge merge -> new HyperLogLogs(run).merge(merge.keys());
       case StrongCommand.Restore restore -> new Dumps(run).restore(restore);
       case StrongCommand.Expire expire -> keys.expire(expire);
       case StrongCommand.Persist persist -> keys.persist(persist.key());
@@ -228,7 +231,7 @@ public record Strings(CommandRun run) {
         : DataCommand.GetBitFields.numbers(result.numbers());
   }
 
-  private void change(Bytes key, Optional<Root> old, Bytes value, String event) {
+  void change(Bytes key, Optional<Root> old, Bytes value, String event) {
     run.replace(run.key(key), old, Root.string(value, expiryOf(old)));
     run.emit(ValueType.STRING, event, run.key(key));
   }

@@ -214,9 +214,9 @@ public final class MemoryKeyspace implements Keyspace {
   }
 
   @Override
-  public Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped) {
-    var all = stored(key).inOrder;
-    var part = isDescending ? all.headMap(from, false).descendingMap() : all.tailMap(from, true);
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+    var all = stored(key).inOrder.subMap(from, true, from.compareTo(to) < 0 ? to : from, false);
+    var part = isDescending ? all.descendingMap() : all;
     // The stream of a part of a TreeMap would count that part first.
     var elements = part.values().iterator();
     return Stream.generate(() -> elements.hasNext() ? elements.next() : null).takeWhile(Objects::nonNull).skip(skipped);
@@ -261,5 +261,22 @@ public final class MemoryKeyspace implements Keyspace {
   @Override
   public long nextNumber(KeyName key) {
     return ++lastNumber;
+  }
+
+  @Override
+  public void append(KeyName key, KeyElement entry) {
+    putElement(key, entry);
+  }
+
+  @Override
+  public boolean trim(KeyName key, Bytes first, Bytes last, int count) {
+    var names = inOrder(key, SortPosition.FIRST, false, 0).limit(count).map(KeyElement::name).toList();
+    if (!names.getFirst().equals(first) || !names.getLast().equals(last)) {
+      throw new IllegalArgumentException("these are not the first " + count + " entries");
+    }
+    var stored = stored(key);
+    var removed = names.stream().map(name -> stored.set(name, Optional.empty())).toList();
+    onWritten(key, 0, () -> removed.forEach(entry -> stored.set(entry.orElseThrow().name(), entry)));
+    return true;
   }
 }

@@ -15,12 +15,14 @@ import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,6 +44,12 @@ class InterpreterComparisonTest {
   private static final Set<String> UNORDERED = Set.of("KEYS", "SMEMBERS", "SINTER", "SUNION", "SDIFF", "SPOP",
       "SRANDMEMBER", "ZSCAN");
 
+  /** SORT looks up the keys of its patterns in the order of Redis's hash tables. The others look up a key twice, or early. */
+  private static final Set<String> MISSES_VARY = Set.of("SORT", "XREAD", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM",
+      "XINFO", "GEORADIUS", "GEORADIUS_RO", "GEORADIUSBYMEMBER", "GEOSEARCH", "GEOSEARCHSTORE", "PFCOUNT", "PFMERGE");
+  private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
+      "idle", "inactive");
+
   private final MemoryKeyspace keyspace = new MemoryKeyspace();
   private final Random random = new Random(0);
   private RedisServer redis;
@@ -49,12 +57,33 @@ class InterpreterComparisonTest {
   private RespSocket listener;
 
   private record Result(String reply, List<String> events) {
-    /** SORT looks up the keys of its patterns in the order of Redis's hash tables, so their misses are left out. */
+    
     static Result of(List<String> words, RespValue reply, RespVersion version, Stream<String> events) {
-      var raw = RawReply.write(reply, version);
+      var raw = RawReply.write(timeless(words, RawReply.parse(RawReply.write(reply, version))), version);
       var lines = UNORDERED.contains(words.getFirst()) ? raw.lines().sorted() : raw.lines();
       return new Result(lines.toList().toString(),
-          events.filter(event -> !(words.getFirst().equals("SORT") && event.contains(":keymiss "))).toList());
+          events.filter(event -> !(MISSES_VARY.contains(words.getFirst()) && event.contains(":keymiss "))).toList());
+    }
+
+    /** Leaves out what depends on the clock, on Redis's radix trees, or on its version. */
+    private static RespValue timeless(List<String> words, RespValue reply) {
+      var items = reply instanceof RespValue.MapReply map
+          ? map.keysAndValues()
+          : reply instanceof RespValue.Array array ? array.items() : null;
+      if (items == null || !List.of("XINFO", "XPENDING").contains(words.getFirst())) {
+        return reply;
+      }
+      var kept = new ArrayList<RespValue>();
+      for (int i = 0; i < items.size(); i++) {
+        boolean isTime = items.get(i) instanceof RespValue.Int && i == items.size() - 2 && items.size() <= 4
+            && items.getLast() instanceof RespValue.Int;
+        if (items.get(i) instanceof RespValue.Bulk name && VARYING.contains(name.bytes().text())) {
+          i++;
+        } else if (!isTime) {
+          kept.add(timeless(words, items.get(i)));
+        }
+      }
+      return reply instanceof RespValue.MapReply ? new RespValue.MapReply(kept) : RespValue.array(kept);
     }
   }
 
@@ -76,10 +105,29 @@ class InterpreterComparisonTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void randomCommandsHaveTheRepliesAndEventsOfRedis(int protocol) {
+    assertThat(compare(protocol, RandomCommands.COLLECTIONS)).hasSizeGreaterThan(110);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void randomCommandsOnStreamsHaveTheRepliesAndEventsOfRedis(int protocol) {
+    ours(List.of("SET", "s0", "other"), RespVersion.RESP2);
+    theirs(List.of("SET", "s0", "other"), RespVersion.RESP2);
+    assertThat(compare(protocol, RandomCommands.STREAMS)).hasSizeGreaterThan(15);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {2, 3})
+  void randomCommandsOnHyperLogLogsAndPlacesHaveTheRepliesAndEventsOfRedis(int protocol) {
+    assertThat(compare(protocol, RandomCommands.SKETCHES_AND_PLACES)).hasSizeGreaterThan(12);
+  }
+
+  /** Returns the names of the commands. */
+  private Set<String> compare(int protocol, String forms) {
     client.send(RespSocket.command("HELLO", Integer.toString(protocol))).readRaw();
     var version = protocol == 2 ? RespVersion.RESP2 : RespVersion.RESP3;
     var known = RawReply.parse(client.send(RespSocket.command("COMMAND", "LIST")).readRaw());
-    var commands = new RandomCommands(protocol);
+    var commands = new RandomCommands(protocol, forms);
     var differences = new LinkedHashMap<String, String>();
     var compared = new TreeSet<String>();
     for (int i = 0; i < COMMANDS; i++) {
@@ -96,12 +144,64 @@ class InterpreterComparisonTest {
       }
     }
     assertThat(differences.values()).as("the first difference of each command").isEmpty();
-    assertThat(compared).hasSizeGreaterThan(110);
+    return compared;
+  }
+
+  @Test
+  void aHyperLogLogHasTheCountsOfRedisAndEachReadsThatOfTheOther() {
+    for (int size = 1, added = 0; added < 300_000; size += 1 + size / 2) {
+      var words = new ArrayList<>(List.of("PFADD", "p"));
+      IntStream.range(added, added + size).forEach(i -> words.add("element".repeat(i % 4) + i));
+      added += size;
+      execute(words);
+      client.call(words.toArray(String[]::new));
+      execute(List.of("SET", "copy", (String) client.call("GET", "p")));
+      client.call("SET", "copy", text(execute(List.of("GET", "p")).reply()));
+      var count = (Long) client.call("PFCOUNT", "p");
+      assertThat(client.call("PFCOUNT", "copy")).isEqualTo(count);
+      assertThat(List.of(execute(List.of("PFCOUNT", "p")).reply(), execute(List.of("PFCOUNT", "copy")).reply()))
+          .containsOnly(RespValue.integer(count));
+    }
+  }
+
+  /** The long stream has several listpacks, and values at the lengths where their encoding changes. */
+  @Test
+  void eachRestoresTheStreamsThatTheOtherHasDumped() {
+    for (int size : List.of(0, 62, 63, 64, 122, 123, 4_096, 16_377, 16_378, 16_379, 70_000)) {
+      IntStream.range(0, 30).forEach(i -> execute(List.of("XADD", "long", "*", "f", "v".repeat(size), "n" + i / 9,
+          Long.toString(-7L << 2 * i))));
+    }
+    execute(List.of("XADD", "long", "18446744073709551615-18446744073709551615", "last", "007"));
+    client.call("CONFIG", "SET", "sanitize-dump-payload", "yes");
+    checkRoundTrip("long");
+    var commands = new RandomCommands(5, RandomCommands.STREAMS);
+    for (int i = 0; i < 1_000; i++) {
+      execute(commands.next());
+      checkRoundTrip("r0");
+    }
+    assertThat(client.call("TYPE", "copy")).isEqualTo("stream");
+  }
+
+  /** Redis then also deletes an entry, which stays in its listpack. */
+  private void checkRoundTrip(String key) {
+    if (execute(List.of("DUMP", key)).reply() instanceof RespValue.Bulk dump) {
+      var full = List.of("XINFO", "STREAM", "copy", "FULL", "COUNT", "0");
+      assertThat(client.call("RESTORE", "copy", "0", text(dump), "REPLACE")).isEqualTo("OK");
+      execute(List.of("RESTORE", "copy", "0", (String) client.call("DUMP", "copy"), "REPLACE"));
+      assertThat(execute(List.of("DUMP", "copy")).reply()).isEqualTo(dump);
+      client.call("XDEL", "copy", "9-1");
+      execute(List.of("RESTORE", "copy", "0", (String) client.call("DUMP", "copy"), "REPLACE"));
+      assertThat(ours(full, RespVersion.RESP2).reply).isEqualTo(theirs(full, RespVersion.RESP2).reply);
+    }
+  }
+
+  private static String text(RespValue bulk) {
+    return new String(((RespValue.Bulk) bulk).bytes().array(), StandardCharsets.ISO_8859_1);
   }
 
   @Test
   void eachRestoresWhatTheOtherHasDumped() {
-    var commands = new RandomCommands(4);
+    var commands = new RandomCommands(4, RandomCommands.COLLECTIONS);
     for (int i = 0; i < 500; i++) {
       var words = commands.next();
       if (!words.contains("FIELDS")) {
@@ -109,7 +209,7 @@ class InterpreterComparisonTest {
       }
       for (var key : List.of("s0", "h0", "e0", "z0", "l0")) {
         if (execute(List.of("DUMP", key)).reply() instanceof RespValue.Bulk dump) {
-          client.call("RESTORE", "copy", "0", new String(dump.bytes().array(), StandardCharsets.ISO_8859_1), "REPLACE");
+          client.call("RESTORE", "copy", "0", text(dump), "REPLACE");
           assertThat(execute(List.of("RESTORE", "copy", "0", (String) client.call("DUMP", "copy"), "REPLACE")).reply())
               .isEqualTo(RespValue.OK);
           assertThat(execute(List.of("DUMP", "copy")).reply()).isEqualTo(dump);

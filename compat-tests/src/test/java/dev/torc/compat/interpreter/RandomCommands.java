@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 final class RandomCommands {
   private static final Pattern KIND = Pattern.compile("<([A-Z])>");
-  private static final List<String> TEMPLATES = """
+  static final String COLLECTIONS = """
       SET <S> <V> |NX|XX |GET |KEEPTTL|PXAT+<T>; GET <S>; SETNX <S> <V>; GETSET <S> <V>; GETDEL <S>; STRLEN <S>
       GETEX <S> |PERSIST|PXAT+<T>|PXAT+1; MSET|MSETNX <S> <V> <S> <V>; MGET <S> <K>; APPEND <S> <V>; INCR|DECR <S>
       INCRBY|DECRBY <S> <N>|9223372036854775807; INCRBYFLOAT <S> <F>; SETRANGE <S> <P> <V>; GETRANGE <S> <N> <N>
@@ -43,18 +43,42 @@ final class RandomCommands {
       HPEXPIREAT x <T>|<T>|1 |NX|XX|GT|LT FIELDS 2 <M> <M>; HPERSIST|HPEXPIRETIME|HGETDEL x FIELDS 2 <M> <M>
       HGETEX x |PERSIST|PXAT+<T>|PXAT+1 FIELDS 2 <M> <M>; HSET x <M> <V> <M> <V>; HINCRBY x <M> <N>; HLEN x
       HSETEX x |FNX|FXX |KEEPTTL|PXAT+<T> FIELDS 2 <M> <V> <M> <V>; DIGEST <S>; DELEX <S> |IFEQ+<V>|IFNE+<V>
-      """.lines().flatMap(line -> Stream.of(line.split("; "))).toList();
+      """;
+  /** The ids of a stream are named, because {@code *} depends on the clock. */
+  static final String STREAMS = """
+      XADD <R> |NOMKSTREAM <I>|<U>-* <M> <V> |<M>+<V>; XADD <R> <U>-* <M> <V>; XADD <R> 9-* <M> <V>; XADD <R> 9-* a <V>
+      XADD <R> MAXLEN+<U>|MAXLEN+=+<U>|MINID+<I> 9-* <M> <V>; XTRIM <R> MAXLEN+<U>|MINID+<I>|MINID+~+0-1; XLEN <R>
+      XDEL <R> <I> |<I>; XRANGE|XREVRANGE <R> <J> <J> |COUNT+<N>; XREAD |COUNT+<N> STREAMS <R>+<I>|<R>+<R>+<I>+$
+      XSETID <R> <I> |ENTRIESADDED+<U> |MAXDELETEDID+<I>; XINFO STREAM <R> |FULL|FULL+COUNT+<N>; XINFO GROUPS <R>
+      XGROUP CREATE <R> <G> 0|$|<I> |MKSTREAM |ENTRIESREAD+<N>; XGROUP SETID <R> <G> 0|$|<I> |ENTRIESREAD+<U>
+      XGROUP CREATE <R> <G> 0; XGROUP CREATECONSUMER|DELCONSUMER <R> <G> <C>; XINFO CONSUMERS <R> <G>
+      XREADGROUP GROUP <G> <C> |COUNT+<P> |NOACK|BLOCK+0 STREAMS <R>+>|<R>+<I>|r0+r1+>+0; XACK <R> <G> <I> <I> <I>
+      XREADGROUP GROUP <G> <C> COUNT 2 STREAMS <R> >; XPENDING <R> <G> |<J>+<J>+<N>|<J>+<J>+9+<C>|IDLE+99999+-+9+9
+      XCLAIM <R> <G> <C> 0|0|99999 <I> <I> |FORCE |JUSTID |RETRYCOUNT+<P> |LASTID+<I>; XGROUP DESTROY <R> <G>|x|y|z
+      XAUTOCLAIM <R> <G> <C> 0|0|99999 <J> |COUNT+<P> |JUSTID; COPY <R> <R> |REPLACE; TYPE|DEL|EXISTS|PERSIST <R>
+      """;
+  
+  static final String SKETCHES_AND_PLACES = """
+      PFADD p<P> |<W>|<W>+<W>+<W>+<W>; PFCOUNT p<P>|<S> |p<P>; PFMERGE p<P> |p<P>|p<P>+<S>; STRLEN p<P>; SET s<P> <V>
+      GEOADD <Z> |NX|XX |CH <O> <A> <M> |<O>+<A>+<M>; GEOADD <Z> <O> <A> <W>; GEOPOS|GEOHASH <Z> <M> <M>
+      GEODIST <Z> <M> <M> |km|ft|MI|yd; GEORADIUS|GEORADIUS_RO <Z> <O> <A> <D> km|mi |WITHDIST |WITHHASH |ASC|COUNT+3
+      GEORADIUSBYMEMBER <Z> <M> <D> km |STORE+z0|WITHCOORD |DESC|COUNT+2+ANY; ZRANGE <Z> 0 9 WITHSCORES
+      GEOSEARCH <Z> FROMMEMBER+<M>|FROMLONLAT+<O>+<A> BYRADIUS+<D>+km|BYBOX+<D>+<D>+km |WITHCOORD |WITHDIST |ASC
+      GEOSEARCHSTORE z0 <Z> FROMLONLAT <O> <A> BYBOX <D> <D> mi |COUNT+2
+      """;
   /** A time that no run of the test reaches. */
   private static final long FUTURE_MILLIS = 10_000_000_000_000L;
 
+  private final List<String> templates;
   private final Random random;
 
-  RandomCommands(long seed) {
+  RandomCommands(long seed, String forms) {
+    templates = forms.lines().flatMap(line -> Stream.of(line.split("; "))).toList();
     random = new Random(seed);
   }
 
   List<String> next() {
-    return Stream.of(TEMPLATES.get(random.nextInt(TEMPLATES.size())).split(" "))
+    return Stream.of(templates.get(random.nextInt(templates.size())).split(" "))
         .map(choices -> oneOf(choices.split("\\|", -1))).filter(choice -> !choice.isEmpty())
         .flatMap(choice -> Stream.of(choice.split("\\+", -1)))
         .map(word -> KIND.matcher(word).replaceAll(kind -> word(kind.group(1).charAt(0)))).toList();
@@ -65,6 +89,16 @@ final class RandomCommands {
       case 'K' -> oneOf("s", "h", "e", "z", "l") + random.nextInt(3);
       case 'S', 'H', 'E', 'Z', 'L' ->
         random.nextInt(20) == 0 ? word('K') : String.valueOf(Character.toLowerCase(kind)) + random.nextInt(3);
+      case 'R' -> random.nextInt(40) == 0 ? "s0" : "r" + random.nextInt(2);
+      case 'U' -> Integer.toString(random.nextInt(10));
+      case 'I' -> random.nextInt(50) == 0 ? "x" : oneOf(word('U'), "9") + oneOf("", "-" + word('U'), "-" + word('U'));
+      case 'J' -> oneOf("-", "+", word('I'), "(" + word('I'));
+      case 'G' -> oneOf("g", "gg");
+      case 'C' -> oneOf("c", "d", "");
+      case 'W' -> "w" + random.nextInt(1 << 20);
+      case 'O' -> Double.toString(random.nextBoolean() ? random.nextDouble(-181, 181) : random.nextDouble(13, 14));
+      case 'A' -> Double.toString(random.nextBoolean() ? random.nextDouble(-86, 86) : random.nextDouble(52, 53));
+      case 'D' -> Double.toString(Math.pow(10, random.nextDouble(0, 4.5)));
       case 'M' -> oneOf("0", "1", "2", "-7", "10", "a", "b", "ab");
       case 'V' -> oneOf("1", "-5", "2.5", "abc", "bcd", "");
       case 'N' -> Integer.toString(random.nextInt(-5, 6));

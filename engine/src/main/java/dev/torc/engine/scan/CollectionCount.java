@@ -3,6 +3,7 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.StoredRecord;
@@ -80,6 +81,11 @@ final class CollectionCount {
   private Segments segments;
   /** How many deleted entries of the index reads have passed, beyond one time for each. */
   private long wasted;
+  /** Whether it has followed only a part of a trimming. */
+  private boolean isBehind;
+  /** No trimmed entry before this order is stored. */
+  private Bytes droppedTo = Bytes.EMPTY;
+
   /** The memory for which the cache has accounted. */
   long cachedBytes;
 
@@ -168,7 +174,7 @@ final class CollectionCount {
     return countedTo + 1;
   }
 
-  boolean isComplete() { return countedTo == Key.LAST_PLACE; }
+  boolean isComplete() { return countedTo == Key.LAST_PLACE && !isBehind; }
 
   /** Whether the store has no record of such an element. */
   boolean isEmpty() { return isComplete() && records == 0; }
@@ -246,8 +252,35 @@ final class CollectionCount {
     return now.equals(deleted) || records == 0 || now.covers(seen) && now.covers(deleted);
   }
 
+  /** Whether {@link TrimmedEntries} can bring the count to these deletions. */
+  boolean canTrim(VersionVector now) {
+    return type == ValueType.STREAM && countedTo == Key.LAST_PLACE && CollectionState.isTrimming(deleted, now);
+  }
+
+  /** @param term of the entry in the checksum, and so in the sum */
+  void onTrimmed(Bytes order, long term) {
+    checksum ^= term;
+    sum ^= term;
+    remove(order);
+  }
+
+  /** All entries that these deletions cover are taken out. */
+  void onFollowed(VersionVector now, boolean hasMore) {
+    deleted = now;
+    isBehind = hasMore;
+  }
+
+  Bytes droppedTo() {
+    return droppedTo;
+  }
+
+  void onDropped(Bytes order) {
+    droppedTo = Survey.behind(order);
+  }
+
   /** Goes on under these deletions. If it cannot follow them, all elements are counted again. */
   void follow(VersionVector now) {
+    isBehind = false;
     if (now.equals(deleted)) {
       return;
     }
@@ -258,6 +291,7 @@ final class CollectionCount {
     }
     deleted = now;
     seen = VersionVector.EMPTY;
+    droppedTo = Bytes.EMPTY;
     sum = 0;
     onNoneLive();
   }
@@ -323,6 +357,9 @@ final class CollectionCount {
     long expiry = Summary.expiry(now, deleted);
     isExpiryLoose |= expiryBefore == nextExpiryMillis && expiry > expiryBefore;
     nextExpiryMillis = Math.min(nextExpiryMillis, expiry);
+    if (type == ValueType.STREAM && values(now) > 0 && Element.name(id).compareTo(droppedTo) < 0) {
+      droppedTo = Element.name(id);
+    }
     var orderBefore = order(id, before);
     var order = order(id, now);
     if (order != null && !order.equals(orderBefore)) {

@@ -36,6 +36,7 @@ import org.rocksdb.WriteBatch;
 public final class CollectionCounts {
   /** How many elements are counted before a write. A {@link Visit} counts the rest. */
   static final int LOOKS_BESIDE_WRITE = 200;
+  private static final int MOST_DROPPED_IN_COMMIT = 1_000;
   private static final int PART_OF_HOT_RECORDS = 4;
   private static final long LEAST_BYTES = 1 << 20;
   private static final ValueType[] TYPES = ValueType.values();
@@ -129,6 +130,11 @@ public final class CollectionCounts {
   CollectionCount of(Key collection, ValueType type, VersionVector deleted, int looks, RecordReader reader)
       throws RocksDBException {
     var count = find(new Id(collection, type), reader);
+    if (count.canTrim(deleted)
+        && TrimmedEntries.follow(count, deleted, TrimmedEntries.PASSED_FOR_LOOK * looks, reader).isPresent()) {
+      account(count);
+      return count;
+    }
     if (count.isComplete() && count.canFollow(deleted)) {
       count.follow(deleted);
       return count;
@@ -228,6 +234,30 @@ public final class CollectionCounts {
         && count.deleted().equals(root.deleted(0))
             ? Optional.of(count.orders().stream().map(order -> OrderIndex.id(type, order)).toList())
             : Optional.empty();
+  }
+
+  /**
+   * A commit trims a stream. Returns the ids of the entries that go, if they are few enough to drop them in that commit.
+   *
+   * @param deleted by the record that the key has after the commit
+   */
+  public Optional<List<Bytes>> trim(Key stream, VersionVector deleted, Tables tables) throws RocksDBException {
+    var id = new Id(stream, ValueType.STREAM);
+    var reader = new RecordReader(cache, tables);
+    var count = find(id, reader);
+    var trimmed = count.canTrim(deleted)
+        ? TrimmedEntries.follow(count, deleted, MOST_DROPPED_IN_COMMIT, reader)
+        : Optional.<List<Bytes>>empty();
+    if (trimmed.isPresent()) {
+      changed.put(id, count);
+    }
+    return trimmed.filter(ids -> count.isComplete());
+  }
+
+  /** The ids of trimmed entries that are still stored. Each is returned once. The count must be complete. */
+  public List<Bytes> trimmed(Key stream, int most, Tables tables) throws RocksDBException {
+    var reader = new RecordReader(cache, tables);
+    return TrimmedEntries.stored(find(new Id(stream, ValueType.STREAM), reader), most, reader);
   }
 
   /**

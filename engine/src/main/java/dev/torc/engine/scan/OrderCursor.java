@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.Dot;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -9,6 +10,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -31,6 +33,11 @@ abstract class OrderCursor implements AutoCloseable {
 
   abstract State state();
 
+  /** The dot of the element's only value; empty if its record must be read for that. */
+  Optional<Dot> dot() {
+    return Optional.empty();
+  }
+
   @Override
   public void close() {}
 
@@ -52,6 +59,11 @@ abstract class OrderCursor implements AutoCloseable {
     }
     return inIndex(count, count.type(), from.compareTo(count.first()) < 0 ? count.first() : from,
         to == null || to.compareTo(count.end()) > 0 ? count.end() : to, isReversed, reader);
+  }
+
+  /** The entries of the index, also those of elements that are deleted. */
+  static OrderCursor ofIndex(CollectionCount count, Bytes from, Bytes to, RecordReader reader) {
+    return inIndex(count, count.type(), from, to, false, reader);
   }
 
   /** The orders of the fields that expire. */
@@ -150,6 +162,11 @@ abstract class OrderCursor implements AutoCloseable {
     @Override
     State state() {
       return isAllLive ? State.LIVE : OrderIndex.state(entries.value(), count.deleted());
+    }
+
+    @Override
+    Optional<Dot> dot() {
+      return OrderIndex.dot(entries.value());
     }
 
     @Override

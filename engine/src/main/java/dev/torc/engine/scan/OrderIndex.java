@@ -19,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -27,7 +28,7 @@ import org.rocksdb.WriteBatch;
  * tombstone. It is written in the same batch as the record of the element, so it always matches the records.
  *
  * <p>
- * Sorted sets and lists are in their own order. Fields and members of sets are in the order of their places, as on a
+ * Sorted sets, lists and streams are in their own order. Fields and members of sets are in the order of their places, as on a
  * page. A field that expires has a second entry, in the order of expiry.
  *
  * <p>
@@ -122,6 +123,12 @@ final class OrderIndex {
   private static byte[] bytes(Sibling value) {
     return ByteBuffer.allocate(DOT_BYTES + (value.content().isPublished() ? 1 : 0)).putLong(value.dot().actor())
         .putLong(value.dot().hlc()).array();
+  }
+
+  /** Empty if the entry has none, or if a publication has written the value. */
+  static Optional<Dot> dot(byte[] entry) {
+    var bytes = ByteBuffer.wrap(entry);
+    return entry.length == DOT_BYTES ? Optional.of(new Dot(bytes.getLong(), bytes.getLong())) : Optional.empty();
   }
 
   /** What an entry says of its element. */

@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
+import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.scan.CollectionCounts;
@@ -21,7 +22,7 @@ import org.rocksdb.WriteBatch;
  *
  * <p>
  * Such elements are dropped without a tombstone ({@link StoredRecord#isDroppedBy}). Those of a small collection go in
- * the commit of the deletion, so the trees of the replicas stay equal. All others are left to a {@link Visit}.
+ * the commit of the deletion, so the trees of the replicas stay equal. So do a few trimmed entries of a stream. All others are left to a {@link Visit}.
  */
 final class CollectionCommit {
   private final CollectionCounts counts;
@@ -85,15 +86,23 @@ final class CollectionCommit {
 
   private void onDeleted(Entry<Key, StoredRecord> root, ValueType type, Tables tables,
       WorkingSet<Key, StoredRecord> records) throws RocksDBException {
-    var few = counts.few(root.id, type, root.before, tables);
+    var deleted = root.now.deleted(0);
+    var few = type == ValueType.STREAM && CollectionState.isTrimming(root.before.deleted(0), deleted)
+        ? counts.trim(root.id, deleted, tables)
+        : counts.few(root.id, type, root.before, tables);
     if (few.isEmpty()) {
       new Visit(root.id, type, 0).planNow(expiry, context.now());
       return;
     }
     for (var id : few.get()) {
-      var element = read(root.id.element(id), tables, records);
-      element.now = element.now.isDroppedBy(root.now) ? StoredRecord.EMPTY : element.now;
+      drop(root.id.element(id), root.now, tables, records);
     }
+  }
+
+  /** Drops the element if the root has deleted it. */
+  static void drop(Key key, StoredRecord root, Tables tables, WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+    var element = read(key, tables, records);
+    element.now = element.now.isDroppedBy(root) ? StoredRecord.EMPTY : element.now;
   }
 
   static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)

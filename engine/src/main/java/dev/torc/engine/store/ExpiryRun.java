@@ -10,8 +10,11 @@ import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Visit;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import org.rocksdb.RocksDBException;
 
@@ -105,6 +108,8 @@ final class ExpiryRun {
     if (!collections.count(visit.collection(), visit.type(), root, looks, tables)) {
       elementsLeft = 0;
       visit.planNow(expiry, now);
+    } else if (visit.type() == ValueType.STREAM && dropsTrimmed(visit.collection(), root, looks, tables)) {
+      visit.planNow(expiry, now);
     } else if (collections.hasUnseenValues(visit.collection(), visit.type(), tables)) {
       int last = ElementScan.walk(visit.collection(), visit.type(), visit.fromPlace(), looks, tables,
           (key, element) -> {
@@ -120,6 +125,18 @@ final class ExpiryRun {
       }
     }
     return true;
+  }
+
+  /** The index has them, so the other entries of a long stream are not read. False if it has none. */
+  private boolean dropsTrimmed(Key stream, StoredRecord root, int looks, Tables tables) throws RocksDBException {
+    var ids = collections.hasUnseenValues(stream, ValueType.STREAM, tables)
+        ? collections.trimmed(stream, looks, tables)
+        : List.<Bytes>of();
+    for (var id : ids) {
+      CollectionCommit.drop(stream.element(id), root, tables, run.records());
+    }
+    elementsLeft = ids.isEmpty() ? elementsLeft : 0;
+    return !ids.isEmpty();
   }
 
   private void report(long wallMillis, ExpiryListener listener) {

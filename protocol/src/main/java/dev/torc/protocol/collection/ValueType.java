@@ -6,7 +6,7 @@ public enum ValueType {
   HASH("hash"),
   SET("set"),
   SORTED_SET("zset"),
-  LIST("list");
+  LIST("list"), STREAM("stream");
 
   private final String word;
 

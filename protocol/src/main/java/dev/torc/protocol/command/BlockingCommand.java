@@ -2,7 +2,7 @@ package dev.torc.protocol.command;
 
 import java.util.OptionalLong;
 
-/** A command that can wait for an element of a list or a sorted set. */
+/** A command that can wait for an element of a list, a sorted set or a stream. */
 public interface BlockingCommand {
   /** A time limit that stands for a command that does not wait. */
   long NO_WAIT = -1;

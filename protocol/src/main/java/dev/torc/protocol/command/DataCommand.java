@@ -245,4 +245,7 @@ public sealed interface DataCommand extends Command {
       return Command.keys(destination, sources);
     }
   }
+
+  /** PFCOUNT: the estimated number of distinct elements in these HyperLogLogs together. */
+  record PfCount(List<Bytes> keys) implements DataCommand {}
 }

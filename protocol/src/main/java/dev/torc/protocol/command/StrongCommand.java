@@ -141,4 +141,10 @@ public sealed interface StrongCommand extends Command {
    * @param context from KV.GET. Empty: the key must never have been written
    */
   record KvCas(Bytes key, Bytes context, Bytes value, Expiry expiry) implements OfOneKey {}
+
+  /** PFADD: 1 if the HyperLogLog was created or changed, else 0. */
+  record PfAdd(Bytes key, List<Bytes> elements) implements OfOneKey {}
+
+  /** PFMERGE: OK. The first key gets the elements of all others. */
+  record PfMerge(List<Bytes> keys) implements StrongCommand {}
 }

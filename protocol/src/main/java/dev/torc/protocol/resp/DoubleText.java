@@ -31,6 +31,10 @@ final class DoubleText {
         : scientific(digits, exponent);
   }
 
+  static String ofCoordinate(double value) {
+    return new BigDecimal(value).setScale(DIGITS, RoundingMode.HALF_EVEN).stripTrailingZeros().toPlainString();
+  }
+
   private static String scientific(BigDecimal number, int exponent) {
     var digits = number.unscaledValue().abs().toString();
     var text = new StringBuilder(number.signum() < 0 ? "-" : "").append(digits.charAt(0));

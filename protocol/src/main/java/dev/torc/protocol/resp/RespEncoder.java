@@ -40,6 +40,7 @@ public final class RespEncoder {
         var items = three ? pairs.nested() : pairs.firstsAndSeconds();
         items('*', items.size(), items, version, out);
       }
+      case RespValue.Keyed keyed -> encode(keyed.in(version), version, out);
       case RespValue.SetReply set -> items(three ? '~' : '*', set.items().size(), set.items(), version, out);
       case RespValue.Verbatim verbatim -> verbatim(verbatim, three, out);
       case RespValue.DoubleReply number -> number(',', number.text(), three, out);

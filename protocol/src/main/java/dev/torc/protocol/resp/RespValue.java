@@ -67,6 +67,13 @@ public sealed interface RespValue {
     }
   }
 
+  /** Keys and values alternate. In RESP3 it is a map, and in RESP2 each pair is an array of two. */
+  record Keyed(List<RespValue> keysAndValues) implements RespValue {
+    public RespValue in(RespVersion version) {
+      return version == RespVersion.RESP3 ? new MapReply(keysAndValues) : new Array(new Pairs(keysAndValues).nested());
+    }
+  }
+
   /** In RESP2 an array. */
   record SetReply(List<RespValue> items) implements RespValue {}
 
@@ -85,11 +92,19 @@ public sealed interface RespValue {
     }
   }
 
-  /** In RESP2 a bulk string. */
-  record DoubleReply(double value) implements RespValue {
+  /**
+   * In RESP2 a bulk string.
+   *
+   * @param isCoordinate whether it has 17 digits behind the point, and no exponent
+   */
+  record DoubleReply(double value, boolean isCoordinate) implements RespValue {
+    public DoubleReply(double value) {
+      this(value, false);
+    }
+
     /** As it is sent. */
     public String text() {
-      return DoubleText.of(value);
+      return isCoordinate ? DoubleText.ofCoordinate(value) : DoubleText.of(value);
     }
   }
 

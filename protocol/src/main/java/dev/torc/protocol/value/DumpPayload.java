@@ -9,7 +9,7 @@ import java.util.function.LongPredicate;
 /**
  * The payload of DUMP and RESTORE, in Redis's format. It consists of the type (1 byte), the value as in an RDB file,
  * the version of the format (2 bytes), and the {@link Crc64} of all these (8 bytes). Numbers are little-endian. Redis 7
- * can restore the dumps of Torc, and Torc can restore those of all versions of Redis and Valkey, except streams.
+ * can restore the dumps of Torc, and Torc can restore those of all versions of Redis and Valkey.
  */
 public final class DumpPayload {
   static final int INT8 = 0xc0;
@@ -31,7 +31,7 @@ public final class DumpPayload {
   private static final long LIBRARIES_TIMES = 3;
 
   /** The content of a payload. */
-  public sealed interface Content {
+  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, Content.Damaged, Content.Malformed, Content.OtherType, Content.TooLong {
     record Value(Bytes bytes) implements Content {}
 
     /**
@@ -51,7 +51,7 @@ public final class DumpPayload {
     /** The checksum is correct, but the value cannot be decoded. */
     record Malformed() implements Content {}
 
-    /** A stream or a value of a module. */
+    /** A value of a module, or a form of a later version. */
     record OtherType() implements Content {}
 
     /** The value is larger than the caller allows. */
@@ -68,6 +68,17 @@ public final class DumpPayload {
     var out = new RdbWriter(32 * collection.elements().size());
     DumpedCollection.write(collection, out);
     return withFooter(out, DumpedCollection.hasExpiries(collection) ? VERSION_WITH_EXPIRIES : VERSION);
+  }
+
+  public static Bytes of(DumpedStream stream) {
+    var out = new RdbWriter(32 * stream.entries().size());
+    stream.write(out);
+    return withFooter(out, VERSION);
+  }
+
+  /** Whether the payload begins as that of a stream. */
+  public static boolean isStream(Bytes payload) {
+    return payload.size() > 0 && DumpedStream.isForm(payload.at(0));
   }
 
   /** The payload of FUNCTION DUMP. */
@@ -140,6 +151,9 @@ public final class DumpPayload {
     var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes, memory);
     try {
       int form = reader.u8();
+      if (DumpedStream.isForm(form)) {
+        return DumpedStream.read(form, reader);
+      }
       if (form != STRING) {
         return DumpedCollection.read(form, reader).<Content>map(it -> it).orElseGet(Content.OtherType::new);
       }

@@ -54,7 +54,7 @@ final class DumpedCollection {
       case SET -> SET;
       case SORTED_SET -> SORTED_SET;
       case HASH -> hasExpiries ? HASH_WITH_EXPIRIES : HASH;
-      case STRING -> throw new IllegalArgumentException("a string has no elements");
+      case STRING, STREAM -> throw new IllegalArgumentException("a " + content.type().word() + " has another form");
     });
     long first = content.elements().stream().mapToLong(DumpedElement::expiresAtMillis).filter(it -> it != 0).min()
         .orElse(0);

@@ -1,6 +1,8 @@
 package dev.torc.protocol.value;
 
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -86,6 +88,37 @@ final class PackedStrings {
     }
     checkHeader(in, size, count, strings);
     return strings;
+  }
+
+  static Bytes listpack(List<Bytes> strings) {
+    var out = new RdbWriter(8 * strings.size()).little(0, 4).little(Math.min(UNCOUNTED, strings.size()), 2);
+    for (var string : strings) {
+      int from = out.size();
+      writeListpackEntry(string, out);
+      int length = out.size() - from;
+      int shift = length < MORE ? 0 : (Integer.SIZE - 1 - Integer.numberOfLeadingZeros(length + 1)) / 7 * 7;
+      out.u8(length >> shift);
+      for (shift -= 7; shift >= 0; shift -= 7) {
+        out.u8(length >> shift | MORE);
+      }
+    }
+    var packed = out.u8(END).toBytes();
+    BigEndian.put(Integer.reverseBytes(packed.length), packed, 0);
+    return Bytes.of(packed);
+  }
+
+  private static void writeListpackEntry(Bytes string, RdbWriter out) {
+    var parsed = Decimal.parse(string);
+    long number = parsed.orElse(0);
+    if (parsed.isEmpty()) {
+      (string.size() < 0x40 ? out.u8(0x80 | string.size()) : out.u8(0xf0).little(string.size(), 4)).raw(string.array());
+    } else if (number >>> 7 == 0) {
+      out.u8((int) number);
+    } else if (number == (short) number) {
+      out.u8(0xf1).little(number, 2);
+    } else {
+      out.u8(0xf4).little(number, 8);
+    }
   }
 
   private static Bytes listpackEntry(int first, RdbReader in) {

@@ -129,6 +129,12 @@ final class RdbReader {
     return Bytes.of(Lzf.expand(in, at - (int) packed, at, (int) size).orElseThrow(RdbReader::malformed));
   }
 
+  /** Counts a string that the value uses once more. */
+  Bytes again(Bytes string) {
+    take(string.size());
+    return string;
+  }
+
   private void take(long size) {
     if (size > maxBytes || !memory.test(EACH_BYTES + size)) {
       throw new Refused(true);
@@ -139,8 +145,19 @@ final class RdbReader {
     return size(u8());
   }
 
-  /** A size, which is big-endian, unlike all other numbers. */
   private long size(int first) {
+    long size = unsigned(first);
+    check(size >= 0);
+    return size;
+  }
+
+  /** A number of 64 bits in the form of a size. */
+  long unsigned() {
+    return unsigned(u8());
+  }
+
+  /** A size is big-endian, unlike all other numbers. */
+  private long unsigned(int first) {
     int more = first < 0x40
         ? 0
         : first < 0x80 ? 1 : first == DumpPayload.SIZE32 ? 4 : first == DumpPayload.SIZE64 ? 8 : -1;
@@ -150,9 +167,6 @@ final class RdbReader {
     long size = first < 0x80 ? first & 0x3f : 0;
     for (int i = 0; i < more; i++) {
       size = size << 8 | u8();
-    }
-    if (size < 0) {
-      throw malformed();
     }
     return size;
   }

@@ -46,16 +46,26 @@ final class RdbWriter {
     return u8(bytes == 1 ? DumpPayload.INT8 : bytes == 2 ? DumpPayload.INT16 : DumpPayload.INT32).little(number, bytes);
   }
 
+  /** @param size unsigned */
   RdbWriter size(long size) {
-    if (size < 1 << 6) {
+    if (size >>> 6 == 0) {
       return u8((int) size);
     }
-    if (size < 1 << 14) {
+    if (size >>> 14 == 0) {
       return u8((int) (1 << 6 | size >> 8)).u8((int) size);
     }
-    return size <= Integer.MAX_VALUE
+    return size >>> 31 == 0
         ? u8(DumpPayload.SIZE32).little(Integer.reverseBytes((int) size), Integer.BYTES)
         : u8(DumpPayload.SIZE64).little(Long.reverseBytes(size), Long.BYTES);
+  }
+
+  RdbWriter raw(byte[] bytes) {
+    out.writeBytes(bytes);
+    return this;
+  }
+
+  int size() {
+    return out.size();
   }
 
   byte[] toBytes() {

@@ -62,6 +62,7 @@ public final class Replies {
           ? tagged(MAP, pairs(map.keysAndValues(), version, memory), memory)
           : list(map.keysAndValues(), version, memory);
       case RespValue.Pairs pairs -> list(three ? arrays(pairs) : pairs.firstsAndSeconds(), version, memory);
+      case RespValue.Keyed keyed -> toLua(keyed.in(version), version, memory);
       case RespValue.SetReply set -> three
           ? tagged(SET, members(set.items(), version, memory), memory)
           : list(set.items(), version, memory);

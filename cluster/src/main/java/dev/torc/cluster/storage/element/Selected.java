@@ -107,7 +107,7 @@ public sealed interface Selected {
     }
 
     public static boolean isOrdered(ValueType type) {
-      return type == ValueType.SORTED_SET || type == ValueType.LIST;
+      return type == ValueType.SORTED_SET || type == ValueType.LIST || type == ValueType.STREAM;
     }
 
     /** Whether it counts all elements of the collection. */

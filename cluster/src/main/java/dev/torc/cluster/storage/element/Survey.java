@@ -6,6 +6,7 @@ import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -33,11 +34,16 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
 
   /**
    * What an element adds to the sum by exclusive or. Elements that a deletion of the whole key has removed add nothing,
-   * because each replica replaces them by tombstones at another time.
+   * because each replica replaces them by tombstones at another time. Of a stream only live elements count, so a trimming changes the sum
+   * as it changes the checksum.
    *
    * @param deleted by the record of the key
    */
   public static long hash(Key element, StoredRecord record, VersionVector deleted) {
+    var id = element.elementId();
+    if (id.at(0) == ValueType.STREAM.ordinal()) {
+      return Summary.term(id, record, deleted);
+    }
     return deleted.covers(record.version()) ? RecordHash.NONE : RecordHash.of(element, record);
   }
 

@@ -111,6 +111,12 @@ public final class Words {
     throw syntax();
   }
 
+  public static void refuseIf(boolean isWrong, String error) {
+    if (isWrong) {
+      throw new RefusedException(error);
+    }
+  }
+
   public static RefusedException syntax() {
     return new RefusedException(Errors.SYNTAX);
   }

@@ -116,6 +116,6 @@ public final class ArgumentGrammar {
   }
 
   private static boolean isLiteral(String symbol) {
-    return symbol.matches("[A-Z][A-Z0-9-]*");
+    return symbol.matches("[A-Z][A-Z0-9-]*|[*$=~]");
   }
 }

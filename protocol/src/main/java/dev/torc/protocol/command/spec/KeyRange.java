@@ -14,8 +14,9 @@ import java.util.List;
  * @param step the distance between two keys
  * @param countAt the position of the word with the number of keys; 0 if there is no such word
  * @param destinationAt the position of one more key before the count; 0 if there is none
+ * @param followsStreams whether the keys are the first half of the words behind STREAMS, which is at {@code first} or later
  */
-public record KeyRange(int first, int last, int step, int countAt, int destinationAt) {
+public record KeyRange(int first, int last, int step, int countAt, int destinationAt, boolean followsStreams) {
   public static final KeyRange NONE = new KeyRange(0, 0, 0);
   public static final KeyRange ONE = new KeyRange(1, 1, 1);
   public static final KeyRange SECOND = new KeyRange(2, 2, 1);
@@ -32,6 +33,13 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
   public static final KeyRange COUNTED_PAIRS = new KeyRange(2, 0, 2, 1, 0);
   /** The destination, the count and the sources of ZUNIONSTORE. */
   public static final KeyRange DESTINATION_AND_COUNTED = new KeyRange(3, 0, 1, 2, 1);
+
+  public static final KeyRange STREAMS = new KeyRange(1, -1, 1, 0, 0, true);
+  public static final KeyRange STREAMS_OF_GROUP = new KeyRange(4, -1, 1, 0, 0, true);
+
+  private KeyRange(int first, int last, int step, int countAt, int destinationAt) {
+    this(first, last, step, countAt, destinationAt, false);
+  }
 
   private KeyRange(int first, int last, int step) {
     this(first, last, step, 0, 0);
@@ -52,11 +60,27 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
 
   /** In the form of COMMAND INFO, which cannot express a count. */
   public KeyRange withoutCount() {
-    return !isCounted() ? this : destinationAt > 0 ? ONE : NONE;
+    return !isCounted() && !followsStreams ? this : destinationAt > 0 ? ONE : NONE;
+  }
+
+  /** The position of the first key in these words. The names of a group and a consumer may be any words. */
+  public int firstOf(List<Bytes> words) {
+    if (!followsStreams) {
+      return first;
+    }
+    int at = 1;
+    while (at < words.size() && !words.get(at).isWord("STREAMS")) {
+      at += words.get(at).isWord("GROUP") ? 3 : 1;
+    }
+    return at + 1;
   }
 
   /** The position of the last key in these words. 0 if the count is 0, or greater than the number of words. */
   public int lastOf(List<Bytes> words) {
+    if (followsStreams) {
+      int behind = words.size() - firstOf(words);
+      return behind < 2 || behind % 2 == 1 ? 0 : words.size() - 1 - behind / 2;
+    }
     if (isCounted()) {
       long count = Decimal.parse(words.get(countAt)).orElse(0);
       return count < 1 || count > (words.size() - first) / step ? 0 : first + ((int) count - 1) * step;
@@ -76,7 +100,7 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
     }
     if (!isNone()) {
       int end = lastOf(words);
-      for (int i = first; i <= end; i += step) {
+      for (int i = firstOf(words); i <= end; i += step) {
         places.add(i);
       }
     }

@@ -51,6 +51,10 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
   }
 
   private static RespValue begin(KeyRange keys) {
+    if (keys.followsStreams()) {
+      return typed("keyword", RespValue.map(RespValue.bulk("keyword"), RespValue.bulk("STREAMS"),
+          RespValue.bulk("startfrom"), RespValue.integer(keys.first())));
+    }
     int index = keys.isCounted() ? keys.countAt() : keys.first();
     return typed("index", RespValue.map(RespValue.bulk("index"), RespValue.integer(index)));
   }
@@ -63,7 +67,7 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
     }
     int last = keys.last() < 0 ? keys.last() : keys.last() - keys.first();
     return typed("range", RespValue.map(RespValue.bulk("lastkey"), RespValue.integer(last), RespValue.bulk("keystep"),
-        RespValue.integer(keys.step()), RespValue.bulk("limit"), RespValue.ZERO));
+        RespValue.integer(keys.step()), RespValue.bulk("limit"), RespValue.integer(keys.followsStreams() ? 2 : 0)));
   }
 
   private static RespValue unknown() {

@@ -70,7 +70,7 @@ public final class CommandParser {
       checkKey(words.get(keys.destinationAt()));
     }
     int last = keys.lastOf(words);
-    for (int i = keys.first(); i <= last; i += keys.step()) {
+    for (int i = keys.firstOf(words); i <= last; i += keys.step()) {
       checkKey(words.get(i));
     }
   }

@@ -1,9 +1,11 @@
 package dev.torc.protocol.command.table;
 
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.DataCommand.Digest;
 import dev.torc.protocol.command.DataCommand.Get;
 import dev.torc.protocol.command.DataCommand.MGet;
 import dev.torc.protocol.command.DataCommand.StrLen;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.StrongCommand.Add;
 import dev.torc.protocol.command.StrongCommand.Append;
 import dev.torc.protocol.command.parse.Words;
@@ -15,6 +17,7 @@ import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The table's group {@code string}. */
 final class StringSpecs {
@@ -29,7 +32,7 @@ final class StringSpecs {
     plain(group);
     conditional(group);
     changing(group);
-    return group.rows();
+    return Stream.concat(group.rows().stream(), hyperLogLogs().stream()).toList();
   }
 
   private static void plain(CommandGroup group) {
@@ -105,5 +108,20 @@ final class StringSpecs {
         "Appends a string to the value of a key.", words -> new Append(words.get(1), words.get(2)));
     group.row("SETRANGE key offset value", 4, "write denyoom key:RW+update", KeyRange.ONE, "2.2.0",
         "O(N) where N is the length of the result.", "Overwrites a part of a string value.", StrongParsing::setRange);
+  }
+
+  /** A HyperLogLog is a string. */
+  private static List<CommandSpec> hyperLogLogs() {
+    var group = new CommandGroup("hyperloglog");
+    group.row("PFADD key [element [element ...]]", -2, "write denyoom fast key:RW+insert", KeyRange.ONE, "2.8.9",
+        "O(1) for each element.", "Adds elements to a HyperLogLog. Creates the key if it doesn't exist.",
+        words -> new StrongCommand.PfAdd(words.get(1), Words.from(words, 2)));
+    group.row("PFCOUNT key [key ...]", -2, "readonly key:RW+access", KeyRange.REST, "2.8.9", "O(1) for each key.",
+        "Estimates the number of distinct elements in HyperLogLogs.",
+        words -> new DataCommand.PfCount(Words.from(words, 1)));
+    group.row("PFMERGE destkey [sourcekey=key [sourcekey=key ...]]", -2,
+        "write denyoom key:RW+access+insert key:RO+access", KeyRange.REST, "2.8.9", "O(1) for each key.",
+        "Adds the elements of HyperLogLogs to another one.", words -> new StrongCommand.PfMerge(Words.from(words, 1)));
+    return group.rows();
   }
 }

@@ -10,11 +10,14 @@ import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
@@ -36,7 +39,7 @@ import java.util.function.Consumer;
  * Finishes a single command that is too large for one batch. It keeps its place in the line meanwhile.
  *
  * <ul>
- * <li>LTRIM and the ZREMRANGE commands go on as further requests. So they are not atomic.
+ * <li>LTRIM, XTRIM and similar removals go on as further requests. So they are not atomic.
  * <li>A command that replaces a key stages the elements, and publishes them atomically. If that fails because a source
  * has changed, it runs as a transaction, which takes more elements than a single command.
  * <li>A command that adds more bytes than a batch takes is a merged write.
@@ -84,6 +87,7 @@ final class LargeCommands {
 
   private void runParts(Call call, ProgramResult first) {
     switch (call.command) {
+      case StreamCommand.Add add when first.rest().isPresent() -> trimAfter(call, add, ProgramReplies.of(first));
       case Command trim when first.rest().isPresent() -> trim(call, first, 0);
       case StrongCommand.Rename rename ->
         copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename");
@@ -121,6 +125,21 @@ final class LargeCommands {
     long sum = removed + rest.removed();
     send(call, new Program.Words(words), next -> trim(call, next, sum), error -> call.place
         .fail(new Outcome.Uncertain("the command was interrupted after it had removed " + sum + " elements")));
+  }
+
+  /** The entry is added, so its id is the reply, also if the trimming is interrupted. The next XADD continues it. */
+  private static void trimAfter(Call call, StreamCommand.Add add, RespValue id) {
+    var trimming = add.trimming();
+    boolean isByLength = trimming.minId().equals(StreamId.ZERO);
+    var words = List.of(Bytes.of("XTRIM"), add.key(), Bytes.of(isByLength ? "MAXLEN" : "MINID"),
+        Bytes.of(isByLength ? Long.toString(trimming.maxLength()) : trimming.minId().toString()));
+    send(call, new Program.Words(words), next -> {
+      if (next.rest().isPresent()) {
+        trimAfter(call, add, id);
+      } else {
+        call.place.answer(id);
+      }
+    }, error -> call.place.answer(id));
   }
 
   private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
@@ -162,7 +181,7 @@ final class LargeCommands {
   private static boolean replaces(Command command) {
     return command instanceof StrongCommand.Restore || command instanceof CollectionCommand.Sort
         || command instanceof SetCommand.CombineStore || command instanceof SortedSetCommand.CombineStore
-        || command instanceof SortedSetCommand.RangeStore;
+        || command instanceof SortedSetCommand.RangeStore || command instanceof GeoCommand.Search;
   }
 
   private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent,

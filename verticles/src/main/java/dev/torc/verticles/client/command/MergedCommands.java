@@ -14,13 +14,16 @@ import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.GeoCommand;
 import dev.torc.protocol.command.HashCommand;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.value.DumpPayload;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
 import dev.torc.verticles.client.request.KeyEvents;
@@ -56,7 +59,7 @@ final class MergedCommands {
   static boolean merges(Command command) {
     return switch (command) {
       case DataCommand data -> true;
-      case StrongCommand.Restore restore -> restore.replace();
+      case StrongCommand.Restore restore -> restore.replace() && !DumpPayload.isStream(restore.payload());
       case StrongCommand strong -> false;
       case HashCommand.Set set -> true;
       case HashCommand.Del del -> true;
@@ -72,6 +75,9 @@ final class MergedCommands {
       case ListCommand.Rem rem -> true;
       case ListCommand.Trim trim -> true;
       case CollectionCommand.Sort sort -> true;
+      case GeoCommand geo -> true;
+      case StreamCommand.Read read -> read.reader().isEmpty() && read.waitMillis().isEmpty();
+      case StreamCommand stream -> stream instanceof StreamCommand.Range || stream instanceof StreamCommand.Len;
       default -> command.access() == Access.READ;
     };
   }

@@ -5,9 +5,11 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.connection.ClientConnection;
@@ -20,6 +22,7 @@ import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -54,16 +57,17 @@ final class Waits {
   /** @param first the program of the first attempt */
   void begin(List<Bytes> words, Command command, ProgramWork first, ClientConnection connection, ConnectionTerms by,
       Consumer<RespValue> reply) {
-    var again = new ProgramWork(new Program.Retry(words), first.keys(), first.texts(), false, first.level());
-    var wait = new Wait(command, again, connection, by, reply);
-    wait.resume(() -> wait.begin(first));
+    var wait = new Wait(words, command, first, connection, by, reply);
+    wait.resume(() -> wait.begin());
   }
 
   /** Its steps are those of its command. After an exception, it also leaves the lines of its keys. */
   private final class Wait extends CommandScope implements BlockedClients.Command {
     private final CommandScope scope = CommandScope.current();
     private final Command command;
-    private final ProgramWork again;
+    private final ProgramWork first;
+    /** Those of the next attempt. */
+    private final List<Bytes> words;
     private final ClientConnection connection;
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
@@ -76,10 +80,11 @@ final class Waits {
     /** The reply if the present attempt finds nothing; null if the command then waits on. */
     private RespValue last;
 
-    private Wait(Command command, ProgramWork again, ClientConnection connection, ConnectionTerms by,
+    private Wait(List<Bytes> words, Command command, ProgramWork first, ClientConnection connection, ConnectionTerms by,
         Consumer<RespValue> reply) {
       this.command = command;
-      this.again = again;
+      this.words = new ArrayList<>(words);
+      this.first = first;
       this.connection = connection;
       this.by = by;
       this.reply = reply;
@@ -96,13 +101,24 @@ final class Waits {
       scope.onFault(fault);
     }
 
-    private void begin(ProgramWork first) {
+    @Override
+    public Optional<Bytes> group() {
+      return command instanceof StreamCommand.Read read
+          ? read.reader().map(StreamCommand.Reader::group)
+          : BlockedClients.Command.super.group();
+    }
+
+    private void begin() {
       var keys = command instanceof ListCommand.Move
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
       place = blocked.enter(by.line(), keys, command.onlyReads() ? List.of() : first.keys(), this);
       arrivals.await(keys);
       attempt(first);
+    }
+
+    private void attemptAgain() {
+      attempt(new ProgramWork(new Program.Retry(List.copyOf(words)), first.keys(), first.texts(), first.onlyReads(), first.level()));
     }
 
     private void attempt(ProgramWork work) {
@@ -121,10 +137,22 @@ final class Waits {
         if (!result.events().getLast().name().equals("del")) {
           blocked.onElement(key);
         }
-      } else if (answer instanceof RespValue.Error) {
+      } else if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
         finish(Optional.empty(), answer);
       } else {
+        replaceIds(result.lastIds());
         onNothing();
+      }
+    }
+
+    private static boolean isNil(Bytes reply) {
+      return reply.at(0) == '_' || reply.at(1) == '-';
+    }
+
+    /** The {@code $} of XREAD stands for the last id at its first attempt. */
+    private void replaceIds(List<StreamId> ids) {
+      for (int i = 0; i < ids.size(); i++) {
+        words.set(words.size() - ids.size() + i, Bytes.of(ids.get(i).toString()));
       }
     }
 
@@ -151,7 +179,7 @@ final class Waits {
       }
       hasWaited = true;
       if (!place.onNothing().isEmpty()) {
-        attempt(again);
+        attemptAgain();
       }
     }
 
@@ -163,7 +191,7 @@ final class Waits {
     public void onElements(List<Key> some) {
       context.runOnContext(nothing -> resume(() -> {
         if (!hasEnded && !isTrying) {
-          attempt(again);
+          attemptAgain();
         }
       }));
     }

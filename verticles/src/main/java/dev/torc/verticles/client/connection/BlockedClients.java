@@ -2,10 +2,12 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The clients of this node that wait for an element of a list or a sorted set, and the keys that clients of other nodes
+ * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of other nodes
  * wait for. A waiting client holds no thread and no request. Any thread may use this.
  *
  * <p>
@@ -36,9 +38,15 @@ public final class BlockedClients {
 
     /** Ends the command with this error. Without one, it ends as after its time. */
     void end(Optional<RespValue> error);
+
+    /** The commands of a key that name the same group compete for each element. Empty if it competes with none. */
+    default Optional<Bytes> group() {
+      return Optional.of(Bytes.EMPTY);
+    }
   }
 
-  private final Map<Key, Set<Place>> waiting = new HashMap<>();
+  /** The lines of each key, by {@link Place#line}. */
+  private final Map<Key, Map<Object, Set<Place>>> waiting = new HashMap<>();
   private final Map<Long, Place> clients = new HashMap<>();
   /** Until when another node has clients that wait for the key, in steady time. */
   private final Map<Key, Map<NodeId, Long>> others = new HashMap<>();
@@ -53,6 +61,8 @@ public final class BlockedClients {
     private final List<Key> keys;
     private final List<Key> changedKeys;
     private final Command command;
+    /** Its group; else the place itself. */
+    private final Object line;
     private List<Runnable> afterAttempt = new ArrayList<>(0);
     /** Whether it is trying to remove an element. */
     private boolean isTrying = true;
@@ -67,6 +77,7 @@ public final class BlockedClients {
       this.client = client;
       this.keys = keys;
       this.command = command;
+      this.line = command.group().<Object>map(name -> name).orElse(this);
     }
 
     /** The command has found no element. Returns the keys to try again; empty if it has to wait. */
@@ -90,18 +101,23 @@ public final class BlockedClients {
 
     private void endAttempt() {
       isTrying = false;
-      removeFrom(woken, changedKeys);
+      changedKeys.forEach(key -> removeFrom(woken, key));
       var steps = afterAttempt;
       afterAttempt = new ArrayList<>(0);
       steps.forEach(Runnable::run);
     }
 
-    private void removeFrom(Map<Key, Set<Place>> lines, List<Key> some) {
-      for (var key : some) {
-        var line = lines.get(key);
-        if (line != null && line.remove(this) && line.isEmpty()) {
-          lines.remove(key);
-        }
+    private <N> void removeFrom(Map<N, Set<Place>> lines, N name) {
+      var places = lines.get(name);
+      if (places != null && places.remove(this) && places.isEmpty()) {
+        lines.remove(name);
+      }
+    }
+
+    private void passOn(Key key) {
+      var rivals = waiting.getOrDefault(key, Map.of()).get(line);
+      if (rivals != null) {
+        wakeOne(rivals, key);
       }
     }
 
@@ -112,13 +128,18 @@ public final class BlockedClients {
      */
     public void leave(Optional<Key> taken) {
       synchronized (BlockedClients.this) {
-        removeFrom(waiting, keys);
+        for (var key : keys) {
+          waiting.computeIfPresent(key, (same, lines) -> {
+            removeFrom(lines, line);
+            return lines.isEmpty() ? null : lines;
+          });
+        }
         endAttempt();
         clients.remove(client, this);
         look();
         taken.ifPresent(tried::remove);
-        tried.forEach(BlockedClients.this::onElement);
-        missed.forEach(BlockedClients.this::onElement);
+        tried.forEach(this::passOn);
+        missed.forEach(this::passOn);
       }
     }
   }
@@ -129,7 +150,8 @@ public final class BlockedClients {
    */
   public synchronized Place enter(long client, List<Key> keys, List<Key> changedKeys, Command command) {
     var place = new Place(client, keys, changedKeys, command);
-    keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashSet<>()).add(place));
+    keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashMap<>(2))
+        .computeIfAbsent(place.line, unknown -> new LinkedHashSet<>()).add(place));
     clients.put(client, place);
     isAwaited = true;
     return place;
@@ -144,10 +166,10 @@ public final class BlockedClients {
 
   /** The key has got an element, through any node. */
   public synchronized void onElement(Key key) {
-    var line = waiting.get(key);
-    if (line == null) {
-      return;
-    }
+    waiting.getOrDefault(key, Map.of()).values().forEach(line -> wakeOne(line, key));
+  }
+
+  private static void wakeOne(Set<Place> line, Key key) {
     var first = line.iterator().next();
     if (first.isTrying && !first.missed.contains(key)) {
       first.missed.add(key);

@@ -125,6 +125,7 @@ public final class ReplyHold {
       case RespValue.SetReply set -> set.items();
       case RespValue.Pairs pairs -> pairs.firstsAndSeconds();
       case RespValue.MapReply map -> map.keysAndValues();
+      case RespValue.Keyed keyed -> keyed.keysAndValues();
       default -> List.of();
     };
   }

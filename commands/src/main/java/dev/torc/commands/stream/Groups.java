@@ -1,0 +1,307 @@
+package dev.torc.commands.stream;
+
+import dev.torc.commands.run.CommandError;
+import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.Rest;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.StreamCommand;
+import dev.torc.protocol.command.error.StreamErrors;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The commands on consumer groups. A read that delivers nothing writes nothing. */
+record Groups(CommandRun run) {
+  /** XAUTOCLAIM looks at so many pending entries for each that it may return. */
+  private static final int LOOKS_FOR_CLAIMED = 10;
+
+  RespValue execute(StreamCommand.OfGroup command) {
+    return switch (command) {
+      case StreamCommand.CreateGroup create -> create(create);
+      case StreamCommand.SetGroupId set -> {
+        var stream = existing(set);
+        named(stream, set).setLastId(set.lastId().orElse(stream.header().lastId()), set.entriesRead());
+        stream.emit("xgroup-setid");
+        yield RespValue.OK;
+      }
+      case StreamCommand.DestroyGroup destroy -> destroy(destroy);
+      case StreamCommand.CreateConsumer create -> createConsumer(create);
+      case StreamCommand.DelConsumer delete -> deleteConsumer(delete);
+      case StreamCommand.Ack ack -> acknowledge(ack);
+      case StreamCommand.Claim claim -> claim(claim);
+      case StreamCommand.AutoClaim claim -> autoClaim(claim);
+      case StreamCommand.PendingSummary summary -> summary(found(OpenStream.view(run, summary.key()), summary));
+      case StreamCommand.PendingRange range -> pending(range);
+      case StreamCommand.ByGroup query -> {
+        var stream = OpenStream.open(run, query.key());
+        yield !stream.exists()
+            ? query.withoutKey()
+            : stream.group(query.group()).isEmpty() ? query.withoutGroup() : query.present();
+      }
+    };
+  }
+
+  private static OpenGroup found(OpenStream stream, StreamCommand.OfGroup command) {
+    return stream.group(command.group())
+        .orElseThrow(() -> new CommandError(StreamErrors.noKeyOrGroup(command.key(), command.group())));
+  }
+
+  // ---- XGROUP
+
+  private OpenStream existing(StreamCommand.OfGroup command) {
+    var stream = OpenStream.open(run, command.key());
+    CommandError.unless(stream.exists(), StreamErrors.KEY_REQUIRED);
+    return stream;
+  }
+
+  private static OpenGroup named(OpenStream stream, StreamCommand.OfGroup command) {
+    return stream.group(command.group())
+        .orElseThrow(() -> new CommandError(StreamErrors.noGroup(command.key(), command.group())));
+  }
+
+  private RespValue create(StreamCommand.CreateGroup create) {
+    var stream = create.creates() ? OpenStream.open(run, create.key()) : existing(create);
+    CommandError.unless(stream.group(create.group()).isEmpty(), StreamErrors.BUSY_GROUP);
+    if (!stream.exists()) {
+      stream.setHeader(Layout.Header.EMPTY);
+    }
+    var lastId = create.lastId().orElse(stream.header().lastId());
+    stream.put(new Layout.Group(create.group(), lastId, create.entriesRead()).element());
+    stream.emit("xgroup-create");
+    return RespValue.OK;
+  }
+
+  /** The group goes last, so it stays whole while a rest is left. */
+  private RespValue destroy(StreamCommand.DestroyGroup destroy) {
+    var stream = existing(destroy);
+    var group = stream.group(destroy.group());
+    if (group.isEmpty()) {
+      return RespValue.ZERO;
+    }
+    int most = run.limits().maxElements();
+    int released = release(group.get(), group.get().pending(StreamId.ZERO, StreamId.LAST, false));
+    var consumers = stream.list(Layout.consumers(destroy.group()), false).limit((long) most - released)
+        .map(consumer -> run.counted(consumer.name())).toList();
+    consumers.forEach(stream::remove);
+    if (released + consumers.size() == most) {
+      run.leave(new Rest(0, Optional.empty()));
+    } else {
+      stream.remove(Layout.group(destroy.group()));
+      stream.emit("xgroup-destroy");
+    }
+    return RespValue.ONE;
+  }
+
+  private RespValue createConsumer(StreamCommand.CreateConsumer create) {
+    var group = named(existing(create), create);
+    if (group.consumer(create.consumer()).isPresent()) {
+      return RespValue.ZERO;
+    }
+    group.onSeen(create.consumer());
+    group.save();
+    return RespValue.ONE;
+  }
+
+  private RespValue deleteConsumer(StreamCommand.DelConsumer delete) {
+    var stream = existing(delete);
+    var group = named(stream, delete);
+    if (group.consumer(delete.consumer()).isEmpty()) {
+      return RespValue.ZERO;
+    }
+    int released = release(group, group.pendingOf(delete.consumer(), StreamId.ZERO, StreamId.LAST));
+    if (released == run.limits().maxElements()) {
+      run.leave(new Rest(released, Optional.empty()));
+    } else {
+      stream.remove(Layout.consumer(delete.group(), delete.consumer()));
+      stream.emit("xgroup-delconsumer");
+    }
+    return RespValue.integer(released);
+  }
+
+  /** Releases as many as one request takes, and returns their number. */
+  private int release(OpenGroup group, Stream<Layout.Pending> pending) {
+    var some = pending.limit(run.limits().maxElements()).map(group::counted).toList();
+    some.forEach(group::release);
+    group.save();
+    return some.size();
+  }
+
+  // ---- XREADGROUP
+
+  /** If a later stream has too many entries for the reply, nothing is delivered from the earlier ones. */
+  RespValue read(StreamCommand.Read read, StreamCommand.Reader reader) {
+    read.keys().forEach(key -> checkGroup(key, reader.group()));
+    int savepoint = run.keyspace().savepoint();
+    try {
+      var found = new ArrayList<RespValue>();
+      for (int i = 0; i < read.keys().size(); i++) {
+        var stream = OpenStream.open(run, read.keys().get(i));
+        var group = stream.group(reader.group()).orElseThrow();
+        var after = read.after().get(i);
+        var entries = after.isPresent()
+            ? deliverAgain(stream, group, reader.consumer(), after.get(), read.count())
+            : deliver(stream, group, reader, read.count());
+        group.save();
+        if (after.isPresent() || !entries.isEmpty()) {
+          found.addAll(List.of(RespValue.bulk(read.keys().get(i)), RespValue.array(entries)));
+        }
+      }
+      return Streams.byKey(found);
+    } catch (CommandError tooLarge) {
+      run.keyspace().rollBack(savepoint);
+      throw tooLarge;
+    }
+  }
+
+  private void checkGroup(Bytes name, Bytes group) {
+    var root = run.read(run.key(name));
+    CommandError.unless(!run.hasWaited() || root.filter(it -> it.type() == ValueType.STREAM).isPresent(),
+        StreamErrors.STREAM_GONE);
+    if (new OpenStream(run, run.key(name), root).group(group).isEmpty()) {
+      throw new CommandError(run.hasWaited() ? StreamErrors.GROUP_GONE : StreamErrors.noGroupToRead(name, group));
+    }
+  }
+
+  /** Each entry becomes an element, so one reply has no more than one request may write. */
+  private List<RespValue> deliver(OpenStream stream, OpenGroup group, StreamCommand.Reader reader, long count) {
+    var entries = stream.entriesAfter(group.state().lastId(), Math.min(count, run.limits().maxElements()));
+    if (entries.isEmpty()) {
+      return List.of();
+    }
+    group.onSeen(reader.consumer());
+    group.advance(entries);
+    if (!reader.acknowledges()) {
+      var old = new TreeMap<StreamId, Layout.Pending>();
+      group.pending(entries.getFirst().id(), entries.getLast().id(), false).forEach(it -> old.put(it.id(), group.counted(it)));
+      entries.forEach(entry -> group.assign(Optional.ofNullable(old.get(entry.id())),
+          new Layout.Pending(entry.id(), reader.consumer(), run.input().nowMillis(), 1)));
+    }
+    return entries.stream().map(Streams::reply).toList();
+  }
+
+  /** An entry that was deleted has nil in place of its fields. */
+  private List<RespValue> deliverAgain(OpenStream stream, OpenGroup group, Bytes consumer, StreamId after, long count) {
+    group.onSeen(consumer);
+    var replies = new ArrayList<RespValue>();
+    for (var old : group.pendingOf(consumer, after.next().orElseThrow(), StreamId.LAST)
+        .limit(Math.min(count, run.limits().maxElements())).map(group::counted).toList()) {
+      var entry = stream.entry(old.id());
+      replies.add(entry.map(Streams::reply).orElse(RespValue.array(Streams.reply(old.id()), RespValue.NIL_ARRAY)));
+      if (entry.isPresent()) {
+        group.assign(Optional.of(old), new Layout.Pending(old.id(), consumer, run.input().nowMillis(), old.deliveries() + 1));
+      }
+    }
+    return replies;
+  }
+
+  // ---- pending entries
+
+  private RespValue acknowledge(StreamCommand.Ack ack) {
+    var group = OpenStream.view(run, ack.key()).group(ack.group());
+    if (group.isEmpty()) {
+      return RespValue.ZERO;
+    }
+    var pending = ack.ids().stream().distinct().map(group.get()::pending).flatMap(Optional::stream).toList();
+    pending.forEach(group.get()::release);
+    group.get().save();
+    return RespValue.integer(pending.size());
+  }
+
+  private RespValue claim(StreamCommand.Claim claim) {
+    var stream = OpenStream.view(run, claim.key());
+    var group = found(stream, claim);
+    var replies = claim.ids().stream().map(id -> claimed(stream, id, claim.claimant())).toList();
+    if (claim.lastId().isAfter(group.state().lastId())) {
+      group.setLastId(claim.lastId(), group.state().entriesRead());
+    }
+    long nowMillis = run.input().nowMillis();
+    long named = claim.isRelative() ? nowMillis - claim.deliveredMillis() : claim.deliveredMillis();
+    var taken = new ArrayList<RespValue>();
+    for (int i = 0; i < replies.size(); i++) {
+      var id = claim.ids().get(i);
+      var old = group.pending(id);
+      if (replies.get(i).isEmpty()) {
+        old.ifPresent(group::release);
+      } else if (old.map(it -> isIdle(it, claim.claimant())).orElse(claim.forces())) {
+        long deliveries = old.map(Layout.Pending::deliveries).orElse(1L) + (claim.claimant().onlyIds() ? 0 : 1);
+        group.onSeen(claim.claimant().consumer());
+        group.assign(old, new Layout.Pending(id, claim.claimant().consumer(),
+            named < 0 || named > nowMillis ? nowMillis : named, claim.deliveries() < 0 ? deliveries : claim.deliveries()));
+        taken.add(replies.get(i).get());
+      }
+    }
+    group.save();
+    return RespValue.array(taken);
+  }
+
+  /** What the reply has of an entry if it is claimed; empty if it was deleted. */
+  private Optional<RespValue> claimed(OpenStream stream, StreamId id, StreamCommand.Claimant claimant) {
+    return claimant.onlyIds()
+        ? stream.find(Layout.entry(id)).map(entry -> Streams.reply(id))
+        : stream.entry(id).map(Streams::reply);
+  }
+
+  private boolean isIdle(Layout.Pending pending, StreamCommand.Claimant claimant) {
+    return pending.idleMillis(run.input().nowMillis()) >= claimant.leastIdleMillis();
+  }
+
+  private RespValue autoClaim(StreamCommand.AutoClaim claim) {
+    var stream = OpenStream.view(run, claim.key());
+    var group = found(stream, claim);
+    var claimant = claim.claimant();
+    long count = Math.min(claim.count(), run.limits().maxElements());
+    var pending = group.pending(claim.first(), StreamId.LAST, false).iterator();
+    var deleted = new ArrayList<Layout.Pending>();
+    var taken = new LinkedHashMap<Layout.Pending, RespValue>();
+    for (long looks = LOOKS_FOR_CLAIMED * count; looks > 0 && deleted.size() + taken.size() < count && pending.hasNext(); looks--) {
+      var next = pending.next();
+      if (stream.find(Layout.entry(next.id())).isEmpty()) {
+        deleted.add(group.counted(next));
+      } else if (isIdle(next, claimant)) {
+        taken.put(group.counted(next), claimed(stream, next.id(), claimant).orElseThrow());
+      }
+    }
+    var nextId = pending.hasNext() ? pending.next().id() : StreamId.ZERO;
+    deleted.forEach(group::release);
+    for (var old : taken.keySet()) {
+      group.onSeen(claimant.consumer());
+      group.assign(Optional.of(old), new Layout.Pending(old.id(), claimant.consumer(), run.input().nowMillis(),
+          old.deliveries() + (claimant.onlyIds() ? 0 : 1)));
+    }
+    group.save();
+    return RespValue.array(Streams.reply(nextId), RespValue.array(List.copyOf(taken.values())),
+        RespValue.array(deleted.stream().map(it -> Streams.reply(it.id())).toList()));
+  }
+
+  private static RespValue summary(OpenGroup group) {
+    var consumers = group.consumers().stream().filter(it -> it.pending() > 0).toList();
+    if (consumers.isEmpty()) {
+      return RespValue.array(RespValue.ZERO, RespValue.NIL, RespValue.NIL, RespValue.NIL_ARRAY);
+    }
+    return RespValue.array(RespValue.integer(consumers.stream().mapToLong(Layout.Consumer::pending).sum()),
+        outermost(group, false), outermost(group, true), RespValue.array(consumers.stream()
+            .map(it -> RespValue.array(RespValue.bulk(it.name()), RespValue.bulk(Long.toString(it.pending())))).toList()));
+  }
+
+  private static RespValue outermost(OpenGroup group, boolean isLast) {
+    return group.pending(StreamId.ZERO, StreamId.LAST, isLast).findFirst().map(it -> Streams.reply(it.id()))
+        .orElse(RespValue.NIL);
+  }
+
+  private RespValue pending(StreamCommand.PendingRange range) {
+    var group = found(OpenStream.view(run, range.key()), range);
+    long nowMillis = run.input().nowMillis();
+    return RespValue.array(range.consumer().map(name -> group.pendingOf(name, range.first(), range.last()))
+        .orElseGet(() -> group.pending(range.first(), range.last(), false))
+        .filter(it -> it.idleMillis(nowMillis) >= range.leastIdleMillis()).limit(range.count()).map(group::counted)
+        .map(it -> RespValue.array(Streams.reply(it.id()), RespValue.bulk(it.consumer()),
+            RespValue.integer(it.idleMillis(nowMillis)), RespValue.integer(it.deliveries())))
+        .toList());
+  }
+}

@@ -1,0 +1,128 @@
+package dev.torc.commands.stream;
+
+import dev.torc.commands.run.CommandRun;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamEntry;
+import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.command.StreamCommand;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * One consumer group during a command. A pending entry is one element that names its consumer, so it has exactly one.
+ * Each consumer counts its pending entries.
+ */
+final class OpenGroup {
+  private final CommandRun run;
+  private final OpenStream stream;
+  private Layout.Group state;
+  /** Those that {@link #save} writes. */
+  private final Map<Bytes, Layout.Consumer> changed = new TreeMap<>();
+
+  OpenGroup(CommandRun run, OpenStream stream, Layout.Group state) {
+    this.run = run;
+    this.stream = stream;
+    this.state = state;
+  }
+
+  Layout.Group state() {
+    return state;
+  }
+
+  void setLastId(StreamId lastId, long entriesRead) {
+    state = new Layout.Group(state.name(), lastId, entriesRead);
+    stream.put(state.element());
+  }
+
+  /** The group delivers these entries, which follow its last id. */
+  void advance(List<StreamEntry> entries) {
+    long read = state.entriesRead();
+    for (var entry : entries) {
+      if (read != StreamCommand.UNKNOWN && !stream.hasGapsFrom(entry.id())) {
+        read++;
+      } else if (stream.header().added() > 0) {
+        read = stream.addedUpTo(entry.id());
+      }
+    }
+    setLastId(entries.getLast().id(), read);
+  }
+
+  /** How many entries the group has not delivered; empty if deletions make that unknown. */
+  OptionalLong lag() {
+    long added = stream.header().added();
+    long read = added > 0 && state.entriesRead() != StreamCommand.UNKNOWN && !stream.hasGapsFrom(state.lastId())
+        ? state.entriesRead()
+        : stream.addedUpTo(state.lastId());
+    return read == StreamCommand.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
+  }
+
+  // ---- consumers
+
+  Optional<Layout.Consumer> consumer(Bytes name) {
+    return Optional.ofNullable(changed.get(name))
+        .or(() -> stream.find(Layout.consumer(state.name(), name)).map(found -> Layout.Consumer.of(state.name(), found)));
+  }
+
+  /** Sorted by name. */
+  List<Layout.Consumer> consumers() {
+    return stream.list(Layout.consumers(state.name()), false)
+        .map(found -> Layout.Consumer.of(state.name(), run.counted(found))).toList();
+  }
+
+  /** The consumer is active now. It is created if it does not exist. */
+  void onSeen(Bytes name) {
+    var old = consumer(name);
+    if (old.isEmpty()) {
+      stream.emit("xgroup-createconsumer");
+    }
+    changed.put(name, new Layout.Consumer(name, run.input().nowMillis(), old.map(Layout.Consumer::pending).orElse(0L)));
+  }
+
+  private void count(Bytes name, int more) {
+    consumer(name).ifPresent(it -> changed.put(name, new Layout.Consumer(name, it.seenMillis(), it.pending() + more)));
+  }
+
+  /** Writes each changed consumer once. */
+  void save() {
+    changed.values().forEach(consumer -> stream.put(consumer.element(state.name())));
+    changed.clear();
+  }
+
+  // ---- pending entries
+
+  Optional<Layout.Pending> pending(StreamId id) {
+    return stream.find(Layout.pending(state.name(), id)).map(Layout.Pending::of);
+  }
+
+  /** Both ids are included. The caller counts those that it keeps. */
+  Stream<Layout.Pending> pending(StreamId first, StreamId last, boolean isDescending) {
+    return stream.list(Layout.pending(state.name(), first, last), isDescending).map(Layout.Pending::of);
+  }
+
+  /** Passes those of other consumers, until it has found all of this one. */
+  Stream<Layout.Pending> pendingOf(Bytes name, StreamId first, StreamId last) {
+    return pending(first, last, false).filter(it -> it.consumer().equals(name))
+        .limit(consumer(name).map(Layout.Consumer::pending).filter(count -> count > 0).orElse(0L));
+  }
+
+  Layout.Pending counted(Layout.Pending pending) {
+    run.count(2, pending.consumer().size());
+    return pending;
+  }
+
+  /** @param old the same entry as it is pending now */
+  void assign(Optional<Layout.Pending> old, Layout.Pending next) {
+    old.ifPresent(it -> count(it.consumer(), -1));
+    count(next.consumer(), 1);
+    stream.put(next.element(state.name()));
+  }
+
+  void release(Layout.Pending pending) {
+    count(pending.consumer(), -1);
+    stream.remove(Layout.pending(state.name(), pending.id()));
+  }
+}

@@ -1,0 +1,101 @@
+package dev.torc.engine.scan;
+
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.rocksdb.RocksDBException;
+
+/**
+ * The entries of a stream that a trimming has deleted. The record of the key names only the dot of the last one. They
+ * are a prefix of the index, whose entries have their dots. So the count follows a trimming without their records, at a
+ * cost that does not depend on the length of the stream.
+ */
+final class TrimmedEntries {
+  /** To pass an entry of the index costs much less than to count a record. */
+  static final int PASSED_FOR_LOOK = 4;
+
+  private record Passed(Bytes order, StoredRecord record) {}
+
+  private TrimmedEntries() {}
+
+  /**
+   * Takes trimmed entries out of a count. If they are too many, the count is left behind, and the next call continues.
+   *
+   * @param deleted differs from that of the count only by a trimming
+   * @return their ids; empty if the count cannot follow, because a live entry among them was not appended
+   */
+  static Optional<List<Bytes>> follow(CollectionCount count, VersionVector deleted, int most, RecordReader reader)
+      throws RocksDBException {
+    var passed = new ArrayList<Passed>();
+    Bytes unread = null;
+    Bytes kept = Keyspace.ENTRIES_END;
+    count.onFollowed(count.deleted(), false);
+    try (var cursor = OrderCursor.of(count, Bytes.EMPTY, Keyspace.ENTRIES_END, false, reader)) {
+      for (int looks = 0; cursor.next(); looks++) {
+        var order = cursor.order();
+        if (looks >= most) {
+          unread = order;
+          break;
+        }
+        var record = record(cursor, count, order, reader);
+        var live = new Element(id(order), record).live(count.deleted(), 0).map(Sibling::dot);
+        if (live.isPresent() && live.get().actor() != Dot.ENTRIES) {
+          return Optional.empty();
+        } else if (live.isPresent() && !deleted.covers(live.get())) {
+          kept = order;
+          break;
+        }
+        live.ifPresent(dot -> passed.add(new Passed(order, record)));
+      }
+    }
+    var reached = count.deleted();
+    for (var entry : passed) {
+      reached = reached.with(new Element(id(entry.order), entry.record).live(count.deleted(), 0).orElseThrow().dot());
+      count.onTrimmed(entry.order, Summary.term(id(entry.order), entry.record, count.deleted()));
+    }
+    if (count.count() > 0) {
+      count.onFirst(unread == null ? kept : unread);
+    }
+    count.onFollowed(unread == null ? deleted : reached, unread != null);
+    return Optional.of(passed.stream().map(entry -> id(entry.order)).toList());
+  }
+
+  /** The ids of the next trimmed entries that are still stored. Each is returned once. */
+  static List<Bytes> stored(CollectionCount count, int most, RecordReader reader) throws RocksDBException {
+    var ids = new ArrayList<Bytes>();
+    try (var cursor = OrderCursor.ofIndex(count, count.droppedTo(), Keyspace.ENTRIES_END, reader)) {
+      while (ids.size() < most && cursor.next()) {
+        var order = cursor.order();
+        if (new Element(id(order), record(cursor, count, order, reader)).live(count.deleted(), 0).isPresent()) {
+          break;
+        }
+        ids.add(id(order));
+        count.onDropped(order);
+      }
+    }
+    return ids;
+  }
+
+  /** The record of the entry, or one with the same dot if the index has it. */
+  private static StoredRecord record(OrderCursor cursor, CollectionCount count, Bytes order, RecordReader reader)
+      throws RocksDBException {
+    var dot = cursor.dot();
+    return dot.isPresent()
+        ? new StoredRecord(VersionVector.of(dot.get()), List.of(new Sibling(dot.get(), Content.of(Bytes.EMPTY))))
+        : reader.record(count.collection().element(id(order)));
+  }
+
+  private static Bytes id(Bytes order) {
+    return OrderIndex.id(ValueType.STREAM, order);
+  }
+}

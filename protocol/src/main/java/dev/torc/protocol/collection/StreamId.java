@@ -1,0 +1,50 @@
+package dev.torc.protocol.collection;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/** The id of an entry of a stream: a time, and a number within that millisecond. Both are unsigned. */
+public record StreamId(long millis, long sequence) implements Comparable<StreamId> {
+  public static final int BYTES = 2 * Long.BYTES;
+  /** No entry has it. */
+  public static final StreamId ZERO = new StreamId(0, 0);
+  public static final StreamId LAST = new StreamId(-1, -1);
+
+  public static StreamId read(ByteBuffer in) {
+    return new StreamId(in.getLong(), in.getLong());
+  }
+
+  /** The bytes of ids sort as the ids do. */
+  public ByteBuffer write(ByteBuffer out) {
+    return out.putLong(millis).putLong(sequence);
+  }
+
+  /** Empty for {@link #LAST}. */
+  public Optional<StreamId> next() {
+    return equals(LAST) ? Optional.empty() : Optional.of(new StreamId(sequence == -1 ? millis + 1 : millis, sequence + 1));
+  }
+
+  /** Empty for {@link #ZERO}. */
+  public Optional<StreamId> previous() {
+    return equals(ZERO) ? Optional.empty() : Optional.of(new StreamId(sequence == 0 ? millis - 1 : millis, sequence - 1));
+  }
+
+  public boolean isAfter(StreamId other) {
+    return compareTo(other) > 0;
+  }
+
+  public StreamId max(StreamId other) {
+    return isAfter(other) ? this : other;
+  }
+
+  @Override
+  public int compareTo(StreamId other) {
+    int byTime = Long.compareUnsigned(millis, other.millis);
+    return byTime != 0 ? byTime : Long.compareUnsigned(sequence, other.sequence);
+  }
+
+  @Override
+  public String toString() {
+    return Long.toUnsignedString(millis) + "-" + Long.toUnsignedString(sequence);
+  }
+}

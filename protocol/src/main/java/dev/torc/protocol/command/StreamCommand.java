@@ -1,0 +1,148 @@
+package dev.torc.protocol.command;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.collection.Trimming;
+import dev.torc.protocol.resp.RespValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** Commands on streams and their consumer groups. A stream exists also without entries. */
+public sealed interface StreamCommand extends CollectionCommand {
+  /** How many entries a group has read, if that is not known. */
+  long UNKNOWN = -1;
+  /** A count without a limit. */
+  long ALL = Long.MAX_VALUE;
+
+  @Override
+  default Access access() {
+    return this instanceof Query ? Access.READ : Access.WRITE;
+  }
+
+  /** A command about one stream. */
+  sealed interface OfOneKey extends StreamCommand, OneKey {}
+
+  /** A command that only reads. */
+  sealed interface Query extends OfOneKey {}
+
+  /** A command about one group of a stream. */
+  sealed interface OfGroup extends OfOneKey {
+    Bytes group();
+  }
+
+  // ---- entries
+
+  /**
+   * XADD: the id of the new entry; nil if the key does not exist and must not be created.
+   *
+   * @param millis of the id; empty for the present time
+   * @param sequence of the id; empty for the next one
+   */
+  record Add(Bytes key, OptionalLong millis, OptionalLong sequence, List<Bytes> fields, Trimming trimming,
+      boolean creates) implements OfOneKey {}
+
+  /** XTRIM: the number of removed entries. */
+  record Trim(Bytes key, Trimming trimming) implements OfOneKey {}
+
+  /** XDEL: the number of entries that existed. */
+  record Del(Bytes key, List<StreamId> ids) implements OfOneKey {}
+
+  /**
+   * XSETID: OK.
+   *
+   * @param maxDeletedId {@link StreamId#ZERO} to keep it
+   */
+  record SetId(Bytes key, StreamId lastId, OptionalLong added, StreamId maxDeletedId) implements OfOneKey {}
+
+  /** XLEN: the number of entries. */
+  record Len(Bytes key) implements Query {}
+
+  /** XRANGE, XREVRANGE: the entries between two ids, both included. */
+  record Range(Bytes key, StreamId first, StreamId last, boolean isReversed, long count) implements Query {}
+
+  /** The consumer of XREADGROUP. */
+  record Reader(Bytes group, Bytes consumer, boolean acknowledges) {}
+
+  /**
+   * XREAD, XREADGROUP: for each stream that has any, the entries after an id. A consumer that names an id gets its own
+   * pending entries.
+   *
+   * @param after for each key. Empty stands for the last id of the stream, or of the reader's group
+   */
+  record Read(List<Bytes> keys, List<Optional<StreamId>> after, long count, Optional<Reader> reader,
+      OptionalLong waitMillis) implements StreamCommand, BlockingCommand {
+    @Override
+    public Access access() {
+      return reader.isPresent() ? Access.WRITE : Access.READ;
+    }
+
+    @Override
+    public Command atOnce() {
+      return new Read(keys, after, count, reader, OptionalLong.empty());
+    }
+  }
+
+  // ---- groups
+
+  /**
+   * XGROUP CREATE: OK.
+   *
+   * @param lastId empty for that of the stream
+   * @param creates whether a stream is created if the key does not exist
+   */
+  record CreateGroup(Bytes key, Bytes group, Optional<StreamId> lastId, long entriesRead, boolean creates)
+      implements OfGroup {}
+
+  /** XGROUP SETID: OK. */
+  record SetGroupId(Bytes key, Bytes group, Optional<StreamId> lastId, long entriesRead) implements OfGroup {}
+
+  /** XGROUP DESTROY: 1 if the group existed, else 0. */
+  record DestroyGroup(Bytes key, Bytes group) implements OfGroup {}
+
+  /** XGROUP CREATECONSUMER: 1 if the consumer is new, else 0. */
+  record CreateConsumer(Bytes key, Bytes group, Bytes consumer) implements OfGroup {}
+
+  /** XGROUP DELCONSUMER: the number of its pending entries, which are dropped. */
+  record DelConsumer(Bytes key, Bytes group, Bytes consumer) implements OfGroup {}
+
+  /** XACK: the number of entries that were pending. */
+  record Ack(Bytes key, Bytes group, List<StreamId> ids) implements OfGroup {}
+
+  /** Which pending entries a consumer takes over, and whether the reply has only their ids. */
+  record Claimant(Bytes consumer, long leastIdleMillis, boolean onlyIds) {}
+
+  /**
+   * XCLAIM: the entries that the consumer has taken over.
+   *
+   * @param deliveredMillis of their last delivery: a time, or a duration before now if {@code isRelative}
+   * @param deliveries replaces their number of deliveries, unless it is negative
+   * @param forces whether entries are claimed that are not pending
+   * @param lastId raises that of the group
+   */
+  record Claim(Bytes key, Bytes group, Claimant claimant, List<StreamId> ids, long deliveredMillis, boolean isRelative,
+      long deliveries, boolean forces, StreamId lastId) implements OfGroup {}
+
+  /** XAUTOCLAIM: the next id, the entries that the consumer has taken over, and the ids of deleted ones. */
+  record AutoClaim(Bytes key, Bytes group, Claimant claimant, StreamId first, long count) implements OfGroup {}
+
+  /** XPENDING without a range: the number of pending entries, the first and the last id, and their consumers. */
+  record PendingSummary(Bytes key, Bytes group) implements Query, OfGroup {}
+
+  /** XPENDING with a range: for each entry its id, consumer, idle time and number of deliveries. */
+  record PendingRange(Bytes key, Bytes group, StreamId first, StreamId last, long count, long leastIdleMillis,
+      Optional<Bytes> consumer) implements Query, OfGroup {}
+
+  /** A command with a wrong argument that Redis finds only after it has looked the group up. */
+  record ByGroup(Bytes key, Bytes group, RespValue withoutKey, RespValue withoutGroup, RespValue present)
+      implements Query, OfGroup {}
+
+  // ---- XINFO
+
+  /** @param fullCount how many entries of each kind FULL lists; empty without FULL */
+  record StreamInfo(Bytes key, OptionalLong fullCount) implements Query {}
+
+  record GroupsInfo(Bytes key) implements Query {}
+
+  record ConsumersInfo(Bytes key, Bytes group) implements Query {}
+}

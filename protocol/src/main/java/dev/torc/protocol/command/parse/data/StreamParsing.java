@@ -1,0 +1,288 @@
+package dev.torc.protocol.command.parse.data;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.collection.Trimming;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.CollectionCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.StreamCommand;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.error.StreamErrors;
+import dev.torc.protocol.command.parse.Parsing;
+import dev.torc.protocol.command.parse.RefusedException;
+import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.resp.RespValue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The commands on the entries of streams, and the forms of an id. */
+public final class StreamParsing {
+  private static final int LONGEST_ID = 127;
+  private static final String SYNTAX = "ERR syntax error, ";
+
+  private StreamParsing() {}
+
+  // ---- ids
+
+  /** {@code millis-sequence}, or only the time. */
+  static StreamId id(Bytes word) {
+    return id(word, 0);
+  }
+
+  private static StreamId id(Bytes word, long missingSequence) {
+    return findId(word, missingSequence).orElseThrow(() -> new RefusedException(StreamErrors.INVALID_ID));
+  }
+
+  static Optional<StreamId> findId(Bytes word, long missingSequence) {
+    if (word.size() > LONGEST_ID) {
+      return Optional.empty();
+    }
+    var text = new String(word.array(), StandardCharsets.ISO_8859_1);
+    int dash = text.indexOf('-');
+    try {
+      return Optional.of(dash < 0
+          ? new StreamId(Long.parseUnsignedLong(text), missingSequence)
+          : new StreamId(Long.parseUnsignedLong(text, 0, dash, 10), Long.parseUnsignedLong(text.substring(dash + 1))));
+    } catch (NumberFormatException noId) {
+      return Optional.empty();
+    }
+  }
+
+  static List<StreamId> ids(List<Bytes> words, int from) {
+    return words.subList(from, words.size()).stream().map(StreamParsing::id).toList();
+  }
+
+  /** An id, or {@code -} for the least one, or {@code +} for the greatest one. */
+  static StreamId bound(Bytes word, long missingSequence) {
+    return word.isWord("-") ? StreamId.ZERO : word.isWord("+") ? StreamId.LAST : id(word, missingSequence);
+  }
+
+  /** The first id of a range. A parenthesis excludes the one that is named. */
+  static StreamId first(Bytes word) {
+    return isExcluded(word)
+        ? id(word.slice(1, word.size()), 0).next()
+            .orElseThrow(() -> new RefusedException("ERR invalid start ID for the interval"))
+        : bound(word, 0);
+  }
+
+  static StreamId last(Bytes word) {
+    return isExcluded(word)
+        ? id(word.slice(1, word.size()), -1).previous()
+            .orElseThrow(() -> new RefusedException("ERR invalid end ID for the interval"))
+        : bound(word, -1);
+  }
+
+  private static boolean isExcluded(Bytes word) {
+    return word.size() > 1 && word.at(0) == '(';
+  }
+
+  // ---- XADD and XTRIM
+
+  /** The options behind the key. They end at the first other word. */
+  private static final class TrimOptions {
+    private long maxLength = Long.MAX_VALUE;
+    private StreamId minId = StreamId.ZERO;
+    private OptionalLong limit = OptionalLong.empty();
+    private boolean hasRule;
+    private boolean isApproximate;
+    private boolean creates = true;
+    private int at = 2;
+
+    private TrimOptions(List<Bytes> words, boolean adds) {
+      for (; at < words.size(); at++) {
+        if (Words.isOption(words, at, "MAXLEN") || Words.isOption(words, at, "MINID")) {
+          readRule(words);
+        } else if (Words.isOption(words, at, "LIMIT")) {
+          limit = OptionalLong.of(notNegative(words.get(++at), "ERR The LIMIT argument must be >= 0."));
+        } else if (adds && words.get(at).isWord("NOMKSTREAM")) {
+          creates = false;
+        } else {
+          break;
+        }
+      }
+    }
+
+    private void readRule(List<Bytes> words) {
+      Words.refuseIf(hasRule, SYNTAX + "MAXLEN and MINID options at the same time are not compatible");
+      hasRule = true;
+      boolean isByLength = words.get(at++).isWord("MAXLEN");
+      isApproximate = Words.isOption(words, at, "~");
+      at += isApproximate || Words.isOption(words, at, "=") ? 1 : 0;
+      if (isByLength) {
+        maxLength = notNegative(words.get(at), "ERR The MAXLEN argument must be >= 0.");
+      } else {
+        minId = id(words.get(at));
+      }
+    }
+
+    private Trimming trimming(boolean needsRule) {
+      Words.refuseIf(!hasRule && limit.orElse(0) > 0, SYNTAX + "LIMIT cannot be used without specifying a trimming strategy");
+      Words.refuseIf(!hasRule && needsRule, SYNTAX + "XTRIM must be called with a trimming strategy");
+      Words.refuseIf(limit.isPresent() && !isApproximate, SYNTAX + "LIMIT cannot be used without the special ~ option");
+      long most = limit.orElse(isApproximate ? Trimming.USUAL_LIMIT : 0);
+      return new Trimming(maxLength, minId, isApproximate, most == 0 ? Long.MAX_VALUE : most);
+    }
+  }
+
+  public static Command add(List<Bytes> words) {
+    var options = new TrimOptions(words, true);
+    var millis = OptionalLong.empty();
+    var sequence = OptionalLong.empty();
+    if (options.at < words.size() && !words.get(options.at).isWord("*")) {
+      var word = words.get(options.at);
+      boolean isOpen = word.size() > 2 && word.at(word.size() - 2) == '-' && word.at(word.size() - 1) == '*';
+      var id = id(isOpen ? Bytes.of(word.slice(0, word.size() - 1).text() + "0") : word);
+      millis = OptionalLong.of(id.millis());
+      sequence = isOpen ? sequence : OptionalLong.of(id.sequence());
+    }
+    var trimming = options.trimming(false);
+    int fields = words.size() - options.at - 1;
+    Words.refuseIf(fields < 2 || fields % 2 == 1, Errors.wrongArity("xadd"));
+    Words.refuseIf(millis.orElse(1) == 0 && sequence.orElse(1) == 0, StreamErrors.ZERO_ID);
+    return new StreamCommand.Add(words.get(1), millis, sequence, Words.from(words, options.at + 1), trimming,
+        options.creates);
+  }
+
+  public static Command trim(List<Bytes> words) {
+    var options = new TrimOptions(words, false);
+    Words.refuseIf(options.at < words.size(), Errors.SYNTAX);
+    return new StreamCommand.Trim(words.get(1), options.trimming(true));
+  }
+
+  // ---- other commands
+
+  public static Command delete(List<Bytes> words) {
+    return Words.forExisting(words, ValueType.STREAM, RespValue.ZERO,
+        () -> new StreamCommand.Del(words.get(1), ids(words, 2)));
+  }
+
+  public static Command setId(List<Bytes> words) {
+    var lastId = id(words.get(2));
+    var added = OptionalLong.empty();
+    var maxDeletedId = StreamId.ZERO;
+    for (int at = 3; at < words.size(); at += 2) {
+      if (Words.isOption(words, at, "ENTRIESADDED")) {
+        added = OptionalLong.of(notNegative(words.get(at + 1), "ERR entries_added must be positive"));
+      } else if (Words.isOption(words, at, "MAXDELETEDID")) {
+        maxDeletedId = id(words.get(at + 1));
+        Words.refuseIf(maxDeletedId.isAfter(lastId), StreamErrors.BELOW_DELETED);
+      } else {
+        throw Words.syntax();
+      }
+    }
+    return new StreamCommand.SetId(words.get(1), lastId, added, maxDeletedId);
+  }
+
+  public static Parsing range(boolean isReversed) {
+    return words -> {
+      var first = first(words.get(isReversed ? 3 : 2));
+      var last = last(words.get(isReversed ? 2 : 3));
+      long count = StreamCommand.ALL;
+      for (int at = 4; at < words.size(); at += 2) {
+        Words.refuseIf(!Words.isOption(words, at, "COUNT"), Errors.SYNTAX);
+        count = Math.max(0, Words.integer(words.get(at + 1)));
+      }
+      return new StreamCommand.Range(words.get(1), first, last, isReversed, count);
+    };
+  }
+
+  /** XINFO STREAM. */
+  public static Command info(List<Bytes> words) {
+    try {
+      boolean hasCount = words.size() == 6 && words.get(4).isWord("COUNT");
+      Words.refuseIf(words.size() > 3 && !(words.get(3).isWord("FULL") && (words.size() == 4 || hasCount)),
+          StreamErrors.subcommandSyntax(words));
+      long count = hasCount ? Words.integer(words.get(5)) : -1;
+      return new StreamCommand.StreamInfo(words.get(2), words.size() == 3
+          ? OptionalLong.empty()
+          : OptionalLong.of(count < 0 ? 10 : count == 0 ? StreamCommand.ALL : count));
+    } catch (RefusedException refused) {
+      return byType(words.get(2), refused, Errors.NO_SUCH_KEY);
+    }
+  }
+
+  /** @param absent the error if the key does not exist */
+  static Command byType(Bytes key, RefusedException refused, String absent) {
+    return new CollectionCommand.ByType(List.of(key), List.of(ValueType.STREAM), RespValue.error(refused.getMessage()),
+        RespValue.error(absent));
+  }
+
+  // ---- XREAD and XREADGROUP
+
+  public static Parsing read(boolean isOfGroup) {
+    return words -> {
+      var waitMillis = OptionalLong.empty();
+      long count = 0;
+      int groupAt = 0;
+      boolean acknowledges = false;
+      int at = 1;
+      for (; !Words.isOption(words, at, "STREAMS"); at++) {
+        if (Words.isOption(words, at, "BLOCK")) {
+          waitMillis = OptionalLong.of(waitMillis(words.get(++at)));
+        } else if (Words.isOption(words, at, "COUNT")) {
+          count = Words.integer(words.get(++at));
+        } else if (Words.isOption(words, at, "GROUP") && at + 2 < words.size()) {
+          Words.refuseIf(!isOfGroup, "ERR The GROUP option is only supported by XREADGROUP. You called XREAD instead.");
+          groupAt = at + 1;
+          at += 2;
+        } else {
+          Words.refuseIf(at == words.size() || !words.get(at).isWord("NOACK"), Errors.SYNTAX);
+          Words.refuseIf(!isOfGroup, "ERR The NOACK option is only supported by XREADGROUP. You called XREAD instead.");
+          acknowledges = true;
+        }
+      }
+      Words.refuseIf((words.size() - at) % 2 == 0,
+          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+      Words.refuseIf(isOfGroup && groupAt == 0, "ERR Missing GROUP option for XREADGROUP");
+      var reader = isOfGroup
+          ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges))
+          : Optional.<StreamCommand.Reader>empty();
+      return read(Words.from(words, at + 1), count < 1 ? StreamCommand.ALL : count, reader, waitMillis);
+    };
+  }
+
+  /** @param streams the keys, and then an id for each */
+  private static Command read(List<Bytes> streams, long count, Optional<StreamCommand.Reader> reader,
+      OptionalLong waitMillis) {
+    var keys = streams.subList(0, streams.size() / 2);
+    var after = new ArrayList<Optional<StreamId>>(keys.size());
+    for (var key : keys) {
+      try {
+        after.add(after(streams.get(keys.size() + after.size()), reader.isPresent()));
+      } catch (RefusedException refused) {
+        return reader.map(it -> GroupParsing.byGroup(key, it.group(), refused,
+            RespValue.error(StreamErrors.noGroupToRead(key, it.group()))))
+            .orElseGet(() -> byType(key, refused, refused.getMessage()));
+      }
+    }
+    return new StreamCommand.Read(keys, after, count, reader, waitMillis);
+  }
+
+  private static Optional<StreamId> after(Bytes word, boolean isOfGroup) {
+    Words.refuseIf(isOfGroup && word.isWord("$"), "ERR The $ ID is meaningless in the context of XREADGROUP: you want to "
+        + "read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID "
+        + "would just return an empty result set.");
+    Words.refuseIf(!isOfGroup && word.isWord(">"), "ERR The > ID can be specified only when calling XREADGROUP using the "
+        + "GROUP <group> <consumer> option.");
+    return word.isWord("$") || word.isWord(">")
+        ? Optional.empty()
+        : Optional.of(id(word)).filter(id -> !isOfGroup || !id.equals(StreamId.LAST));
+  }
+
+  private static long waitMillis(Bytes word) {
+    long millis = Words.integer(word, Errors.TIMEOUT_NOT_AN_INTEGER);
+    Words.refuseIf(millis < 0, Errors.TIMEOUT_NEGATIVE);
+    Words.refuseIf(millis > ExpiryOption.LONGEST_MILLIS, Errors.TIMEOUT_RANGE);
+    return millis;
+  }
+
+  private static long notNegative(Bytes word, String error) {
+    long number = Words.integer(word);
+    Words.refuseIf(number < 0, error);
+    return number;
+  }
+}

@@ -1,0 +1,218 @@
+package dev.torc.protocol.value;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamEntry;
+import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.collection.Trimming;
+import dev.torc.protocol.resp.Decimal;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 7.4, and writes that of Redis 7.0.
+ *
+ * <p>
+ * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An
+ * entry has flags, its id relative to that of the listpack, and its fields. If their names are those of the list, it has
+ * only the values.
+ *
+ * @param entries ascending
+ * @param added the number of entries that the stream has ever had
+ */
+public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId maxDeletedId, long added,
+    List<Group> groups) implements DumpPayload.Content {
+  private static final int OF_REDIS_5 = 15;
+  /** With the counters of entries. */
+  private static final int OF_REDIS_7 = 19;
+  /** With a second time for each consumer. */
+  private static final int OF_REDIS_7_2 = 21;
+  private static final int DELETED = 1;
+  private static final int SAME_FIELDS = 2;
+  private static final int NODE_BYTES = 4_096;
+  private static final long UNKNOWN = -1;
+
+  /** @param pending ascending */
+  public record Group(Bytes name, StreamId lastId, long entriesRead, List<Consumer> consumers, List<Pending> pending) {}
+
+  public record Consumer(Bytes name, long seenMillis) {}
+
+  /** An entry that a group has delivered, and that is not acknowledged. */
+  public record Pending(StreamId id, Bytes consumer, long deliveredMillis, long deliveries) {}
+
+  static boolean isForm(int form) {
+    return form == OF_REDIS_5 || form == OF_REDIS_7 || form == OF_REDIS_7_2;
+  }
+
+  // ---- writing
+
+  void write(RdbWriter out) {
+    var nodes = new ArrayList<List<StreamEntry>>();
+    long bytes = 0;
+    for (var entry : entries) {
+      if (nodes.isEmpty() || bytes >= NODE_BYTES || nodes.getLast().size() == Trimming.STEP) {
+        nodes.add(new ArrayList<>());
+        bytes = 0;
+      }
+      nodes.getLast().add(entry);
+      bytes += entry.fields().stream().mapToLong(Bytes::size).sum();
+    }
+    out.u8(OF_REDIS_7).size(nodes.size());
+    for (var node : nodes) {
+      writeRaw(node.getFirst().id(), out.size(StreamId.BYTES)).text(PackedStrings.listpack(strings(node)));
+    }
+    write(lastId, out.size(entries.size()));
+    write(entries.isEmpty() ? StreamId.ZERO : entries.getFirst().id(), out);
+    write(maxDeletedId, out).size(added).size(groups.size());
+    groups.forEach(group -> write(group, out));
+  }
+
+  private static List<Bytes> strings(List<StreamEntry> node) {
+    var first = node.getFirst();
+    var names = everyOther(first.fields(), 0);
+    var strings = new ArrayList<>(List.of(text(node.size()), text(0), text(names.size())));
+    strings.addAll(names);
+    strings.add(text(0));
+    for (var entry : node) {
+      int before = strings.size();
+      boolean isSame = everyOther(entry.fields(), 0).equals(names);
+      strings.addAll(List.of(text(isSame ? SAME_FIELDS : 0), text(entry.id().millis() - first.id().millis()),
+          text(entry.id().sequence() - first.id().sequence())));
+      if (!isSame) {
+        strings.add(text(entry.fields().size() / 2));
+      }
+      strings.addAll(isSame ? everyOther(entry.fields(), 1) : entry.fields());
+      strings.add(text((long) strings.size() - before));
+    }
+    return strings;
+  }
+
+  private static List<Bytes> everyOther(List<Bytes> fields, int first) {
+    return IntStream.range(0, fields.size() / 2).mapToObj(i -> fields.get(2 * i + first)).toList();
+  }
+
+  private static Bytes text(long number) {
+    return Bytes.of(Long.toString(number));
+  }
+
+  private static void write(Group group, RdbWriter out) {
+    write(group.lastId, out.text(group.name)).size(group.entriesRead).size(group.pending.size());
+    var byConsumer = new TreeMap<Bytes, List<StreamId>>();
+    for (var pending : group.pending) {
+      writeRaw(pending.id, out).little(pending.deliveredMillis, Long.BYTES).size(pending.deliveries);
+      byConsumer.computeIfAbsent(pending.consumer, name -> new ArrayList<>()).add(pending.id);
+    }
+    out.size(group.consumers.size());
+    for (var consumer : group.consumers) {
+      var ids = byConsumer.getOrDefault(consumer.name, List.of());
+      out.text(consumer.name).little(consumer.seenMillis, Long.BYTES).size(ids.size());
+      ids.forEach(id -> writeRaw(id, out));
+    }
+  }
+
+  private static RdbWriter write(StreamId id, RdbWriter out) {
+    return out.size(id.millis()).size(id.sequence());
+  }
+
+  private static RdbWriter writeRaw(StreamId id, RdbWriter out) {
+    return out.little(Long.reverseBytes(id.millis()), Long.BYTES).little(Long.reverseBytes(id.sequence()), Long.BYTES);
+  }
+
+  // ---- reading
+
+  /** @throws RdbReader.Refused if the value cannot be decoded, or contradicts itself */
+  static DumpedStream read(int form, RdbReader in) {
+    var entries = new ArrayList<StreamEntry>();
+    for (long left = in.size(); left > 0; left--) {
+      readNode(id(in.string()), PackedStrings.ofListpack(in.packed()).iterator(), entries, in);
+    }
+    RdbReader.check(in.size() == entries.size());
+    var lastId = readId(in);
+    RdbReader.check(entries.isEmpty() || !entries.getLast().id().isAfter(lastId));
+    if (form != OF_REDIS_5) {
+      readId(in);
+    }
+    var maxDeletedId = form == OF_REDIS_5 ? StreamId.ZERO : readId(in);
+    long added = form == OF_REDIS_5 ? entries.size() : in.size();
+    var groups = new TreeMap<Bytes, Group>();
+    for (long left = in.size(); left > 0; left--) {
+      var group = readGroup(form, in);
+      RdbReader.check(groups.put(group.name, group) == null);
+    }
+    in.checkEnd();
+    return new DumpedStream(entries, lastId, maxDeletedId, added, List.copyOf(groups.values()));
+  }
+
+  private static void readNode(StreamId base, Iterator<Bytes> strings, List<StreamEntry> entries, RdbReader in) {
+    long count = number(strings) + number(strings);
+    var names = new ArrayList<Bytes>();
+    for (long left = number(strings); left > 0; left--) {
+      names.add(next(strings));
+    }
+    RdbReader.check(number(strings) == 0);
+    for (; count > 0; count--) {
+      long flags = number(strings);
+      var id = new StreamId(base.millis() + number(strings), base.sequence() + number(strings));
+      boolean isSame = (flags & SAME_FIELDS) != 0;
+      long pairs = isSame ? names.size() : number(strings);
+      var fields = new ArrayList<Bytes>();
+      for (int i = 0; i < pairs; i++) {
+        fields.add(isSame ? in.again(names.get(i)) : next(strings));
+        fields.add(next(strings));
+      }
+      next(strings);
+      if ((flags & DELETED) == 0) {
+        RdbReader.check(pairs > 0 && id.isAfter(entries.isEmpty() ? StreamId.ZERO : entries.getLast().id()));
+        entries.add(new StreamEntry(id, fields));
+      }
+    }
+    RdbReader.check(!strings.hasNext());
+  }
+
+  private static Bytes next(Iterator<Bytes> strings) {
+    RdbReader.check(strings.hasNext());
+    return strings.next();
+  }
+
+  private static long number(Iterator<Bytes> strings) {
+    return Decimal.parse(next(strings)).orElseThrow(RdbReader::malformed);
+  }
+
+  /** Each pending entry must belong to exactly one consumer. */
+  private static Group readGroup(int form, RdbReader in) {
+    var name = in.string();
+    var lastId = readId(in);
+    long entriesRead = form == OF_REDIS_5 ? UNKNOWN : Math.max(UNKNOWN, in.unsigned());
+    var unowned = new TreeMap<StreamId, Pending>();
+    for (long left = in.size(); left > 0; left--) {
+      var pending = new Pending(id(in.bytes(StreamId.BYTES)), Bytes.EMPTY, in.little(Long.BYTES), in.size());
+      RdbReader.check(unowned.put(pending.id, pending) == null);
+    }
+    var consumers = new TreeMap<Bytes, Consumer>();
+    var owned = new TreeMap<StreamId, Pending>();
+    for (long left = in.size(); left > 0; left--) {
+      var consumer = new Consumer(in.string(), in.little(Long.BYTES));
+      RdbReader.check(consumers.put(consumer.name, consumer) == null);
+      in.little(form == OF_REDIS_7_2 ? Long.BYTES : 0);
+      for (long ids = in.size(); ids > 0; ids--) {
+        var pending = unowned.remove(id(in.bytes(StreamId.BYTES)));
+        RdbReader.check(pending != null);
+        owned.put(pending.id, new Pending(pending.id, in.again(consumer.name), pending.deliveredMillis, pending.deliveries));
+      }
+    }
+    RdbReader.check(unowned.isEmpty());
+    return new Group(name, lastId, entriesRead, List.copyOf(consumers.values()), List.copyOf(owned.values()));
+  }
+
+  private static StreamId readId(RdbReader in) {
+    return new StreamId(in.unsigned(), in.unsigned());
+  }
+
+  private static StreamId id(Bytes raw) {
+    RdbReader.check(raw.size() == StreamId.BYTES);
+    return StreamId.read(ByteBuffer.wrap(raw.array()));
+  }
+}
