@@ -150,9 +150,10 @@ function findClients() {
   process.env.NODE_PATH ||= path.join(CHECKOUT, 'compat-tests/src/test/programs/node_modules');
   const paths = process.env.NODE_PATH.split(':');
   try {
-    return Object.fromEntries(['ioredis', 'bull'].map(name => [name, require.resolve(name, { paths })]));
+    return Object.fromEntries(['ioredis', 'bull', 'bullmq'].map(name => [name, require.resolve(name, { paths })]));
   } catch {
-    throw new Failure(`there is no ioredis or Bull in ${paths}; run npm ci --prefix compat-tests/src/test/programs`);
+    throw new Failure(`there is no ioredis, Bull or BullMQ in ${paths}; `
+      + 'run npm ci --prefix compat-tests/src/test/programs');
   }
 }
 

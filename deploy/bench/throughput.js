@@ -178,7 +178,8 @@ async function types(options) {
 
 // workloads
 
-const WORKLOADS = ['bull', 'list-queue', 'sliding-window', 'session', 'transfer-of-16', 'multi-of-10', 'one-client'];
+const WORKLOADS = ['bull', 'bullmq', 'stream-group', 'list-queue', 'sliding-window', 'session', 'transfer-of-16',
+  'multi-of-10', 'one-client'];
 
 /** Redis and Kvrocks sync each write before its reply, as Torc does for ordered commands. */
 async function workloads(options) {

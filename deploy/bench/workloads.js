@@ -3,6 +3,7 @@
 'use strict';
 const { setTimeout: sleep } = require('node:timers/promises');
 const Queue = require('bull');
+const BullMq = require('bullmq');
 const Redis = require('ioredis');
 
 const CLIENTS = 24;
@@ -44,17 +45,15 @@ const repeat = (clients, step) => async () => {
 };
 
 /** One producer keeps 32 jobs open. Two workers take 8 each at a time. Counts finished jobs. */
-async function bull() {
-  const name = fresh();
-  const queues = [0, 1, 2].map(client => new Queue(name, { redis: address(client) }).on('error', onError));
+const jobs = open => async () => {
   let added = 0;
   let finished = 0;
   let isRunning = true;
-  queues.slice(1).forEach(queue => queue.on('completed', () => finished++).process(8, async () => {}));
+  const { add, clients } = open(fresh(), () => finished++);
   Array.from({ length: 8 }, async () => {
     while (isRunning) {
       if (added - finished < 32) {
-        await queues[0].add({ n: added++ }, { removeOnComplete: true }).catch(error => {
+        await add({ n: added++ }, { removeOnComplete: true }).catch(error => {
           onError(error);
           added--;
         });
@@ -66,14 +65,51 @@ async function bull() {
   await sleep(seconds * 1000);
   isRunning = false;
   const count = finished;
-  await Promise.race([Promise.all(queues.map(queue => queue.close())), sleep(3000)]);
+  await Promise.race([Promise.all(clients.map(client => client.close())), sleep(3000)]);
+  return count;
+};
+
+function bull(name, onFinished) {
+  const clients = [0, 1, 2].map(client => new Queue(name, { redis: address(client) }).on('error', onError));
+  clients.slice(1).forEach(queue => queue.on('completed', onFinished).process(8, async () => {}));
+  return { add: (job, options) => clients[0].add(job, options), clients };
+}
+
+function bullMq(name, onFinished) {
+  const queue = new BullMq.Queue(name, { connection: address(0) });
+  const workers = [1, 2].map(client => new BullMq.Worker(name, async () => {},
+    { connection: address(client), concurrency: 8 }).on('completed', onFinished).on('error', onError));
+  return { add: (job, options) => queue.add('job', job, options), clients: [queue, ...workers] };
+}
+
+/** The clients add entries one by one. A group of 8 consumers takes up to 16 at a time. Counts acknowledged entries. */
+async function streamGroup() {
+  const key = fresh();
+  const consumers = Array.from({ length: 8 }, (_, client) => new Redis(address(client)));
+  await consumers[0].xgroup('CREATE', key, 'workers', '$', 'MKSTREAM');
+  const end = Date.now() + seconds * 1000;
+  let count = 0;
+  const consume = async (redis, client) => {
+    const found = await redis.xreadgroup('GROUP', 'workers', client, 'COUNT', 16, 'BLOCK', 100, 'STREAMS', key, '>');
+    const acknowledged = found ? await redis.xack(key, 'workers', ...found[0][1].map(([id]) => id)) : 0;
+    count += Date.now() < end ? acknowledged : 0;
+  };
+  await Promise.all([repeat(CLIENTS, redis => redis.xadd(key, '*', 'job', JOB))(),
+    ...consumers.map(async (redis, client) => {
+      while (Date.now() < end) {
+        await consume(redis, client).catch(onError);
+      }
+      redis.disconnect();
+    })]);
   return count;
 }
 
 const transfer = keys => (redis, name) => redis.eval(TRANSFER, 2, `${name}:${random(keys)}`, `${name}:${random(keys)}`);
 
 const workloads = {
-  bull,
+  bull: jobs(bull),
+  bullmq: jobs(bullMq),
+  'stream-group': streamGroup,
   // The commands of Sidekiq and Resque for one job.
   'list-queue': repeat(CLIENTS, async (redis, name) => {
     await exec(redis.multi().sadd(`${name}:queues`, 'default').lpush(`${name}:default`, JOB));

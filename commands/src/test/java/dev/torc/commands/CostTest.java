@@ -6,6 +6,7 @@ import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,10 @@ class CostTest {
     List.of("HSET h f# v", "SADD s m#", "ZADD z # m#", "ZADD ranked # m#", "ZADD lex 0 m#", "RPUSH l i#",
         "RPUSH capped i#")
         .forEach(line -> model.repeat(SIZE, line));
+    model.repeat(SIZE, "XADD x 1-* f v");
+    model.execute("XGROUP CREATE x g 0");
+    model.execute("XREADGROUP GROUP g c COUNT 4000 STREAMS x >");
+    IntStream.range(0, SIZE).forEach(i -> model.execute("GEOADD places " + i % 100 + " " + i / 100 + " p" + i));
     model.execute("SADD few m10 m11 other");
   }
 
@@ -35,7 +40,9 @@ class CostTest {
       "ZRANGE z -3 -1", "ZREVRANGE z 0 2", "ZRANGEBYSCORE z 2500 +inf LIMIT 0 3", "ZREVRANGEBYSCORE z 2500 2498",
       "ZRANGEBYLEX lex [m25 + LIMIT 0 3", "ZREMRANGEBYRANK z 0 0", "ZREMRANGEBYSCORE z 3000 3001", "ZPOPMAX z 2",
       "ZRANDMEMBER z", "LINDEX l -2", "LRANGE l -3 -1", "LPUSH l x", "RPOP l", "LPOS l i3", "LREM l 1 i5",
-      "LINSERT l AFTER i2 x", "LSET l -1 x", "LTRIM capped 0 4997", "LMOVE l l RIGHT LEFT", "MEMORY USAGE few"})
+      "LINSERT l AFTER i2 x", "LSET l -1 x", "LTRIM capped 0 4997", "LMOVE l l RIGHT LEFT", "MEMORY USAGE few", "XADD x MAXLEN 4999 * f v", "XRANGE x 1-2000 + COUNT 3", "XREVRANGE x + - COUNT 3",
+      "XREADGROUP GROUP g d COUNT 3 STREAMS x >", "XACK x g 1-3000", "XPENDING x g", "XAUTOCLAIM x g d 0 1-500 COUNT 3",
+      "XINFO STREAM x", "XINFO GROUPS x", "GEOSEARCH places FROMLONLAT 50 25 BYRADIUS 120 km"})
   void aShortAnswerReadsFewElements(String command) {
     assertThat(new Model(counting()).ask(command)).doesNotStartWith("-");
     assertThat(touched).isBetween(1L, 60L);

@@ -6,8 +6,10 @@ import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.client.JobProgram;
 import dev.torc.compat.client.JobRun;
+import dev.torc.compat.client.SpringStreamJob;
 import dev.torc.compat.client.UsualJob;
 import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Packages;
 import dev.torc.compat.process.Program;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
@@ -25,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Queues of jobs and messages, from their packages. Each queue finishes 10,000 jobs with several workers, and a node is
- * killed while they are busy. The programs share the nodes, and run at the same time.
+ * killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is a regular expression for the packages.
  */
 @Tag("system")
 class QueuesTest {
@@ -33,6 +35,9 @@ class QueuesTest {
 
   private enum Package {
     BULL("no Bull; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
+    BULLMQ("no BullMQ; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
+    RQ("no RQ; install it (Debian: apt install python3-rq)"),
+    SPRING("no Spring"),
     CELERY("no Celery; install it (Debian: apt install python3-celery python3-redis)"),
     CHANNELS("no channels_redis; install it (Debian: apt install python3-channels-redis)"),
     SIDEKIQ("no Sidekiq; install it (Debian: apt install ruby-sidekiq)"),
@@ -48,6 +53,9 @@ class QueuesTest {
     private boolean isInstalled() {
       return switch (this) {
         case BULL -> ClusterWork.IOREDIS.isInstalled();
+        case BULLMQ -> ClusterWork.IOREDIS.isInstalled() && Files.isDirectory(Packages.PROGRAMS.resolve("node_modules/bullmq"));
+        case RQ -> hasModule("rq");
+        case SPRING -> true;
         case CELERY -> hasModule("celery");
         case CHANNELS -> hasModule("channels_redis");
         case SIDEKIQ -> Program.isInstalled("sidekiq");
@@ -69,6 +77,9 @@ class QueuesTest {
       return switch (this) {
         case BULL -> JobProgram.start("node", "bull.js", IntStream.range(0, 3)
             .mapToObj(node -> "127.0.0.1:" + cluster.clusterPort(node)).collect(Collectors.joining(",")), up).asQueue();
+        case BULLMQ -> JobProgram.start("node", "bullmq.js", other, up).asQueue();
+        case RQ -> JobProgram.start("/usr/bin/python3", "rq_jobs.py", other, up).asQueue();
+        case SPRING -> new SpringStreamJob(cluster.port(1), cluster.port(2));
         case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", other, up).asQueue();
         case CHANNELS -> JobProgram.start("/usr/bin/python3", "channels_chat.py", other, up);
         case SIDEKIQ -> JobProgram.start("ruby", "sidekiq_jobs.rb", other, up).asQueue();
@@ -80,7 +91,7 @@ class QueuesTest {
   @BeforeAll
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void runAll() throws Exception {
-    var installed = List.of(Package.values()).stream().filter(Package::isInstalled).toList();
+    var installed = List.of(Package.values()).stream().filter(it -> it.name().matches(System.getProperty("queues.only", ".*"))).filter(Package::isInstalled).toList();
     RESULTS.putAll(JobRun.run(Package.class, "queues", installed, Package::start, cluster -> {}));
   }
 
@@ -93,6 +104,23 @@ class QueuesTest {
   @Test
   void bullFinishesEachJob() {
     assertThat(result(Package.BULL)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"results\": 30}"));
+  }
+
+  /** Its listener gets each completion from the queue's stream of events. The sum is the result of a flow. */
+  @Test
+  void bullMqRunsEachJobOnceWithDelaysRetriesFlowsAndARateLimit() {
+    assertThat(result(Package.BULLMQ)).isEqualTo(new JsonObject("""
+        {"jobs": 10000, "runs": 10000, "repeated": 10, "early": 0, "sum": 385, "limited": true}"""));
+  }
+
+  @Test
+  void rqRunsEachJobOnceAndKeepsResults() {
+    assertThat(result(Package.RQ)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"results\": [9999, \"second\"]}"));
+  }
+
+  @Test
+  void springsListenersGetEachEntryOnceAndAcknowledgeIt() {
+    assertThat(result(Package.SPRING)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"pending\": 0}"));
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.program.Program;
+import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Predicate;
@@ -50,6 +51,14 @@ class RoundTest {
     LongStream.range(0, SEEDS).forEach(seed -> new Run(SEEDS + seed, key -> key.bytes().text().endsWith("0")).check());
   }
 
+  @Test
+  void streamsAnswerAsTheModel() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      boolean isLocal = seed % 2 == 0;
+      new Run(seed, key -> isLocal, "x").check();
+    }
+  }
+
   private record Asked(List<Program> programs, String text, boolean isUnordered) {}
 
   private static final class Run {
@@ -64,12 +73,16 @@ class RoundTest {
     private long nowMillis = 1_000_000;
 
     Run(long seed, Predicate<Key> isLocal) {
+      this(seed, isLocal, List.of("snlhez", "nl", "h", "ez").get((int) (seed % 4)));
+    }
+
+    Run(long seed, Predicate<Key> isLocal, String kinds) {
       this.seed = seed;
       this.isLocal = isLocal;
       this.random = new SplittableRandom(seed);
       this.store = new MemoryReplicaStore(new HybridClock(0, 5_000), random);
       this.names = new int[] {3, 8, 100}[(int) (seed % 3)];
-      this.commands = new RandomCommands(random, List.of("snlhez", "nl", "h", "ez").get((int) (seed % 4)), names);
+      this.commands = new RandomCommands(random, kinds, names);
     }
 
     void check() {
@@ -139,8 +152,13 @@ class RoundTest {
             .isEqualTo(fingerprint(key.key()));
         if (!key.writes().isEmpty()) {
           perform(new StoreStep.Commit(key.key(), key.writes()));
-          assertThat(fingerprint(key.key())).as("seed %d: %s after %s", seed, key.key(), group.jobs())
-              .isEqualTo(key.copyAfter().fingerprint).isNotEqualTo(key.fingerprint());
+          var now = assertThat(fingerprint(key.key())).as("seed %d: %s after %s", seed, key.key(), group.jobs())
+              .isNotEqualTo(key.fingerprint());
+          if (key.copyAfter() == null) {
+            assertThat(key.writes().collectionType()).as("only a trimming leaves no copy").contains(ValueType.STREAM);
+          } else {
+            now.isEqualTo(key.copyAfter().fingerprint);
+          }
         }
       }
       cache.onCommitted(group.keys());

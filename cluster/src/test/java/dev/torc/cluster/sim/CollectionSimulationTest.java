@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("system")
 class CollectionSimulationTest {
 
-  private interface Run {
+  interface Run {
     Map<Invariant, String> of(long seed, Mutant mutant, List<String> trace);
   }
 
@@ -40,7 +40,7 @@ class CollectionSimulationTest {
     check(seed -> true, CollectionSimulation::runCommands);
   }
 
-  private static void check(LongPredicate isFit, Run run) {
+  static void check(LongPredicate isFit, Run run) {
     if (Long.getLong("sim.seed") instanceof Long seed) {
       var trace = new ArrayList<String>();
       var broken = run.of(seed, Mutant.NONE, trace);

@@ -19,7 +19,7 @@ class DumpPayloadTest {
   private static final int LIMIT = 1 << 20;
   private static final String COMPRESSED = "00c30a405002616261e042010161620a00949d5f0eb1dea445";
   /** A stream without entries. */
-  private static final byte[] STREAM = {19, 0, 0};
+  private static final byte[] MODULE = {7, 0, 0};
 
   private static Bytes bytes(String hex) {
     return Bytes.of(HexFormat.of().parseHex(hex));
@@ -77,7 +77,7 @@ class DumpPayloadTest {
 
   @Test
   void anotherTypeAndALongValueAreNamed() {
-    assertThat(DumpPayload.read(sealed(STREAM, 10), LIMIT)).isEqualTo(new Content.OtherType());
+    assertThat(DumpPayload.read(sealed(MODULE, 10), LIMIT)).isEqualTo(new Content.OtherType());
     assertThat(DumpPayload.read(bytes(COMPRESSED), 79)).isEqualTo(new Content.TooLong());
     assertThat(DumpPayload.read(DumpPayload.of(Bytes.of("x".repeat(80))), 79)).isEqualTo(new Content.TooLong());
   }

@@ -43,6 +43,7 @@ public final class SimPrograms {
         if kind == 'string' then return redis.call('GET', key) end
         if kind == 'list' then return redis.call('LRANGE', key, 0, -1) end
         if kind == 'hash' then return redis.call('HGETALL', key) end
+        if kind == 'stream' then return redis.call('XINFO', 'STREAM', key, 'FULL') end
         if kind == 'set' then return redis.call('SORT_RO', key, 'ALPHA') end
         return redis.call('ZRANGE', key, 0, -1, 'WITHSCORES')
       end

@@ -37,6 +37,21 @@ public final class RandomCommands {
       EXISTS $k $k; TYPE $k; PTTL $k; PERSIST $k; EVAL expire 1 $k $t; EVAL fail 2 $k $k; EVAL show 2 $k $k; \
       EVAL showUndeclared 1 $k $k $k"""
       .transform(all -> List.of(all.split("; ")));
+  /** The keys of streams and of HyperLogLogs. Only those workloads have them that name these kinds. */
+  static final String FURTHER_KINDS = "xp";
+  /** Small times make ids that commands can name. {@code *} leaves them behind until the stream is deleted. */
+  private static final List<String> FURTHER_FORMS = """
+      XADD $x 1-* $f $v; XADD $x 1-* $f $v; XADD $x 1-* $f $v; XADD $x 1-* $f $v $f $v; XADD $x MAXLEN $u 1-* $f $v; \
+      XADD $x MAXLEN 9 1-* $f $v; XADD $x MINID 1-$w 1-* $f $v; XADD $x NOMKSTREAM MAXLEN 4 $y $f $v; XLEN $x; \
+      XTRIM $x MAXLEN $u; XTRIM $x MAXLEN ~ 0; XTRIM $x MINID 1-$w; XDEL $x 1-$w 1-$w; XSETID $x 1-$w; \
+      XRANGE $x - +; XRANGE $x (1-$w + COUNT $u; XREVRANGE $x + - COUNT $u; XREAD COUNT $u STREAMS $x $x 0 1-$w; \
+      XGROUP CREATE $x g 0 MKSTREAM; XGROUP CREATE $x g 0 MKSTREAM; XGROUP SETID $x g 0; XGROUP DESTROY $x g; \
+      XGROUP DELCONSUMER $x g $f; XREADGROUP GROUP g $f COUNT $u STREAMS $x >; XREADGROUP GROUP g $f STREAMS $x >; \
+      XREADGROUP GROUP g $f STREAMS $x 0; XACK $x g 1-$w 1-$w 1-$w; XPENDING $x g; XPENDING $x g - + 9; \
+      XCLAIM $x g $f 0 1-$w 1-$w; XAUTOCLAIM $x g $f $t 0 COUNT $u; XINFO STREAM $x FULL; XINFO GROUPS $x; \
+      RENAME $x $x; COPY $x $x REPLACE; PFADD $p $v; PFADD $p $f $v; PFCOUNT $p $p; PFMERGE $p $p; \
+      GEOADD $z $u $u $f; GEOSEARCH $z FROMLONLAT 3 3 BYRADIUS 250 km WITHDIST; GEORADIUS $z 2 2 300 km STORE $z"""
+      .transform(all -> List.of(all.split("; ")));
   private static final Pattern PLACE = Pattern.compile("\\$(.)");
   /** So seldom, a command gets a key of another type. */
   private static final int OTHER_TYPE_EVERY = 40;
@@ -48,15 +63,16 @@ public final class RandomCommands {
   private int values;
 
   /**
-   * @param kinds some of {@link #ALL_KINDS}. With few kinds, more commands meet at a key
+   * @param kinds some of {@link #ALL_KINDS} and {@link #FURTHER_KINDS}. With few kinds, more commands meet at a key
    * @param names how many names the elements have
    */
   public RandomCommands(RandomGenerator random, String kinds, int names) {
     this.random = random;
     this.kinds = kinds;
     this.names = names;
-    this.forms = FORMS.stream().filter(form -> PLACE.matcher(form).results().map(it -> it.group(1))
-        .allMatch(place -> kinds.contains(place) || !ALL_KINDS.contains(place))).toList();
+    boolean hasFurther = kinds.chars().anyMatch(kind -> FURTHER_KINDS.indexOf(kind) >= 0);
+    this.forms = Stream.concat(FORMS.stream(), hasFurther ? FURTHER_FORMS.stream() : Stream.empty()).filter(form -> PLACE.matcher(form).results().map(it -> it.group(1))
+        .allMatch(place -> kinds.contains(place) || !(ALL_KINDS + FURTHER_KINDS).contains(place))).toList();
   }
 
   public List<String> keys() {
@@ -77,6 +93,8 @@ public final class RandomCommands {
       case 'f' -> "f" + random.nextInt(names);
       case 'i' -> String.valueOf(random.nextInt(-names, names));
       case 'u' -> String.valueOf(random.nextInt(1, 6));
+      case 'w' -> String.valueOf(random.nextInt(3 * names));
+      case 'y' -> random.nextInt(8) == 0 ? "*" : "1-*";
       case 't' -> String.valueOf(random.nextInt(1, 1_500));
       default -> {
         boolean isAny = !kinds.contains(String.valueOf(place)) || random.nextInt(OTHER_TYPE_EVERY) == 0;

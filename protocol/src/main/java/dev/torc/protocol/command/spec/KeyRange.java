@@ -4,6 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * The positions of a command's keys among its words, in the form of COMMAND INFO.
@@ -14,9 +15,10 @@ import java.util.List;
  * @param step the distance between two keys
  * @param countAt the position of the word with the number of keys; 0 if there is no such word
  * @param destinationAt the position of one more key before the count; 0 if there is none
- * @param followsStreams whether the keys are the first half of the words behind STREAMS, which is at {@code first} or later
+ * @param keyword the word that the keys follow, at {@code first} or later; empty if there is none. Behind STREAMS, the
+ *   first half of the words are keys. Behind another keyword, one word is
  */
-public record KeyRange(int first, int last, int step, int countAt, int destinationAt, boolean followsStreams) {
+public record KeyRange(int first, int last, int step, int countAt, int destinationAt, String keyword) {
   public static final KeyRange NONE = new KeyRange(0, 0, 0);
   public static final KeyRange ONE = new KeyRange(1, 1, 1);
   public static final KeyRange SECOND = new KeyRange(2, 2, 1);
@@ -34,11 +36,11 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
   /** The destination, the count and the sources of ZUNIONSTORE. */
   public static final KeyRange DESTINATION_AND_COUNTED = new KeyRange(3, 0, 1, 2, 1);
 
-  public static final KeyRange STREAMS = new KeyRange(1, -1, 1, 0, 0, true);
-  public static final KeyRange STREAMS_OF_GROUP = new KeyRange(4, -1, 1, 0, 0, true);
+  public static final KeyRange STREAMS = new KeyRange(1, -1, 1, 0, 0, "STREAMS");
+  public static final KeyRange STREAMS_OF_GROUP = new KeyRange(4, -1, 1, 0, 0, "STREAMS");
 
   private KeyRange(int first, int last, int step, int countAt, int destinationAt) {
-    this(first, last, step, countAt, destinationAt, false);
+    this(first, last, step, countAt, destinationAt, "");
   }
 
   private KeyRange(int first, int last, int step) {
@@ -54,18 +56,26 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
     return new KeyRange(from, toTheEnd ? last : from, step);
   }
 
+  static KeyRange behind(String keyword, int from) {
+    return new KeyRange(from, from, 1, 0, 0, keyword);
+  }
+
+  boolean followsStreams() {
+    return keyword.equals("STREAMS");
+  }
+
   public boolean isNone() { return first == 0; }
 
   public boolean isCounted() { return countAt > 0; }
 
   /** In the form of COMMAND INFO, which cannot express a count. */
   public KeyRange withoutCount() {
-    return !isCounted() && !followsStreams ? this : destinationAt > 0 ? ONE : NONE;
+    return !isCounted() && keyword.isEmpty() ? this : destinationAt > 0 ? ONE : NONE;
   }
 
   /** The position of the first key in these words. The names of a group and a consumer may be any words. */
   public int firstOf(List<Bytes> words) {
-    if (!followsStreams) {
+    if (!followsStreams()) {
       return first;
     }
     int at = 1;
@@ -77,7 +87,7 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
 
   /** The position of the last key in these words. 0 if the count is 0, or greater than the number of words. */
   public int lastOf(List<Bytes> words) {
-    if (followsStreams) {
+    if (followsStreams()) {
       int behind = words.size() - firstOf(words);
       return behind < 2 || behind % 2 == 1 ? 0 : words.size() - 1 - behind / 2;
     }
@@ -94,6 +104,9 @@ public record KeyRange(int first, int last, int step, int countAt, int destinati
 
   /** The positions of the keys in these words. */
   List<Integer> places(List<Bytes> words) {
+    if (!keyword.isEmpty() && !followsStreams()) {
+      return IntStream.range(first + 1, words.size()).filter(at -> words.get(at - 1).isWord(keyword)).boxed().toList();
+    }
     var places = new ArrayList<Integer>();
     if (destinationAt > 0) {
       places.add(destinationAt);

@@ -19,7 +19,7 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
   /**
    * The specifications of a row. Each is an attribute behind {@code key:}, such as {@code RW+access+update}. Each of
    * them describes one key, and the last one describes all remaining keys. A question mark at the start means that the
-   * keys can be anywhere. Without such attributes, all keys are read, and also written if the command writes.
+   * keys can be anywhere. {@code ?STORE:6:OW} stands for the key behind that word, from position 6 on. Without such attributes, all keys are read, and also written if the command writes.
    */
   static List<KeySpec> of(List<String> attributes, KeyRange keys, boolean writes) {
     if (keys.isNone()) {
@@ -35,8 +35,13 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
       specs.add(new KeySpec(flags(known.get(i)), Optional.of(range)));
     }
     attributes.stream().filter(flags -> flags.startsWith(UNKNOWN))
-        .forEach(flags -> specs.add(new KeySpec(flags(flags.substring(1)), Optional.empty())));
+        .forEach(flags -> specs.add(unplaced(flags.substring(1).split(":", -1))));
     return List.copyOf(specs);
+  }
+
+  private static KeySpec unplaced(String[] parts) {
+    return new KeySpec(flags(parts[parts.length - 1]),
+        parts.length == 1 ? Optional.empty() : Optional.of(KeyRange.behind(parts[0], Integer.parseInt(parts[1]))));
   }
 
   private static List<String> flags(String joined) {
@@ -51,8 +56,8 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
   }
 
   private static RespValue begin(KeyRange keys) {
-    if (keys.followsStreams()) {
-      return typed("keyword", RespValue.map(RespValue.bulk("keyword"), RespValue.bulk("STREAMS"),
+    if (!keys.keyword().isEmpty()) {
+      return typed("keyword", RespValue.map(RespValue.bulk("keyword"), RespValue.bulk(keys.keyword()),
           RespValue.bulk("startfrom"), RespValue.integer(keys.first())));
     }
     int index = keys.isCounted() ? keys.countAt() : keys.first();

@@ -36,8 +36,6 @@ public record KeyUse(int at, boolean isRead, boolean isWritten, boolean isPatter
     switch (spec.name()) {
       case "set" -> uses.replaceAll(use -> new KeyUse(use.at, hasOption(words, 3, "GET"), true));
       case "bitfield" -> uses.replaceAll(use -> new KeyUse(use.at, true, writesBits(words)));
-      case "georadius" -> addDestination(words, 6, uses);
-      case "georadiusbymember" -> addDestination(words, 5, uses);
       case "sort", "sort_ro" -> addOptionsOfSort(words, uses);
       default -> {
         // The table says it all.
@@ -76,16 +74,6 @@ public record KeyUse(int at, boolean isRead, boolean isWritten, boolean isPatter
         at += 2;
       } else if ((words.get(at).isWord("BY") || words.get(at).isWord("GET")) && hasStar(words.get(++at))) {
         uses.add(new KeyUse(at, true, false, true));
-      }
-    }
-  }
-
-  /** Of several destinations, the last one counts. */
-  private static void addDestination(List<Bytes> words, int from, List<KeyUse> uses) {
-    for (int at = from; at + 1 < words.size(); at++) {
-      if (words.get(at).isWord("STORE") || words.get(at).isWord("STOREDIST")) {
-        uses.removeIf(KeyUse::isWritten);
-        uses.add(new KeyUse(++at, false, true));
       }
     }
   }

@@ -16,7 +16,7 @@ final class GeoSpecs {
   private static final String CHOICE = " [ASC | DESC] [COUNT count [ANY]]";
   private static final String RADIUS = " radius=double" + UNIT + WITH + CHOICE;
   private static final String STORE = " [STORE key | STOREDIST key]";
-  private static final String STORING = "write denyoom movablekeys key:RO+access key:?OW+update key:?OW+update";
+  
   private static final String AREA = " <FROMMEMBER member | FROMLONLAT " + POINT + "> <BYRADIUS radius=double" + UNIT
       + " | BYBOX width=double height=double" + UNIT + ">" + CHOICE;
   private static final String EACH = "O(1) for each member.";
@@ -50,13 +50,18 @@ final class GeoSpecs {
     group.row("GEOSEARCHSTORE destination source" + AREA + " [STOREDIST]", -8,
         "write denyoom key:OW+update key:RO+access", KeyRange.TWO, "6.2.0", CELLS,
         "Stores the members in a circle or a box.", GeoParsing.search(true));
-    group.row("GEORADIUS key " + POINT + RADIUS + STORE, -6, STORING, KeyRange.ONE, "3.2.0", CELLS,
+    group.row("GEORADIUS key " + POINT + RADIUS + STORE, -6, storing(6), KeyRange.ONE, "3.2.0", CELLS,
         "Returns or stores the members around a position.", GeoParsing.radius(true));
     group.row("GEORADIUS_RO key " + POINT + RADIUS, -6, "readonly", KeyRange.ONE, "3.2.10", CELLS,
         "Returns the members around a position.", GeoParsing.radius(false));
-    group.row("GEORADIUSBYMEMBER key member" + RADIUS + STORE, -5, STORING, KeyRange.ONE, "3.2.0", CELLS,
+    group.row("GEORADIUSBYMEMBER key member" + RADIUS + STORE, -5, storing(5), KeyRange.ONE, "3.2.0", CELLS,
         "Returns or stores the members around a member.", GeoParsing.radiusByMember(true));
     group.row("GEORADIUSBYMEMBER_RO key member" + RADIUS, -5, "readonly", KeyRange.ONE, "3.2.10", CELLS,
         "Returns the members around a member.", GeoParsing.radiusByMember(false));
+  }
+
+  /** @param from the position of the first option */
+  private static String storing(int from) {
+    return "write denyoom movablekeys key:RO+access key:?STORE:" + from + ":OW+update key:?STOREDIST:" + from + ":OW+update";
   }
 }

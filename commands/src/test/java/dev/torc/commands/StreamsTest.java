@@ -1,0 +1,85 @@
+package dev.torc.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.keyspace.MemoryKeyspace;
+import dev.torc.commands.run.CommandLimits;
+import dev.torc.commands.run.Rest;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What the comparison with Redis cannot show of streams: clocks, limits and costs. */
+class StreamsTest {
+  private static final int MOST_ELEMENTS = 20;
+
+  private final MemoryKeyspace keyspace = new MemoryKeyspace();
+  private final Model model = new Model(keyspace, new CommandLimits(1 << 20, 1 << 20, MOST_ELEMENTS));
+
+  @Test
+  void idsRiseAlsoIfTheClockGoesBack() {
+    assertThat(model.ask("XADD x * f v")).isEqualTo("1000000-0");
+    model.nowMillis -= 500;
+    assertThat(model.ask("XADD x * f v")).isEqualTo("1000000-1");
+    model.execute("XTRIM x MAXLEN 0");
+    assertThat(model.ask("XADD x * f v")).isEqualTo("1000000-2");
+  }
+
+  @Test
+  void anApproximateTrimmingRemovesWholeSteps() {
+    model.repeat(350, "XADD x 1-* f v");
+    assertThat(model.ask("XTRIM x MAXLEN ~ 251")).isEqualTo("0");
+    assertThat(model.ask("XTRIM x MINID ~ 1-99")).isEqualTo("0");
+    assertThat(model.ask("XTRIM x MINID ~ 1-199")).isEqualTo("100");
+    assertThat(model.ask("XTRIM x MAXLEN ~ 0 LIMIT 150")).isEqualTo("100");
+    assertThat(model.ask("XTRIM x MAXLEN ~ 0")).isEqualTo("150");
+  }
+
+  @Test
+  void aTrimmingWritesTwoRecordsAndLeavesWhatIsTooMuchForOneRequest() {
+    model.repeat(500, "XADD x 1-* f v");
+    keyspace.beginRequest();
+    assertThat(model.ask("XTRIM x MINID 1-390")).isEqualTo("200");
+    assertThat(keyspace.writtenRecords()).isEqualTo(2);
+    assertThat(model.rest()).contains(new Rest(200, Optional.empty()));
+    assertThat(model.ask("XTRIM x MINID 1-390")).isEqualTo("190");
+    assertThat(model.rest()).isEmpty();
+  }
+
+  @Test
+  void aGroupWithManyPendingEntriesIsRemovedInPartsAndStaysWholeMeanwhile() {
+    model.repeat(30, "XADD x 1-* f v");
+    model.execute("XGROUP CREATE x g 0");
+    model.repeat(2, "XREADGROUP GROUP g c STREAMS x >");
+    model.execute("XGROUP DESTROY x g");
+    assertThat(model.rest()).isPresent();
+    assertThat(model.ask("XPENDING x g")).isEqualTo("10 1-20 1-29 c 10");
+    assertThat(model.ask("XGROUP DESTROY x g")).isEqualTo("1");
+    assertThat(model.rest()).isEmpty();
+    assertThat(keyspace.count(new KeyName(0, Bytes.of("x")))).isEqualTo(31);
+  }
+
+  @Test
+  void aReplyThatIsTooLargeDeliversNothing() {
+    model.execute("XADD small 1 f v");
+    model.repeat(3, "XADD large 1-* f " + "v".repeat(400_000));
+    List.of("small", "large").forEach(key -> model.execute("XGROUP CREATE " + key + " g 0"));
+    assertThat(model.ask("XREADGROUP GROUP g c STREAMS small large > >")).contains("client.reply-limit");
+    assertThat(model.ask("XPENDING small g")).startsWith("0 ");
+  }
+
+  @Test
+  void onlyAnEntryThatHasBeenIdleIsClaimed() {
+    model.repeat(2, "XADD x 1-* f v");
+    model.execute("XGROUP CREATE x g 0");
+    model.execute("XREADGROUP GROUP g c COUNT 1 STREAMS x >");
+    model.nowMillis += 100;
+    model.execute("XREADGROUP GROUP g c COUNT 1 STREAMS x >");
+    assertThat(model.ask("XAUTOCLAIM x g d 100 0 JUSTID")).isEqualTo("0-0 1-0");
+    assertThat(model.ask("XCLAIM x g e 1 1-0 1-1")).isEmpty();
+    model.nowMillis -= 50;
+    assertThat(model.ask("XPENDING x g - + 9")).isEqualTo("1-0 d 0 1 1-1 c 0 1");
+  }
+}
