@@ -6,7 +6,7 @@ set ::encodingParameters {}
 
 proc r {args} {
     lassign $args command action name value
-    if {![string equal -nocase $command config] || ![regexp {^(hash|set|zset|list)-(max|compress)-} $name]} {
+    if {![string equal -nocase $command config] || ![regexp {^(hash|set|zset|list|stream-node)-(max|compress)-} $name]} {
         return [rOfServer {*}$args]
     }
     if {[string equal -nocase $action set]} {

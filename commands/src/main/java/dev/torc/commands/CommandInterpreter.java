@@ -42,7 +42,8 @@ public record CommandInterpreter(CommandLimits limits) {
    * @param isTooLarge whether the reply is the error for a command that needs too much memory or too many elements
    * @param lastIds see {@link CommandRun#lastIds}
    */
-  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest, List<Long> lastIds) {}
+  public record Executed(RespValue reply, List<KeyspaceEvent> events, boolean isTooLarge, Optional<Rest> rest,
+      List<Long> lastIds) {}
 
   /** Whether the reply depends only on keys. Other commands need a connection, a node or the versions of a key. */
   public static boolean executes(Command command) {
@@ -78,7 +79,8 @@ public record CommandInterpreter(CommandLimits limits) {
     try {
       return new Executed(reply(command, run), run.events(), false, run.rest(), run.lastIds());
     } catch (CommandError refused) {
-      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty(), List.of());
+      return new Executed(RespValue.error(refused.getMessage()), run.events(), run.isOverLimit(), Optional.empty(),
+          List.of());
     }
   }
 

@@ -40,7 +40,8 @@ class CostTest {
       "ZRANGE z -3 -1", "ZREVRANGE z 0 2", "ZRANGEBYSCORE z 2500 +inf LIMIT 0 3", "ZREVRANGEBYSCORE z 2500 2498",
       "ZRANGEBYLEX lex [m25 + LIMIT 0 3", "ZREMRANGEBYRANK z 0 0", "ZREMRANGEBYSCORE z 3000 3001", "ZPOPMAX z 2",
       "ZRANDMEMBER z", "LINDEX l -2", "LRANGE l -3 -1", "LPUSH l x", "RPOP l", "LPOS l i3", "LREM l 1 i5",
-      "LINSERT l AFTER i2 x", "LSET l -1 x", "LTRIM capped 0 4997", "LMOVE l l RIGHT LEFT", "MEMORY USAGE few", "XADD x MAXLEN 4999 * f v", "XRANGE x 1-2000 + COUNT 3", "XREVRANGE x + - COUNT 3",
+      "LINSERT l AFTER i2 x", "LSET l -1 x", "LTRIM capped 0 4997", "LMOVE l l RIGHT LEFT", "MEMORY USAGE few",
+      "XADD x MAXLEN 4999 * f v", "XRANGE x 1-2000 + COUNT 3", "XREVRANGE x + - COUNT 3",
       "XREADGROUP GROUP g d COUNT 3 STREAMS x >", "XACK x g 1-3000", "XPENDING x g", "XAUTOCLAIM x g d 0 1-500 COUNT 3",
       "XINFO STREAM x", "XINFO GROUPS x", "GEOSEARCH places FROMLONLAT 50 25 BYRADIUS 120 km"})
   void aShortAnswerReadsFewElements(String command) {

@@ -38,6 +38,21 @@ class StreamsTest {
   }
 
   @Test
+  void anExactTrimmingDoesNotMoveTheSteps() {
+    model.repeat(350, "XADD x 1-* f v");
+    model.execute("XTRIM x MAXLEN 320");
+    assertThat(model.ask("XTRIM x MAXLEN ~ 251")).isEqualTo("0");
+    assertThat(model.ask("XTRIM x MINID ~ 1-100")).isEqualTo("70");
+  }
+
+  @Test
+  void aPlusReadsTheLastEntryThatExists() {
+    model.repeat(3, "XADD x 1-* f v#");
+    model.execute("XDEL x 1-2");
+    assertThat(model.ask("XREAD COUNT 5 STREAMS x absent + +")).isEqualTo("x 1-1 f v1");
+  }
+
+  @Test
   void aTrimmingWritesTwoRecordsAndLeavesWhatIsTooMuchForOneRequest() {
     model.repeat(500, "XADD x 1-* f v");
     keyspace.beginRequest();

@@ -27,7 +27,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Queues of jobs and messages, from their packages. Each queue finishes 10,000 jobs with several workers, and a node is
- * killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is a regular expression for the packages.
+ * killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is a
+ * regular expression for the packages.
  */
 @Tag("system")
 class QueuesTest {
@@ -53,7 +54,8 @@ class QueuesTest {
     private boolean isInstalled() {
       return switch (this) {
         case BULL -> ClusterWork.IOREDIS.isInstalled();
-        case BULLMQ -> ClusterWork.IOREDIS.isInstalled() && Files.isDirectory(Packages.PROGRAMS.resolve("node_modules/bullmq"));
+        case BULLMQ ->
+          ClusterWork.IOREDIS.isInstalled() && Files.isDirectory(Packages.PROGRAMS.resolve("node_modules/bullmq"));
         case RQ -> hasModule("rq");
         case SPRING -> true;
         case CELERY -> hasModule("celery");
@@ -91,7 +93,8 @@ class QueuesTest {
   @BeforeAll
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   static void runAll() throws Exception {
-    var installed = List.of(Package.values()).stream().filter(it -> it.name().matches(System.getProperty("queues.only", ".*"))).filter(Package::isInstalled).toList();
+    var installed = List.of(Package.values()).stream()
+        .filter(it -> it.name().matches(System.getProperty("queues.only", ".*"))).filter(Package::isInstalled).toList();
     RESULTS.putAll(JobRun.run(Package.class, "queues", installed, Package::start, cluster -> {}));
   }
 
@@ -115,7 +118,8 @@ class QueuesTest {
 
   @Test
   void rqRunsEachJobOnceAndKeepsResults() {
-    assertThat(result(Package.RQ)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"results\": [9999, \"second\"]}"));
+    assertThat(result(Package.RQ))
+        .isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"results\": [9999, \"second\"]}"));
   }
 
   @Test

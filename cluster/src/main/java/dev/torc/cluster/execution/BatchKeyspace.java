@@ -307,7 +307,8 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   }
 
   @Override
-  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending,
+      long skipped) {
     return ordered(key).between(from, to, isDescending, skipped);
   }
 

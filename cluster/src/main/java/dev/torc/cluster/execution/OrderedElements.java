@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The elements of a sorted set, a list or a stream in their order: those of the copy, merged with those that were written. */
+/**
+ * The elements of a sorted set, a list or a stream in their order: those of the copy, merged with those that were
+ * written.
+ */
 final class OrderedElements {
   /** Most commands need one element. A page that must be fetched has more, because that takes a round trip. */
   private static final int FIRST_LOCAL_PAGE = 2;

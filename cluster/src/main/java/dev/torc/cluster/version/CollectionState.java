@@ -73,9 +73,7 @@ public record CollectionState(ValueType type, VersionVector deleted, VersionVect
    * Whether a deletion has removed the beginning of a stream beside a batch that wrote it. The elements of a stream
    * depend on each other, so those of that batch are no stream, and the deletion follows it.
    */
-  boolean isBrokenStream() {
-    return type == ValueType.STREAM && origin.equals(NO_ORIGIN);
-  }
+  boolean isBrokenStream() { return type == ValueType.STREAM && origin.equals(NO_ORIGIN); }
 
   /** Whether the later deletions differ from the earlier ones only by trimmed entries of a stream. */
   public static boolean isTrimming(VersionVector earlier, VersionVector later) {

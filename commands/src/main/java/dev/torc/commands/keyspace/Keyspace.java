@@ -76,7 +76,8 @@ public interface Keyspace {
   Page<KeyElement> elements(KeyName key, long cursor, int count);
 
   /**
-   * The elements of a sorted set, a list or a stream. They are read while the stream is used, which ends before the next write.
+   * The elements of a sorted set, a list or a stream. They are read while the stream is used, which ends before the
+   * next write.
    *
    * @param to the position behind the last element. A descending stream begins there
    * @param skipped how many elements to leave out at the beginning
@@ -85,7 +86,8 @@ public interface Keyspace {
 
   /** @param from an ascending stream begins at this position, and a descending one before it */
   default Stream<KeyElement> inOrder(KeyName key, SortPosition from, boolean isDescending, long skipped) {
-    return between(key, isDescending ? SortPosition.FIRST : from, isDescending ? from : SortPosition.END, isDescending, skipped);
+    return between(key, isDescending ? SortPosition.FIRST : from, isDescending ? from : SortPosition.END, isDescending,
+        skipped);
   }
 
   /** The number of elements of a sorted set, a list or a stream from one position to before a later one. */
@@ -104,8 +106,8 @@ public interface Keyspace {
   long nextNumber(KeyName key);
 
   /**
-   * Adds an entry to a stream, so that it can be {@linkplain #trim trimmed}. Its name is before {@link #ENTRIES_END}, and
-   * above those of all entries that were appended since the key was created. It is never put again.
+   * Adds an entry to a stream, so that it can be {@linkplain #trim trimmed}. Its name is before {@link #ENTRIES_END},
+   * and above those of all entries that were appended since the key was created. It is never put again.
    */
   void append(KeyName key, KeyElement entry);
 

@@ -17,7 +17,8 @@ public record KeyspaceEvent(char letter, String name, KeyName key) {
   public static boolean addsElements(String name) {
     return switch (name) {
       case "lpush", "rpush", "sortstore", "zadd", "zincr", "zunionstore", "zinterstore", "zdiffstore", "zrangestore",
-          "georadiusstore", "geosearchstore", "xadd", "xgroup-setid", "xgroup-destroy", "rename_to", "move_to", "copy_to", "restore" ->
+          "georadiusstore", "geosearchstore", "xadd", "xgroup-setid", "xgroup-destroy", "rename_to", "move_to",
+          "copy_to", "restore" ->
         true;
       default -> false;
     };

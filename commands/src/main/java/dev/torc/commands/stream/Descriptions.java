@@ -97,7 +97,8 @@ final class Descriptions {
   RespValue ofGroups() {
     return RespValue.array(stream.groups().stream().map(group -> {
       var consumers = group.consumers();
-      return withProgress(named(group.state().name()).add("consumers", consumers.size()).add("pending", pending(consumers)),
+      return withProgress(
+          named(group.state().name()).add("consumers", consumers.size()).add("pending", pending(consumers)),
           group).reply();
     }).toList());
   }
@@ -106,7 +107,8 @@ final class Descriptions {
     var group = stream.group(name).orElseThrow(() -> new CommandError(StreamErrors.noGroup(key, name)));
     return RespValue.array(group.consumers().stream().map(consumer -> {
       long idleMillis = Math.max(0, run.input().nowMillis() - consumer.seenMillis());
-      return named(consumer.name()).add("pending", consumer.pending()).add("idle", idleMillis).add("inactive", idleMillis)
+      return named(consumer.name()).add("pending", consumer.pending()).add("idle", idleMillis)
+          .add("inactive", idleMillis)
           .reply();
     }).toList());
   }

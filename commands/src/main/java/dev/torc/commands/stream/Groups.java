@@ -143,12 +143,12 @@ record Groups(CommandRun run) {
       for (int i = 0; i < read.keys().size(); i++) {
         var stream = OpenStream.open(run, read.keys().get(i));
         var group = stream.group(reader.group()).orElseThrow();
-        var after = read.after().get(i);
-        var entries = after.isPresent()
-            ? deliverAgain(stream, group, reader.consumer(), after.get(), read.count())
+        var start = read.starts().get(i);
+        var entries = start instanceof StreamCommand.Start.After after
+            ? deliverAgain(stream, group, reader.consumer(), after.id(), read.count())
             : deliver(stream, group, reader, read.count());
         group.save();
-        if (after.isPresent() || !entries.isEmpty()) {
+        if (start instanceof StreamCommand.Start.After || !entries.isEmpty()) {
           found.addAll(List.of(RespValue.bulk(read.keys().get(i)), RespValue.array(entries)));
         }
       }
@@ -178,7 +178,8 @@ record Groups(CommandRun run) {
     group.advance(entries);
     if (!reader.acknowledges()) {
       var old = new TreeMap<StreamId, Layout.Pending>();
-      group.pending(entries.getFirst().id(), entries.getLast().id(), false).forEach(it -> old.put(it.id(), group.counted(it)));
+      group.pending(entries.getFirst().id(), entries.getLast().id(), false)
+          .forEach(it -> old.put(it.id(), group.counted(it)));
       entries.forEach(entry -> group.assign(Optional.ofNullable(old.get(entry.id())),
           new Layout.Pending(entry.id(), reader.consumer(), run.input().nowMillis(), 1)));
     }
@@ -194,7 +195,8 @@ record Groups(CommandRun run) {
       var entry = stream.entry(old.id());
       replies.add(entry.map(Streams::reply).orElse(RespValue.array(Streams.reply(old.id()), RespValue.NIL_ARRAY)));
       if (entry.isPresent()) {
-        group.assign(Optional.of(old), new Layout.Pending(old.id(), consumer, run.input().nowMillis(), old.deliveries() + 1));
+        group.assign(Optional.of(old),
+            new Layout.Pending(old.id(), consumer, run.input().nowMillis(), old.deliveries() + 1));
       }
     }
     return replies;
@@ -232,7 +234,8 @@ record Groups(CommandRun run) {
         long deliveries = old.map(Layout.Pending::deliveries).orElse(1L) + (claim.claimant().onlyIds() ? 0 : 1);
         group.onSeen(claim.claimant().consumer());
         group.assign(old, new Layout.Pending(id, claim.claimant().consumer(),
-            named < 0 || named > nowMillis ? nowMillis : named, claim.deliveries() < 0 ? deliveries : claim.deliveries()));
+            named < 0 || named > nowMillis ? nowMillis : named,
+            claim.deliveries() < 0 ? deliveries : claim.deliveries()));
         taken.add(replies.get(i).get());
       }
     }
@@ -259,7 +262,8 @@ record Groups(CommandRun run) {
     var pending = group.pending(claim.first(), StreamId.LAST, false).iterator();
     var deleted = new ArrayList<Layout.Pending>();
     var taken = new LinkedHashMap<Layout.Pending, RespValue>();
-    for (long looks = LOOKS_FOR_CLAIMED * count; looks > 0 && deleted.size() + taken.size() < count && pending.hasNext(); looks--) {
+    for (long looks = LOOKS_FOR_CLAIMED * count; looks > 0 && deleted.size() + taken.size() < count
+        && pending.hasNext(); looks--) {
       var next = pending.next();
       if (stream.find(Layout.entry(next.id())).isEmpty()) {
         deleted.add(group.counted(next));
@@ -286,7 +290,8 @@ record Groups(CommandRun run) {
     }
     return RespValue.array(RespValue.integer(consumers.stream().mapToLong(Layout.Consumer::pending).sum()),
         outermost(group, false), outermost(group, true), RespValue.array(consumers.stream()
-            .map(it -> RespValue.array(RespValue.bulk(it.name()), RespValue.bulk(Long.toString(it.pending())))).toList()));
+            .map(it -> RespValue.array(RespValue.bulk(it.name()), RespValue.bulk(Long.toString(it.pending()))))
+            .toList()));
   }
 
   private static RespValue outermost(OpenGroup group, boolean isLast) {

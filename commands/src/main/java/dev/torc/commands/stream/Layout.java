@@ -66,7 +66,9 @@ final class Layout {
     }
   }
 
-  /** @param entriesRead how many of all entries ever added are not after the last id, or {@link StreamCommand#UNKNOWN} */
+  /**
+   * @param entriesRead how many of all entries ever added are not after the last id, or {@link StreamCommand#UNKNOWN}
+   */
   record Group(Bytes name, StreamId lastId, long entriesRead) {
     static Group of(KeyElement element) {
       var in = ByteBuffer.wrap(element.value().array());
@@ -131,7 +133,8 @@ final class Layout {
 
   /** Of an entry, or of a pending one. */
   static StreamId idOf(KeyElement element) {
-    return StreamId.read(ByteBuffer.wrap(element.name().array(), element.name().size() - StreamId.BYTES, StreamId.BYTES));
+    return StreamId
+        .read(ByteBuffer.wrap(element.name().array(), element.name().size() - StreamId.BYTES, StreamId.BYTES));
   }
 
   // ---- names
@@ -153,7 +156,8 @@ final class Layout {
   }
 
   private static ByteBuffer inGroup(byte kind, Bytes group, int more) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + group.size() + more).put(kind).putInt(group.size()).put(group.array());
+    return ByteBuffer.allocate(1 + Integer.BYTES + group.size() + more).put(kind).putInt(group.size())
+        .put(group.array());
   }
 
   /** Both ids are included. */

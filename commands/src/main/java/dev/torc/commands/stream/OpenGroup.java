@@ -64,7 +64,8 @@ final class OpenGroup {
 
   Optional<Layout.Consumer> consumer(Bytes name) {
     return Optional.ofNullable(changed.get(name))
-        .or(() -> stream.find(Layout.consumer(state.name(), name)).map(found -> Layout.Consumer.of(state.name(), found)));
+        .or(() -> stream.find(Layout.consumer(state.name(), name))
+            .map(found -> Layout.Consumer.of(state.name(), found)));
   }
 
   /** Sorted by name. */

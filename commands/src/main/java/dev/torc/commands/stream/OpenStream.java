@@ -95,7 +95,8 @@ final class OpenStream {
 
   /** Sorted by name. */
   List<OpenGroup> groups() {
-    return list(Layout.GROUPS, false).map(found -> new OpenGroup(run, this, Layout.Group.of(run.counted(found)))).toList();
+    return list(Layout.GROUPS, false).map(found -> new OpenGroup(run, this, Layout.Group.of(run.counted(found))))
+        .toList();
   }
 
   // ---- entries
@@ -162,8 +163,10 @@ final class OpenStream {
     long most = Math.min(Integer.MAX_VALUE, TRIMMED_FOR_ELEMENT * run.limits().maxElements());
     long excess = excess(trimming, Math.min(trimming.limit(), most + 1));
     int count = (int) Math.min(excess, most);
-    count -= trimming.isApproximate() && count < header().length() ? count % Trimming.STEP : 0;
-    if (count == 0) {
+    if (trimming.isApproximate() && count < header().length()) {
+      count -= Math.floorMod(count - firstStep(), Trimming.STEP);
+    }
+    if (count <= 0) {
       return 0;
     }
     boolean isOneWrite = firstId().isAfter(header.reusedId())
@@ -181,6 +184,11 @@ final class OpenStream {
     return count;
   }
 
+  /** The steps are counted from the first entry ever added, as Redis fills its nodes. So the first may be short. */
+  private int firstStep() {
+    return Trimming.STEP - Math.floorMod(header().added() - header().length(), Trimming.STEP);
+  }
+
   /** How many entries the rule removes, up to a limit. It may return 0 if they are too few for an approximate rule. */
   private long excess(Trimming trimming, long most) {
     long length = header().length();
@@ -189,7 +197,7 @@ final class OpenStream {
     }
     long bound = Math.min(length, most);
     long known = 0;
-    for (long probed = trimming.isApproximate() ? Trimming.STEP : 1; known < bound; probed *= 4) {
+    for (long probed = trimming.isApproximate() ? firstStep() : 1; known < bound; probed *= 4) {
       if (!trimming.minId().isAfter(idAt(Math.min(probed, bound) - 1))) {
         return known == 0
             ? 0
@@ -221,6 +229,8 @@ final class OpenStream {
     } else if (header.length() == 0) {
       return header.added();
     }
-    return id.isAfter(firstId()) ? StreamCommand.UNKNOWN : header.added() - header.length() + (id.equals(firstId) ? 1 : 0);
+    return id.isAfter(firstId())
+        ? StreamCommand.UNKNOWN
+        : header.added() - header.length() + (id.equals(firstId) ? 1 : 0);
   }
 }

@@ -26,7 +26,8 @@ public final class StreamDumps {
     return new DumpedStream.Group(state.name(), state.lastId(), state.entriesRead(),
         group.consumers().stream().map(it -> new DumpedStream.Consumer(it.name(), it.seenMillis())).toList(),
         group.pending(StreamId.ZERO, StreamId.LAST, false).map(group::counted)
-            .map(it -> new DumpedStream.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries())).toList());
+            .map(it -> new DumpedStream.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()))
+            .toList());
   }
 
   /** The entries are in their order. Each name repeats that of its group, so the elements count against the limit. */
@@ -39,10 +40,12 @@ public final class StreamDumps {
       var counts = new TreeMap<Bytes, Long>();
       for (var it : group.pending()) {
         counts.merge(it.consumer(), 1L, Long::sum);
-        elements.add(new Layout.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()).element(group.name()));
+        elements.add(
+            new Layout.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()).element(group.name()));
       }
       group.consumers().forEach(it -> elements
-          .add(new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L)).element(group.name())));
+          .add(new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L))
+              .element(group.name())));
     }
     elements.add(new Layout.Header(dumped.entries().size(), dumped.lastId(), dumped.maxDeletedId(), dumped.added(),
         StreamId.ZERO).element());

@@ -11,7 +11,6 @@ import dev.torc.protocol.command.error.StreamErrors;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** The commands on the entries of streams. It passes the others to {@link Groups} and {@link Descriptions}. */
 public record Streams(CommandRun run) {
@@ -28,7 +27,8 @@ public record Streams(CommandRun run) {
             ? RespValue.NIL_ARRAY
             : reply(stream.entries(range.first(), range.last(), range.isReversed(), range.count()));
       }
-      case StreamCommand.Read read -> read.reader().isPresent() ? new Groups(run).read(read, read.reader().get()) : read(read);
+      case StreamCommand.Read read ->
+        read.reader().isPresent() ? new Groups(run).read(read, read.reader().get()) : read(read);
       case StreamCommand.OfGroup ofGroup -> new Groups(run).execute(ofGroup);
       case StreamCommand.StreamInfo info -> new Descriptions(run, info.key()).ofStream(info.fullCount());
       case StreamCommand.GroupsInfo info -> new Descriptions(run, info.key()).ofGroups();
@@ -97,10 +97,12 @@ public record Streams(CommandRun run) {
     var stream = OpenStream.open(run, set.key());
     CommandError.unless(stream.exists(), Errors.NO_SUCH_KEY);
     var old = stream.header();
-    CommandError.unless(old.length() == 0 || !stream.idAt(old.length() - 1).isAfter(set.lastId()), StreamErrors.BELOW_TOP);
+    CommandError.unless(old.length() == 0 || !stream.idAt(old.length() - 1).isAfter(set.lastId()),
+        StreamErrors.BELOW_TOP);
     CommandError.unless(set.added().orElse(old.length()) >= old.length(), StreamErrors.FEW_ADDED);
     stream.setHeader(new Layout.Header(old.length(), set.lastId(),
-        set.maxDeletedId().equals(StreamId.ZERO) ? old.maxDeletedId() : set.maxDeletedId(), set.added().orElse(old.added()),
+        set.maxDeletedId().equals(StreamId.ZERO) ? old.maxDeletedId() : set.maxDeletedId(),
+        set.added().orElse(old.added()),
         old.lastId().isAfter(set.lastId()) ? old.lastId().max(old.reusedId()) : old.reusedId()));
     stream.emit("xsetid");
     return RespValue.OK;
@@ -114,14 +116,18 @@ public record Streams(CommandRun run) {
     var after = new ArrayList<StreamId>();
     for (var name : read.keys()) {
       var key = run.key(name);
-      var stream = new OpenStream(run, key, run.read(key).filter(it -> !run.hasWaited() || it.type() == ValueType.STREAM));
-      after.add(read.after().get(after.size()).orElse(stream.header().lastId()));
-      var entries = stream.entriesAfter(after.getLast(), read.count());
+      var stream = new OpenStream(run, key,
+          run.read(key).filter(it -> !run.hasWaited() || it.type() == ValueType.STREAM));
+      var start = read.starts().get(after.size());
+      after.add(start instanceof StreamCommand.Start.After named ? named.id() : stream.header().lastId());
+      var entries = start instanceof StreamCommand.Start.AtLastEntry
+          ? stream.entries(StreamId.ZERO, StreamId.LAST, true, 1)
+          : stream.entriesAfter(after.getLast(), read.count());
       if (!entries.isEmpty()) {
         found.addAll(List.of(RespValue.bulk(name), reply(entries)));
       }
     }
-    if (found.isEmpty() && read.waitMillis().isPresent() && read.after().contains(Optional.<StreamId>empty())) {
+    if (found.isEmpty() && read.waitMillis().isPresent()) {
       run.waitAfter(after);
     }
     return byKey(found);

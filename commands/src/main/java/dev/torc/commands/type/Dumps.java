@@ -46,7 +46,8 @@ public record Dumps(CommandRun run) {
       case DumpPayload.Content.Value value -> put(key, Root.string(value.bytes(), expiresAtMillis), List.of());
       case DumpPayload.Content.Elements dumped ->
         put(key, Root.collection(dumped.type()).expiringAt(expiresAtMillis), elements(dumped));
-      case DumpedStream stream -> put(key, Root.collection(ValueType.STREAM).expiringAt(expiresAtMillis), StreamDumps.elements(run, stream));
+      case DumpedStream stream ->
+        put(key, Root.collection(ValueType.STREAM).expiringAt(expiresAtMillis), StreamDumps.elements(run, stream));
       case DumpPayload.Content.Damaged damaged -> RespValue.error(Errors.RESTORE_CHECKSUM);
       case DumpPayload.Content.Malformed malformed -> RespValue.error(Errors.RESTORE_FORMAT);
       case DumpPayload.Content.OtherType other -> RespValue.error(Errors.RESTORE_TYPE);

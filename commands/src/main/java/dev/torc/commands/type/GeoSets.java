@@ -31,7 +31,8 @@ public record GeoSets(CommandRun run) {
   public RespValue execute(GeoCommand command) {
     return switch (command) {
       case GeoCommand.Positions it -> each(it.key(), it.members(), GeoSets::position, RespValue.NIL_ARRAY);
-      case GeoCommand.Geohashes it -> each(it.key(), it.members(), point -> RespValue.bulk(point.geohash()), RespValue.NIL);
+      case GeoCommand.Geohashes it ->
+        each(it.key(), it.members(), point -> RespValue.bulk(point.geohash()), RespValue.NIL);
       case GeoCommand.Distance it -> {
         var set = run.view(it.key(), ValueType.SORTED_SET);
         var to = point(set, it.to());
@@ -53,11 +54,13 @@ public record GeoSets(CommandRun run) {
   }
 
   private static RespValue position(GeoPoint point) {
-    return RespValue.array(new RespValue.DoubleReply(point.longitude(), true), new RespValue.DoubleReply(point.latitude(), true));
+    return RespValue.array(new RespValue.DoubleReply(point.longitude(), true),
+        new RespValue.DoubleReply(point.latitude(), true));
   }
 
   private static RespValue distance(double length) {
-    return RespValue.bulk(BigDecimal.valueOf((long) Math.rint(length * DISTANCE_SCALE), DISTANCE_DIGITS).toPlainString());
+    return RespValue
+        .bulk(BigDecimal.valueOf((long) Math.rint(length * DISTANCE_SCALE), DISTANCE_DIGITS).toPlainString());
   }
 
   // ---- searches
@@ -67,9 +70,12 @@ public record GeoSets(CommandRun run) {
     var found = set.exists() ? find(search, set) : List.<Found>of();
     double unitMeters = search.shape().unitMeters();
     return switch (search.output()) {
-      case GeoCommand.Listed listed -> RespValue.array(found.stream().map(it -> reply(it, listed, unitMeters)).toList());
+      case GeoCommand.Listed listed ->
+        RespValue.array(found.stream().map(it -> reply(it, listed, unitMeters)).toList());
       case GeoCommand.Stored stored -> run.store(stored.destination(), ValueType.SORTED_SET, found.stream()
-          .map(it -> stored.scoresAreDistances() ? new ScoredMember(it.member.member(), it.meters / unitMeters) : it.member)
+          .map(it -> stored.scoresAreDistances()
+              ? new ScoredMember(it.member.member(), it.meters / unitMeters)
+              : it.member)
           .map(KeyElement::scored).toList(), stored.event());
     };
   }

@@ -214,7 +214,8 @@ public final class MemoryKeyspace implements Keyspace {
   }
 
   @Override
-  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending, long skipped) {
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending,
+      long skipped) {
     var all = stored(key).inOrder.subMap(from, true, from.compareTo(to) < 0 ? to : from, false);
     var part = isDescending ? all.descendingMap() : all;
     // The stream of a part of a TreeMap would count that part first.

@@ -47,11 +47,12 @@ public final class SpringStreamJob implements UsualJob {
       var container = StreamMessageListenerContainer.create(node, StreamMessageListenerContainerOptions.builder()
           .pollTimeout(Duration.ofSeconds(2)).batchSize(10).build());
       for (int i = 0; i < LISTENERS; i++) {
-        container.receive(Consumer.from(GROUP, node.getPort() + "-" + i), StreamOffset.create(STREAM, ReadOffset.lastConsumed()), entry -> {
-          deliveries.incrementAndGet();
-          template.opsForStream().acknowledge(GROUP, entry);
-          orders.add(entry.getValue().get("order"));
-        });
+        container.receive(Consumer.from(GROUP, node.getPort() + "-" + i),
+            StreamOffset.create(STREAM, ReadOffset.lastConsumed()), entry -> {
+              deliveries.incrementAndGet();
+              template.opsForStream().acknowledge(GROUP, entry);
+              orders.add(entry.getValue().get("order"));
+            });
       }
       container.start();
       containers.add(container);
@@ -80,7 +81,8 @@ public final class SpringStreamJob implements UsualJob {
     for (int first = from; first < to; first += BATCH) {
       var numbers = IntStream.range(first, first + BATCH);
       producer.executePipelined((RedisCallback<Object>) connection -> {
-        numbers.forEach(number -> ((StringRedisConnection) connection).xAdd(STREAM, Map.of("order", Integer.toString(number))));
+        numbers.forEach(
+            number -> ((StringRedisConnection) connection).xAdd(STREAM, Map.of("order", Integer.toString(number))));
         return null;
       });
     }

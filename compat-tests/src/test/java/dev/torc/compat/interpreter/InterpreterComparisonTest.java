@@ -44,7 +44,10 @@ class InterpreterComparisonTest {
   private static final Set<String> UNORDERED = Set.of("KEYS", "SMEMBERS", "SINTER", "SUNION", "SDIFF", "SPOP",
       "SRANDMEMBER", "ZSCAN");
 
-  /** SORT looks up the keys of its patterns in the order of Redis's hash tables. The others look up a key twice, or early. */
+  /**
+   * SORT looks up the keys of its patterns in the order of Redis's hash tables. The others look up a key twice, or
+   * early.
+   */
   private static final Set<String> MISSES_VARY = Set.of("SORT", "XREAD", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM",
       "XINFO", "GEORADIUS", "GEORADIUS_RO", "GEORADIUSBYMEMBER", "GEOSEARCH", "GEOSEARCHSTORE", "PFCOUNT", "PFMERGE");
   private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
@@ -57,7 +60,7 @@ class InterpreterComparisonTest {
   private RespSocket listener;
 
   private record Result(String reply, List<String> events) {
-    
+
     static Result of(List<String> words, RespValue reply, RespVersion version, Stream<String> events) {
       var raw = RawReply.write(timeless(words, RawReply.parse(RawReply.write(reply, version))), version);
       var lines = UNORDERED.contains(words.getFirst()) ? raw.lines().sorted() : raw.lines();

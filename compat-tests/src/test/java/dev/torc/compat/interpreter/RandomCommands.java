@@ -57,7 +57,7 @@ final class RandomCommands {
       XCLAIM <R> <G> <C> 0|0|99999 <I> <I> |FORCE |JUSTID |RETRYCOUNT+<P> |LASTID+<I>; XGROUP DESTROY <R> <G>|x|y|z
       XAUTOCLAIM <R> <G> <C> 0|0|99999 <J> |COUNT+<P> |JUSTID; COPY <R> <R> |REPLACE; TYPE|DEL|EXISTS|PERSIST <R>
       """;
-  
+
   static final String SKETCHES_AND_PLACES = """
       PFADD p<P> |<W>|<W>+<W>+<W>+<W>; PFCOUNT p<P>|<S> |p<P>; PFMERGE p<P> |p<P>|p<P>+<S>; STRLEN p<P>; SET s<P> <V>
       GEOADD <Z> |NX|XX |CH <O> <A> <M> |<O>+<A>+<M>; GEOADD <Z> <O> <A> <W>; GEOPOS|GEOHASH <Z> <M> <M>

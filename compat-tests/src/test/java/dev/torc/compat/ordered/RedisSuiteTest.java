@@ -46,7 +46,8 @@ class RedisSuiteTest {
   /** The files type/list-2 and sort are left to a run by hand, because nearly all their tests are long ones. */
   static Stream<String> units() {
     return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/zset", "type/list",
-        "type/list-3", "scan", "multi", "scripting", "functions", "pubsub")
+        "type/list-3", "type/stream", "type/stream-cgroups", "hyperloglog", "geo", "scan", "multi", "scripting",
+        "functions", "pubsub")
         .filter(unit -> unit.matches(System.getProperty("redis.units", ".*")));
   }
 

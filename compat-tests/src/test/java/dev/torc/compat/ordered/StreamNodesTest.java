@@ -107,7 +107,8 @@ class StreamNodesTest {
     try (var socket = SharedCluster.get().connect(0)) {
       socket.call("ACL", "SETUSER", "streams", "on", "nopass", "+@stream", "+@geo", "~mine");
       assertThat(socket.call("ACL", "DRYRUN", "streams", "XREAD", "STREAMS", "mine", "0")).isEqualTo("OK");
-      for (var command : List.of("XREAD STREAMS mine other 0 0", "XREADGROUP GROUP STREAMS mine COUNT 1 STREAMS other >",
+      for (var command : List.of("XREAD STREAMS mine other 0 0",
+          "XREADGROUP GROUP STREAMS mine COUNT 1 STREAMS other >",
           "XINFO STREAM other", "GEORADIUS mine 0 0 1 km STOREDIST STORE STORE other")) {
         assertThat(socket.call(("ACL DRYRUN streams " + command).split(" ", -1)).toString()).as(command)
             .contains("no permissions to access");

@@ -237,7 +237,8 @@ public final class CollectionCounts {
   }
 
   /**
-   * A commit trims a stream. Returns the ids of the entries that go, if they are few enough to drop them in that commit.
+   * A commit trims a stream. Returns the ids of the entries that go, if they are few enough to drop them in that
+   * commit.
    *
    * @param deleted by the record that the key has after the commit
    */

@@ -28,8 +28,8 @@ import org.rocksdb.WriteBatch;
  * tombstone. It is written in the same batch as the record of the element, so it always matches the records.
  *
  * <p>
- * Sorted sets, lists and streams are in their own order. Fields and members of sets are in the order of their places, as on a
- * page. A field that expires has a second entry, in the order of expiry.
+ * Sorted sets, lists and streams are in their own order. Fields and members of sets are in the order of their places,
+ * as on a page. A field that expires has a second entry, in the order of expiry.
  *
  * <p>
  * A deletion of the whole key writes only the record of the key. So the index still has the deleted elements until they

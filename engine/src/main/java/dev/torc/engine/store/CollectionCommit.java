@@ -22,7 +22,8 @@ import org.rocksdb.WriteBatch;
  *
  * <p>
  * Such elements are dropped without a tombstone ({@link StoredRecord#isDroppedBy}). Those of a small collection go in
- * the commit of the deletion, so the trees of the replicas stay equal. So do a few trimmed entries of a stream. All others are left to a {@link Visit}.
+ * the commit of the deletion, so the trees of the replicas stay equal. So do a few trimmed entries of a stream. All
+ * others are left to a {@link Visit}.
  */
 final class CollectionCommit {
   private final CollectionCounts counts;
@@ -100,7 +101,8 @@ final class CollectionCommit {
   }
 
   /** Drops the element if the root has deleted it. */
-  static void drop(Key key, StoredRecord root, Tables tables, WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+  static void drop(Key key, StoredRecord root, Tables tables, WorkingSet<Key, StoredRecord> records)
+      throws RocksDBException {
     var element = read(key, tables, records);
     element.now = element.now.isDroppedBy(root) ? StoredRecord.EMPTY : element.now;
   }

@@ -132,10 +132,12 @@ class StreamDiskTest {
     var request = SimPrograms.request(lines);
     var job = new Round.Job<>(0, new Work.Program(request.program()), request.keys(), KEY, true, Long.MAX_VALUE,
         new Fetched(), false);
-    var round = new Round<>(List.of(job), new Round.Setting(Scratch.NOW.wallMillis(), 0, 6_000, key -> true), new CopyCache());
+    var round = new Round<>(List.of(job), new Round.Setting(Scratch.NOW.wallMillis(), 0, 6_000, key -> true),
+        new CopyCache());
     round.run(SimPrograms::run, look -> look(at, look), () -> false);
     var group = round.groups().getFirst();
-    return new Executed(SimPrograms.Run.of(group.jobs().getFirst().reply()).orElseThrow().text(), group.keys().getFirst().writes());
+    return new Executed(SimPrograms.Run.of(group.jobs().getFirst().reply()).orElseThrow().text(),
+        group.keys().getFirst().writes());
   }
 
   /** Each look that finds the count behind continues it. */
@@ -168,7 +170,8 @@ class StreamDiskTest {
   private int storedElements() {
     int count = 0;
     for (var from = ScanPoint.START; !from.isEnd();) {
-      var page = (StoreAnswer.Page) Scratch.one(store, new StoreStep.Scan(StoreStep.ELEMENTS, SlotRange.ALL, from, 1_000)).content();
+      var page = (StoreAnswer.Page) Scratch
+          .one(store, new StoreStep.Scan(StoreStep.ELEMENTS, SlotRange.ALL, from, 1_000)).content();
       count += page.keys().size();
       from = page.next();
     }

@@ -22,9 +22,7 @@ public record GeoPoint(double longitude, double latitude) {
     return new GeoPoint(centre(everyOtherBit(hash >>> 1), MOST_LONGITUDE), centre(everyOtherBit(hash), MOST_LATITUDE));
   }
 
-  public boolean isOnMap() {
-    return Math.abs(longitude) <= MOST_LONGITUDE && Math.abs(latitude) <= MOST_LATITUDE;
-  }
+  public boolean isOnMap() { return Math.abs(longitude) <= MOST_LONGITUDE && Math.abs(latitude) <= MOST_LATITUDE; }
 
   public long score() {
     return hash(cell(longitude, MOST_LONGITUDE, BITS), cell(latitude, MOST_LATITUDE, BITS));

@@ -21,12 +21,16 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
 
   /** Empty for {@link #LAST}. */
   public Optional<StreamId> next() {
-    return equals(LAST) ? Optional.empty() : Optional.of(new StreamId(sequence == -1 ? millis + 1 : millis, sequence + 1));
+    return equals(LAST)
+        ? Optional.empty()
+        : Optional.of(new StreamId(sequence == -1 ? millis + 1 : millis, sequence + 1));
   }
 
   /** Empty for {@link #ZERO}. */
   public Optional<StreamId> previous() {
-    return equals(ZERO) ? Optional.empty() : Optional.of(new StreamId(sequence == 0 ? millis - 1 : millis, sequence - 1));
+    return equals(ZERO)
+        ? Optional.empty()
+        : Optional.of(new StreamId(sequence == 0 ? millis - 1 : millis, sequence - 1));
   }
 
   public boolean isAfter(StreamId other) {

@@ -6,7 +6,8 @@ public enum ValueType {
   HASH("hash"),
   SET("set"),
   SORTED_SET("zset"),
-  LIST("list"), STREAM("stream");
+  LIST("list"),
+  STREAM("stream");
 
   private final String word;
 

@@ -17,7 +17,8 @@ import java.util.Optional;
  * A record that reads computes its reply from the elements that a store hands over.
  */
 public sealed interface CollectionCommand extends Command
-    permits HashCommand, SetCommand, SortedSetCommand, ListCommand, StreamCommand, GeoCommand, CollectionCommand.Sort, CollectionCommand.ByType {
+    permits HashCommand, SetCommand, SortedSetCommand, ListCommand, StreamCommand, GeoCommand, CollectionCommand.Sort,
+    CollectionCommand.ByType {
   /**
    * SORT, SORT_RO: the elements of a list, a set or a sorted set in another order.
    *

@@ -37,7 +37,8 @@ public sealed interface Command
   /** A command of any family that names exactly one key. */
   sealed interface OneKey extends Command
       permits DataCommand.OfOneKey, StrongCommand.OfOneKey, HashCommand, SetCommand.OfOneKey,
-      SortedSetCommand.OfOneKey, ListCommand.OfOneKey, StreamCommand.OfOneKey, GeoCommand.OfMembers, KvCommand.OfOneKey {
+      SortedSetCommand.OfOneKey, ListCommand.OfOneKey, StreamCommand.OfOneKey, GeoCommand.OfMembers,
+      KvCommand.OfOneKey {
     Bytes key();
 
     @Override

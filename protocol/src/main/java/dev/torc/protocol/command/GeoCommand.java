@@ -32,7 +32,9 @@ public sealed interface GeoCommand extends CollectionCommand {
   record AtMember(Bytes member) implements Centre {}
 
   enum Order {
-    NONE, NEAREST_FIRST, FARTHEST_FIRST
+    NONE,
+    NEAREST_FIRST,
+    FARTHEST_FIRST
   }
 
   /** What becomes of the members that a search has found. */
@@ -49,7 +51,8 @@ public sealed interface GeoCommand extends CollectionCommand {
    * @param takesAny whether the search ends when it has found {@code count} members
    */
   record Search(Bytes source, Centre centre, GeoShape shape, Order order, long count, boolean takesAny, Output output)
-      implements GeoCommand {
+      implements
+        GeoCommand {
     @Override
     public Access access() {
       return output instanceof Stored ? Access.WRITE : Access.READ;

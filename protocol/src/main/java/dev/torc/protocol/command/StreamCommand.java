@@ -64,13 +64,23 @@ public sealed interface StreamCommand extends CollectionCommand {
   /** The consumer of XREADGROUP. */
   record Reader(Bytes group, Bytes consumer, boolean acknowledges) {}
 
+  /** Where XREAD or XREADGROUP begins in one stream. */
+  sealed interface Start {
+    /** A consumer that names an id gets its own pending entries. */
+    record After(StreamId id) implements Start {}
+
+    /** After the last id of the stream, or of the reader's group. */
+    record AtNew() implements Start {}
+
+    record AtLastEntry() implements Start {}
+  }
+
   /**
-   * XREAD, XREADGROUP: for each stream that has any, the entries after an id. A consumer that names an id gets its own
-   * pending entries.
+   * XREAD, XREADGROUP: for each stream that has any, the entries from a start on.
    *
-   * @param after for each key. Empty stands for the last id of the stream, or of the reader's group
+   * @param starts one for each key
    */
-  record Read(List<Bytes> keys, List<Optional<StreamId>> after, long count, Optional<Reader> reader,
+  record Read(List<Bytes> keys, List<Start> starts, long count, Optional<Reader> reader,
       OptionalLong waitMillis) implements StreamCommand, BlockingCommand {
     @Override
     public Access access() {
@@ -79,7 +89,7 @@ public sealed interface StreamCommand extends CollectionCommand {
 
     @Override
     public Command atOnce() {
-      return new Read(keys, after, count, reader, OptionalLong.empty());
+      return new Read(keys, starts, count, reader, OptionalLong.empty());
     }
   }
 
@@ -92,7 +102,8 @@ public sealed interface StreamCommand extends CollectionCommand {
    * @param creates whether a stream is created if the key does not exist
    */
   record CreateGroup(Bytes key, Bytes group, Optional<StreamId> lastId, long entriesRead, boolean creates)
-      implements OfGroup {}
+      implements
+        OfGroup {}
 
   /** XGROUP SETID: OK. */
   record SetGroupId(Bytes key, Bytes group, Optional<StreamId> lastId, long entriesRead) implements OfGroup {}
@@ -135,7 +146,9 @@ public sealed interface StreamCommand extends CollectionCommand {
 
   /** A command with a wrong argument that Redis finds only after it has looked the group up. */
   record ByGroup(Bytes key, Bytes group, RespValue withoutKey, RespValue withoutGroup, RespValue present)
-      implements Query, OfGroup {}
+      implements
+        Query,
+        OfGroup {}
 
   // ---- XINFO
 

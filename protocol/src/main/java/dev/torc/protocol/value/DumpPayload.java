@@ -31,7 +31,8 @@ public final class DumpPayload {
   private static final long LIBRARIES_TIMES = 3;
 
   /** The content of a payload. */
-  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, Content.Damaged, Content.Malformed, Content.OtherType, Content.TooLong {
+  public sealed interface Content permits Content.Value, Content.Elements, DumpedStream, Content.Damaged,
+      Content.Malformed, Content.OtherType, Content.TooLong {
     record Value(Bytes bytes) implements Content {}
 
     /**

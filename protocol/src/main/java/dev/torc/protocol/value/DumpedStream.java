@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
@@ -17,8 +18,8 @@ import java.util.stream.IntStream;
  *
  * <p>
  * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An
- * entry has flags, its id relative to that of the listpack, and its fields. If their names are those of the list, it has
- * only the values.
+ * entry has flags, its id relative to that of the listpack, and its fields. If their names are those of the list, it
+ * has only the values.
  *
  * @param entries ascending
  * @param added the number of entries that the stream has ever had
@@ -139,7 +140,7 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     long added = form == OF_REDIS_5 ? entries.size() : in.size();
     var groups = new TreeMap<Bytes, Group>();
     for (long left = in.size(); left > 0; left--) {
-      var group = readGroup(form, in);
+      var group = readGroup(form, in, id -> countUpTo(id, entries, lastId));
       RdbReader.check(groups.put(group.name, group) == null);
     }
     in.checkEnd();
@@ -181,11 +182,24 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     return Decimal.parse(next(strings)).orElseThrow(RdbReader::malformed);
   }
 
-  /** Each pending entry must belong to exactly one consumer. */
-  private static Group readGroup(int form, RdbReader in) {
+  /** How many entries are not after the id. As in Redis, that is known only at the ends of the stream. */
+  private static long countUpTo(StreamId id, List<StreamEntry> entries, StreamId lastId) {
+    if (entries.isEmpty() || id.equals(lastId)) {
+      return entries.size();
+    }
+    int order = id.compareTo(entries.getFirst().id());
+    return order < 0 ? 0 : order == 0 ? 1 : UNKNOWN;
+  }
+
+  /**
+   * Each pending entry must belong to exactly one consumer.
+   *
+   * @param estimate of the entries that a group with this last id has read, for a form without that number
+   */
+  private static Group readGroup(int form, RdbReader in, ToLongFunction<StreamId> estimate) {
     var name = in.string();
     var lastId = readId(in);
-    long entriesRead = form == OF_REDIS_5 ? UNKNOWN : Math.max(UNKNOWN, in.unsigned());
+    long entriesRead = form == OF_REDIS_5 ? estimate.applyAsLong(lastId) : Math.max(UNKNOWN, in.unsigned());
     var unowned = new TreeMap<StreamId, Pending>();
     for (long left = in.size(); left > 0; left--) {
       var pending = new Pending(id(in.bytes(StreamId.BYTES)), Bytes.EMPTY, in.little(Long.BYTES), in.size());
@@ -200,7 +214,8 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
       for (long ids = in.size(); ids > 0; ids--) {
         var pending = unowned.remove(id(in.bytes(StreamId.BYTES)));
         RdbReader.check(pending != null);
-        owned.put(pending.id, new Pending(pending.id, in.again(consumer.name), pending.deliveredMillis, pending.deliveries));
+        owned.put(pending.id,
+            new Pending(pending.id, in.again(consumer.name), pending.deliveredMillis, pending.deliveries));
       }
     }
     RdbReader.check(unowned.isEmpty());

@@ -34,8 +34,8 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
 
   /**
    * What an element adds to the sum by exclusive or. Elements that a deletion of the whole key has removed add nothing,
-   * because each replica replaces them by tombstones at another time. Of a stream only live elements count, so a trimming changes the sum
-   * as it changes the checksum.
+   * because each replica replaces them by tombstones at another time. Of a stream only live elements count, so a
+   * trimming changes the sum as it changes the checksum.
    *
    * @param deleted by the record of the key
    */

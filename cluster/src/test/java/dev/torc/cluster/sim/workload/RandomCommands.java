@@ -71,8 +71,10 @@ public final class RandomCommands {
     this.kinds = kinds;
     this.names = names;
     boolean hasFurther = kinds.chars().anyMatch(kind -> FURTHER_KINDS.indexOf(kind) >= 0);
-    this.forms = Stream.concat(FORMS.stream(), hasFurther ? FURTHER_FORMS.stream() : Stream.empty()).filter(form -> PLACE.matcher(form).results().map(it -> it.group(1))
-        .allMatch(place -> kinds.contains(place) || !(ALL_KINDS + FURTHER_KINDS).contains(place))).toList();
+    this.forms = Stream.concat(FORMS.stream(), hasFurther ? FURTHER_FORMS.stream() : Stream.empty())
+        .filter(form -> PLACE.matcher(form).results().map(it -> it.group(1))
+            .allMatch(place -> kinds.contains(place) || !(ALL_KINDS + FURTHER_KINDS).contains(place)))
+        .toList();
   }
 
   public List<String> keys() {

@@ -20,7 +20,8 @@ import java.util.regex.Pattern;
 /** One Redis server: the interpreter on a keyspace in memory. Outputs are as {@link SimPrograms#text} writes them. */
 final class RedisModel implements Model<Map<String, RedisModel.Held>, RedisModel.Op, String> {
   static final String NO_STRING = "nil";
-  private static final Pattern KEY = Pattern.compile("\\b[" + RandomCommands.ALL_KINDS + RandomCommands.FURTHER_KINDS + "][01]\\b");
+  private static final Pattern KEY = Pattern
+      .compile("\\b[" + RandomCommands.ALL_KINDS + RandomCommands.FURTHER_KINDS + "][01]\\b");
 
   /** A key with its elements in their order. The names of items and the numbers of fields are left out. */
   record Held(Root root, List<KeyElement> elements) {

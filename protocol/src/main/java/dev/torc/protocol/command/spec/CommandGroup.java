@@ -95,7 +95,8 @@ public final class CommandGroup {
   /** The categories that Redis derives from the flags and the group. */
   private List<String> implied(List<String> flags, List<String> more) {
     var all = new ArrayList<String>();
-    if (List.of("string", "connection", "bitmap", "hash", "set", "sorted-set", "list", "stream", "geo", "hyperloglog").contains(group)) {
+    if (List.of("string", "connection", "bitmap", "hash", "set", "sorted-set", "list", "stream", "geo", "hyperloglog")
+        .contains(group)) {
       all.add("@" + group.replace("-", ""));
     } else if (group.equals("generic") && more.stream().noneMatch(OTHER_SUBJECTS::contains)) {
       all.add("@keyspace");

@@ -19,7 +19,8 @@ public record KeySpec(List<String> flags, Optional<KeyRange> keys) {
   /**
    * The specifications of a row. Each is an attribute behind {@code key:}, such as {@code RW+access+update}. Each of
    * them describes one key, and the last one describes all remaining keys. A question mark at the start means that the
-   * keys can be anywhere. {@code ?STORE:6:OW} stands for the key behind that word, from position 6 on. Without such attributes, all keys are read, and also written if the command writes.
+   * keys can be anywhere. {@code ?STORE:6:OW} stands for the key behind that word, from position 6 on. Without such
+   * attributes, all keys are read, and also written if the command writes.
    */
   static List<KeySpec> of(List<String> attributes, KeyRange keys, boolean writes) {
     if (keys.isNone()) {

@@ -138,8 +138,8 @@ public final class CommandReplies {
     if (!spec.accepts(words.size())) {
       return RespValue.error(Errors.GETKEYS_ARITY);
     }
-    // The destination of SORT has no fixed place.
-    var keys = spec.name().equals("sort")
+    // Their destination has no fixed place.
+    var keys = List.of("sort", "georadius", "georadiusbymember").contains(spec.name())
         ? spec.keyUses(words).stream().filter(use -> !use.isPattern()).map(use -> words.get(use.at())).toList()
         : spec.keys().keys(words);
     return keys.isEmpty()

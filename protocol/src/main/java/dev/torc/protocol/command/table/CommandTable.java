@@ -15,7 +15,8 @@ public final class CommandTable {
   private static final List<CommandSpec> COMMANDS = Stream
       .of(StringSpecs.rows(), BitSpecs.rows(), GenericSpecs.rows(), SortSpecs.rows(), ConnectionSpecs.rows(),
           ServerSpecs.rows(),
-          ClusterSpecs.rows(), HashSpecs.rows(), SetSpecs.rows(), SortedSetSpecs.rows(), ListSpecs.rows(), StreamSpecs.rows(), GeoSpecs.rows(),
+          ClusterSpecs.rows(), HashSpecs.rows(), SetSpecs.rows(), SortedSetSpecs.rows(), ListSpecs.rows(),
+          StreamSpecs.rows(), GeoSpecs.rows(),
           KvSpecs.rows(),
           PubSubSpecs.rows(),
           ScriptSpecs.rows(), FunctionSpecs.rows(),

@@ -16,7 +16,7 @@ final class GeoSpecs {
   private static final String CHOICE = " [ASC | DESC] [COUNT count [ANY]]";
   private static final String RADIUS = " radius=double" + UNIT + WITH + CHOICE;
   private static final String STORE = " [STORE key | STOREDIST key]";
-  
+
   private static final String AREA = " <FROMMEMBER member | FROMLONLAT " + POINT + "> <BYRADIUS radius=double" + UNIT
       + " | BYBOX width=double height=double" + UNIT + ">" + CHOICE;
   private static final String EACH = "O(1) for each member.";
@@ -62,6 +62,7 @@ final class GeoSpecs {
 
   /** @param from the position of the first option */
   private static String storing(int from) {
-    return "write denyoom movablekeys key:RO+access key:?STORE:" + from + ":OW+update key:?STOREDIST:" + from + ":OW+update";
+    return "write denyoom movablekeys key:RO+access key:?STORE:" + from + ":OW+update key:?STOREDIST:" + from
+        + ":OW+update";
   }
 }

@@ -118,7 +118,8 @@ final class Waits {
     }
 
     private void attemptAgain() {
-      attempt(new ProgramWork(new Program.Retry(List.copyOf(words)), first.keys(), first.texts(), first.onlyReads(), first.level()));
+      attempt(new ProgramWork(new Program.Retry(List.copyOf(words)), first.keys(), first.texts(), first.onlyReads(),
+          first.level()));
     }
 
     private void attempt(ProgramWork work) {

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of other nodes
- * wait for. A waiting client holds no thread and no request. Any thread may use this.
+ * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of
+ * other nodes wait for. A waiting client holds no thread and no request. Any thread may use this.
  *
  * <p>
  * For each element that comes, one client tries to remove it. That is the one that has waited longest and does not try

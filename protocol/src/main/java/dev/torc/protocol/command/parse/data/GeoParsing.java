@@ -40,12 +40,14 @@ public final class GeoParsing {
     for (; at < words.size(); at += 3) {
       members.add(new ScoredMember(words.get(at + 2), (double) point(words, at).score()));
     }
-    return new SortedSetCommand.Add(words.get(1), members, new ScoreRule(onlyNew, onlyExisting, false, false), countsChanges);
+    return new SortedSetCommand.Add(words.get(1), members, new ScoreRule(onlyNew, onlyExisting, false, false),
+        countsChanges);
   }
 
   public static Command distance(List<Bytes> words) {
     Words.refuseIf(words.size() > 5, Errors.SYNTAX);
-    return new GeoCommand.Distance(words.get(1), words.get(2), words.get(3), words.size() == 5 ? unitMeters(words.get(4)) : 1);
+    return new GeoCommand.Distance(words.get(1), words.get(2), words.get(3),
+        words.size() == 5 ? unitMeters(words.get(4)) : 1);
   }
 
   /** GEORADIUS and GEORADIUS_RO. */
@@ -202,7 +204,8 @@ public final class GeoParsing {
     private Command command(Bytes source, String storing, String event) {
       Words.refuseIf(destination != null && (withDistance || withScore || withPosition),
           "ERR " + storing + " is not compatible with WITHDIST, WITHHASH and WITHCOORD options");
-      Words.refuseIf(centre == null, "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + words.getFirst());
+      Words.refuseIf(centre == null,
+          "ERR exactly one of FROMMEMBER or FROMLONLAT can be specified for " + words.getFirst());
       Words.refuseIf(shape == null, "ERR exactly one of BYRADIUS and BYBOX can be specified for " + words.getFirst());
       Words.refuseIf(takesAny && count == 0, "ERR the ANY argument requires COUNT argument");
       boolean takesNearest = count > 0 && !takesAny && order == GeoCommand.Order.NONE;

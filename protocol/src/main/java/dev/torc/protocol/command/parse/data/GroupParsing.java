@@ -60,7 +60,8 @@ public final class GroupParsing {
     var options = GroupOptions.of(words, false);
     try {
       Words.refuseIf(words.size() > 7, StreamErrors.subcommandSyntax(words));
-      var lastId = Optional.of(words.get(4)).filter(word -> !word.isWord("$")).map(word -> StreamParsing.bound(word, 0));
+      var lastId = Optional.of(words.get(4)).filter(word -> !word.isWord("$"))
+          .map(word -> StreamParsing.bound(word, 0));
       return new StreamCommand.SetGroupId(words.get(2), words.get(3), lastId, options.entriesRead);
     } catch (RefusedException refused) {
       return new StreamCommand.ByGroup(words.get(2), words.get(3), RespValue.error(StreamErrors.KEY_REQUIRED),
@@ -129,7 +130,8 @@ public final class GroupParsing {
       }
     }
     return new StreamCommand.Claim(words.get(1), words.get(2),
-        new StreamCommand.Claimant(words.get(3), leastIdleMillis, onlyIds), ids, deliveredMillis, isRelative, deliveries,
+        new StreamCommand.Claimant(words.get(3), leastIdleMillis, onlyIds), ids, deliveredMillis, isRelative,
+        deliveries,
         forces, lastId);
   }
 

@@ -120,7 +120,8 @@ public final class StreamParsing {
     }
 
     private Trimming trimming(boolean needsRule) {
-      Words.refuseIf(!hasRule && limit.orElse(0) > 0, SYNTAX + "LIMIT cannot be used without specifying a trimming strategy");
+      Words.refuseIf(!hasRule && limit.orElse(0) > 0,
+          SYNTAX + "LIMIT cannot be used without specifying a trimming strategy");
       Words.refuseIf(!hasRule && needsRule, SYNTAX + "XTRIM must be called with a trimming strategy");
       Words.refuseIf(limit.isPresent() && !isApproximate, SYNTAX + "LIMIT cannot be used without the special ~ option");
       long most = limit.orElse(isApproximate ? Trimming.USUAL_LIMIT : 0);
@@ -249,28 +250,33 @@ public final class StreamParsing {
   private static Command read(List<Bytes> streams, long count, Optional<StreamCommand.Reader> reader,
       OptionalLong waitMillis) {
     var keys = streams.subList(0, streams.size() / 2);
-    var after = new ArrayList<Optional<StreamId>>(keys.size());
+    var starts = new ArrayList<StreamCommand.Start>(keys.size());
     for (var key : keys) {
       try {
-        after.add(after(streams.get(keys.size() + after.size()), reader.isPresent()));
+        starts.add(start(streams.get(keys.size() + starts.size()), reader.isPresent()));
       } catch (RefusedException refused) {
         return reader.map(it -> GroupParsing.byGroup(key, it.group(), refused,
             RespValue.error(StreamErrors.noGroupToRead(key, it.group()))))
             .orElseGet(() -> byType(key, refused, refused.getMessage()));
       }
     }
-    return new StreamCommand.Read(keys, after, count, reader, waitMillis);
+    return new StreamCommand.Read(keys, starts, count, reader, waitMillis);
   }
 
-  private static Optional<StreamId> after(Bytes word, boolean isOfGroup) {
-    Words.refuseIf(isOfGroup && word.isWord("$"), "ERR The $ ID is meaningless in the context of XREADGROUP: you want to "
-        + "read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID "
-        + "would just return an empty result set.");
-    Words.refuseIf(!isOfGroup && word.isWord(">"), "ERR The > ID can be specified only when calling XREADGROUP using the "
-        + "GROUP <group> <consumer> option.");
-    return word.isWord("$") || word.isWord(">")
-        ? Optional.empty()
-        : Optional.of(id(word)).filter(id -> !isOfGroup || !id.equals(StreamId.LAST));
+  private static StreamCommand.Start start(Bytes word, boolean isOfGroup) {
+    Words.refuseIf(isOfGroup && word.isWord("$"),
+        "ERR The $ ID is meaningless in the context of XREADGROUP: you want to "
+            + "read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID "
+            + "would just return an empty result set.");
+    Words.refuseIf(!isOfGroup && word.isWord(">"),
+        "ERR The > ID can be specified only when calling XREADGROUP using the "
+            + "GROUP <group> <consumer> option.");
+    if (!isOfGroup && word.isWord("+")) {
+      return new StreamCommand.Start.AtLastEntry();
+    }
+    return word.isWord("$") || word.isWord(">") || isOfGroup && id(word).equals(StreamId.LAST)
+        ? new StreamCommand.Start.AtNew()
+        : new StreamCommand.Start.After(id(word));
   }
 
   private static long waitMillis(Bytes word) {
