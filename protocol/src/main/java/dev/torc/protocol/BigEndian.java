@@ -32,6 +32,14 @@ public final class BigEndian {
   }
 
   public static long read(Bytes from) {
-    return (long) LONG.get(from.array(), 0);
+    return read(from, 0);
+  }
+
+  public static long read(Bytes from, int at) {
+    return (long) LONG.get(from.array(), at);
+  }
+
+  public static int readInt(Bytes from, int at) {
+    return (int) INT.get(from.array(), at);
   }
 }

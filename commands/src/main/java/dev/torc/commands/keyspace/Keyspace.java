@@ -1,6 +1,7 @@
 package dev.torc.commands.keyspace;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamEntry;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -14,9 +15,6 @@ import java.util.stream.Stream;
  * a run must have no effect but its result.
  */
 public interface Keyspace {
-  /** The entries of a stream have lesser names, and its other elements do not. */
-  Bytes ENTRIES_END = Bytes.of(new byte[] {1});
-
   /**
    * A part of a listing. Listings are in the order of a hash, so every unsigned number is a cursor, and 0 is the first.
    * What exists during a whole listing is on one of its pages.
@@ -106,8 +104,9 @@ public interface Keyspace {
   long nextNumber(KeyName key);
 
   /**
-   * Adds an entry to a stream, so that it can be {@linkplain #trim trimmed}. Its name is before {@link #ENTRIES_END},
-   * and above those of all entries that were appended since the key was created. It is never put again.
+   * Adds an entry to a stream, so that it can be {@linkplain #trim trimmed}. Its name is before
+   * {@link StreamEntry#NAMES_END}, and above those of all entries that were appended since the key was created. It is
+   * never put again.
    */
   void append(KeyName key, KeyElement entry);
 

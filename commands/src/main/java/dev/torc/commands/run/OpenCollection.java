@@ -8,6 +8,7 @@ import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.Draw;
+import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.resp.Decimal;
@@ -114,7 +115,7 @@ public final class OpenCollection {
   }
 
   private void putOfStream(KeyElement element) {
-    if (element.name().compareTo(Keyspace.ENTRIES_END) < 0) {
+    if (element.name().compareTo(StreamEntry.NAMES_END) < 0) {
       keyspace.append(key, element);
     } else {
       put(element);

@@ -1,15 +1,15 @@
 package dev.torc.commands.stream;
 
 import dev.torc.commands.keyspace.KeyElement;
-import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.stream.Stream;
 
 /**
  * The elements of a stream, sorted by their names. They are a part of format 3.
@@ -26,13 +26,13 @@ import java.util.Arrays;
  * A group's name has its length first if more follows. The header always exists, so an empty stream has an element.
  */
 final class Layout {
-  private static final byte ENTRY = 0;
-  private static final byte GROUP = 1;
-  private static final byte CONSUMER = 2;
-  private static final byte PENDING = 3;
+  private static final Bytes ENTRY = Bytes.of(new byte[] {0});
+  private static final Bytes GROUP = Bytes.of(new byte[] {1});
+  private static final Bytes CONSUMER = Bytes.of(new byte[] {2});
+  private static final Bytes PENDING = Bytes.of(new byte[] {3});
   static final Bytes HEADER = Bytes.of(new byte[] {4});
-  static final Span ENTRIES = new Span(SortPosition.FIRST, position(Keyspace.ENTRIES_END));
-  static final Span GROUPS = new Span(ENTRIES.to, position(Bytes.of(new byte[] {CONSUMER})));
+  static final Span ENTRIES = new Span(SortPosition.FIRST, position(StreamEntry.NAMES_END));
+  static final Span GROUPS = new Span(ENTRIES.to, position(CONSUMER));
 
   private Layout() {}
 
@@ -47,13 +47,13 @@ final class Layout {
     static final Header EMPTY = new Header(0, StreamId.ZERO, StreamId.ZERO, 0, StreamId.ZERO);
 
     static Header of(KeyElement element) {
-      var in = ByteBuffer.wrap(element.value().array());
-      return new Header(in.getLong(), StreamId.read(in), StreamId.read(in), in.getLong(), StreamId.read(in));
+      var in = new Reader(element);
+      return new Header(in.number(), in.id(), in.id(), in.number(), in.id());
     }
 
     KeyElement element() {
-      var out = ByteBuffer.allocate(2 * Long.BYTES + 3 * StreamId.BYTES).putLong(length);
-      return item(HEADER, reusedId.write(maxDeletedId.write(lastId.write(out)).putLong(added)));
+      return item(HEADER, BigEndian.of(length), lastId.bytes(), maxDeletedId.bytes(), BigEndian.of(added),
+          reusedId.bytes());
     }
 
     Header adding(StreamId id) {
@@ -71,25 +71,25 @@ final class Layout {
    */
   record Group(Bytes name, StreamId lastId, long entriesRead) {
     static Group of(KeyElement element) {
-      var in = ByteBuffer.wrap(element.value().array());
-      return new Group(element.name().slice(1, element.name().size()), StreamId.read(in), in.getLong());
+      var in = new Reader(element);
+      return new Group(element.name().slice(1, element.name().size()), in.id(), in.number());
     }
 
     KeyElement element() {
-      return item(group(name), lastId.write(ByteBuffer.allocate(StreamId.BYTES + Long.BYTES)).putLong(entriesRead));
+      return item(group(name), lastId.bytes(), BigEndian.of(entriesRead));
     }
   }
 
   /** @param pending the number of its pending entries */
   record Consumer(Bytes name, long seenMillis, long pending) {
     static Consumer of(Bytes group, KeyElement element) {
-      var in = ByteBuffer.wrap(element.value().array());
-      return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), in.getLong(),
-          in.getLong());
+      var in = new Reader(element);
+      return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), in.number(),
+          in.number());
     }
 
     KeyElement element(Bytes group) {
-      return item(consumer(group, name), ByteBuffer.allocate(2 * Long.BYTES).putLong(seenMillis).putLong(pending));
+      return item(consumer(group, name), BigEndian.of(seenMillis), BigEndian.of(pending));
     }
   }
 
@@ -97,13 +97,12 @@ final class Layout {
   record Pending(StreamId id, Bytes consumer, long deliveredMillis, long deliveries) {
     static Pending of(KeyElement element) {
       var value = element.value();
-      var in = ByteBuffer.wrap(value.array());
-      return new Pending(idOf(element), value.slice(2 * Long.BYTES, value.size()), in.getLong(), in.getLong());
+      var in = new Reader(element);
+      return new Pending(idOf(element), value.slice(2 * Long.BYTES, value.size()), in.number(), in.number());
     }
 
     KeyElement element(Bytes group) {
-      return item(pending(group, id), ByteBuffer.allocate(2 * Long.BYTES + consumer.size()).putLong(deliveredMillis)
-          .putLong(deliveries).put(consumer.array()));
+      return item(pending(group, id), BigEndian.of(deliveredMillis), BigEndian.of(deliveries), consumer);
     }
 
     /** The delivery may have had another node's clock. */
@@ -112,52 +111,77 @@ final class Layout {
     }
   }
 
+  /** Reads the value of an element from its beginning. */
+  private static final class Reader {
+    private final Bytes value;
+    private int at;
+
+    private Reader(KeyElement element) {
+      value = element.value();
+    }
+
+    private boolean hasMore() {
+      return at < value.size();
+    }
+
+    private long number() {
+      return BigEndian.read(value, pass(Long.BYTES));
+    }
+
+    private StreamId id() {
+      return StreamId.read(value, pass(StreamId.BYTES));
+    }
+
+    private Bytes field() {
+      int size = BigEndian.readInt(value, pass(Integer.BYTES));
+      int from = pass(size);
+      return value.slice(from, from + size);
+    }
+
+    /** Returns where these bytes begin. */
+    private int pass(int size) {
+      at += size;
+      return at - size;
+    }
+  }
+
   // ---- entries
 
   static KeyElement element(StreamEntry entry) {
-    var out = ByteBuffer.allocate(entry.fields().stream().mapToInt(field -> Integer.BYTES + field.size()).sum());
-    entry.fields().forEach(field -> out.putInt(field.size()).put(field.array()));
-    return item(entry(entry.id()), out);
+    return item(entry(entry.id()),
+        entry.fields().stream().flatMap(field -> Stream.of(BigEndian.of(field.size()), field)).toArray(Bytes[]::new));
   }
 
   static StreamEntry entryOf(KeyElement element) {
     var fields = new ArrayList<Bytes>();
-    var in = ByteBuffer.wrap(element.value().array());
-    while (in.hasRemaining()) {
-      var field = new byte[in.getInt()];
-      in.get(field);
-      fields.add(Bytes.of(field));
+    var in = new Reader(element);
+    while (in.hasMore()) {
+      fields.add(in.field());
     }
     return new StreamEntry(idOf(element), fields);
   }
 
   /** Of an entry, or of a pending one. */
   static StreamId idOf(KeyElement element) {
-    return StreamId
-        .read(ByteBuffer.wrap(element.name().array(), element.name().size() - StreamId.BYTES, StreamId.BYTES));
+    return StreamId.read(element.name(), element.name().size() - StreamId.BYTES);
   }
 
   // ---- names
 
   static Bytes entry(StreamId id) {
-    return Bytes.of(id.write(ByteBuffer.allocate(1 + StreamId.BYTES).put(ENTRY)).array());
+    return joined(ENTRY, id.bytes());
   }
 
   static Bytes group(Bytes name) {
-    return Bytes.of(ByteBuffer.allocate(1 + name.size()).put(GROUP).put(name.array()).array());
+    return joined(GROUP, name);
   }
 
   static Bytes consumer(Bytes group, Bytes name) {
-    return Bytes.of(inGroup(CONSUMER, group, name.size()).put(name.array()).array());
+    return joined(CONSUMER, BigEndian.of(group.size()), group, name);
   }
 
   static Bytes pending(Bytes group, StreamId id) {
-    return Bytes.of(id.write(inGroup(PENDING, group, StreamId.BYTES)).array());
-  }
-
-  private static ByteBuffer inGroup(byte kind, Bytes group, int more) {
-    return ByteBuffer.allocate(1 + Integer.BYTES + group.size() + more).put(kind).putInt(group.size())
-        .put(group.array());
+    return joined(PENDING, BigEndian.of(group.size()), group, id.bytes());
   }
 
   /** Both ids are included. */
@@ -185,7 +209,21 @@ final class Layout {
     return new SortPosition(Bytes.EMPTY, name);
   }
 
-  private static KeyElement item(Bytes name, ByteBuffer value) {
-    return KeyElement.item(name, Bytes.of(value.array()));
+  private static KeyElement item(Bytes name, Bytes... value) {
+    return KeyElement.item(name, joined(value));
+  }
+
+  private static Bytes joined(Bytes... parts) {
+    int size = 0;
+    for (var part : parts) {
+      size += part.size();
+    }
+    var all = new byte[size];
+    int at = 0;
+    for (var part : parts) {
+      System.arraycopy(part.array(), 0, all, at, part.size());
+      at += part.size();
+    }
+    return Bytes.of(all);
   }
 }

@@ -7,8 +7,8 @@ import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,9 +38,9 @@ final class TrimmedEntries {
       throws RocksDBException {
     var passed = new ArrayList<Passed>();
     Bytes unread = null;
-    Bytes kept = Keyspace.ENTRIES_END;
+    Bytes kept = StreamEntry.NAMES_END;
     count.onFollowed(count.deleted(), false);
-    try (var cursor = OrderCursor.of(count, Bytes.EMPTY, Keyspace.ENTRIES_END, false, reader)) {
+    try (var cursor = OrderCursor.of(count, Bytes.EMPTY, StreamEntry.NAMES_END, false, reader)) {
       for (int looks = 0; cursor.next(); looks++) {
         var order = cursor.order();
         if (looks >= most) {
@@ -73,7 +73,7 @@ final class TrimmedEntries {
   /** The ids of the next trimmed entries that are still stored. Each is returned once. */
   static List<Bytes> stored(CollectionCount count, int most, RecordReader reader) throws RocksDBException {
     var ids = new ArrayList<Bytes>();
-    try (var cursor = OrderCursor.ofIndex(count, count.droppedTo(), Keyspace.ENTRIES_END, reader)) {
+    try (var cursor = OrderCursor.ofIndex(count, count.droppedTo(), StreamEntry.NAMES_END, reader)) {
       while (ids.size() < most && cursor.next()) {
         var order = cursor.order();
         if (new Element(id(order), record(cursor, count, order, reader)).live(count.deleted(), 0).isPresent()) {

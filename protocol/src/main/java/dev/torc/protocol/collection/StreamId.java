@@ -1,6 +1,7 @@
 package dev.torc.protocol.collection;
 
-import java.nio.ByteBuffer;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
 import java.util.Optional;
 
 /** The id of an entry of a stream: a time, and a number within that millisecond. Both are unsigned. */
@@ -10,13 +11,16 @@ public record StreamId(long millis, long sequence) implements Comparable<StreamI
   public static final StreamId ZERO = new StreamId(0, 0);
   public static final StreamId LAST = new StreamId(-1, -1);
 
-  public static StreamId read(ByteBuffer in) {
-    return new StreamId(in.getLong(), in.getLong());
+  public static StreamId read(Bytes from, int at) {
+    return new StreamId(BigEndian.read(from, at), BigEndian.read(from, at + Long.BYTES));
   }
 
   /** The bytes of ids sort as the ids do. */
-  public ByteBuffer write(ByteBuffer out) {
-    return out.putLong(millis).putLong(sequence);
+  public Bytes bytes() {
+    var bytes = new byte[BYTES];
+    BigEndian.put(millis, bytes, 0);
+    BigEndian.put(sequence, bytes, Long.BYTES);
+    return Bytes.of(bytes);
   }
 
   /** Empty for {@link #LAST}. */

@@ -5,7 +5,6 @@ import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.resp.Decimal;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -228,6 +227,6 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
 
   private static StreamId id(Bytes raw) {
     RdbReader.check(raw.size() == StreamId.BYTES);
-    return StreamId.read(ByteBuffer.wrap(raw.array()));
+    return StreamId.read(raw, 0);
   }
 }
