@@ -6,6 +6,7 @@ import dev.torc.engine.Backup;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.cli.remote.BackupCommand;
 import dev.torc.verticles.cli.remote.StatusCommand;
+import io.vertx.core.json.JsonObject;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -27,6 +28,10 @@ class RunningNodeCommandsTest {
     try (var node = OneNode.start(data, Map.of("cluster.expect", "2"))) {
       assertThat(run(new StatusCommand(), port(node))).isEqualTo(1);
       assertThat(out.toString()).contains("This node is not ready");
+
+      out.getBuffer().setLength(0);
+      assertThat(run(new StatusCommand(), "--json", port(node))).isEqualTo(1);
+      assertThat(new JsonObject(out.toString()).getMap()).containsEntry("ready", false).containsEntry("healthy", false);
     }
   }
 

@@ -3,11 +3,15 @@ package dev.torc.verticles.cli.remote;
 import dev.torc.verticles.cli.local.ProgramName;
 import dev.torc.verticles.cli.ring.NodeQuery;
 import dev.torc.verticles.cli.ring.Repairs;
+import dev.torc.verticles.cli.ring.RingJson;
 import dev.torc.verticles.cli.ring.RingTable;
+import dev.torc.verticles.cli.ring.RingView;
+import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** Prints the ring as one node sees it, and the repairs that the nodes have still to do. */
@@ -24,10 +28,23 @@ public final class StatusCommand implements Callable<Integer> {
   @Mixin
   private AskedNode node;
 
+  @Option(names = "--json", description = "Prints one JSON object, for scripts.")
+  private boolean isJson;
+
   @Override
   public Integer call() {
     var view = node.answer(TIMEOUT_MILLIS, NodeQuery::ask);
     var out = spec.commandLine().getOut();
+    if (isJson) {
+      out.println(RingJson.render(view, Repairs.ask(view, node.login())));
+    } else {
+      printTable(view, out);
+    }
+    out.flush();
+    return view.ready() ? 0 : 1;
+  }
+
+  private void printTable(RingView view, PrintWriter out) {
     if (!view.ready()) {
       out.println("This node is not ready: it has not met the other nodes that form the cluster.");
     }
@@ -38,7 +55,5 @@ public final class StatusCommand implements Callable<Integer> {
     }
     view.advice().forEach(line -> out.println("Advice: " + line));
     view.warnings().forEach(line -> out.println("Warning: " + line));
-    out.flush();
-    return view.ready() ? 0 : 1;
   }
 }
