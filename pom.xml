@@ -38,7 +38,7 @@
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
-    <!-- Whether a library gets no sources, no Javadoc and no check of its API. -->
+    <!-- Whether a library gets no jars with sources and Javadoc. -->
     <library.skip>false</library.skip>
 
     <!-- The one place for versions. -->
@@ -64,6 +64,7 @@
     <snakeyaml.version>2.7</snakeyaml.version>
     <error-prone.version>2.53.0</error-prone.version>
     <async-profiler.version>4.2</async-profiler.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
@@ -378,40 +379,15 @@
       </properties>
     </profile>
     <profile>
-      <!-- A module with api.jar, the classes of its last release, is a library for other projects. -->
+      <!-- A module with api.txt is a library for other projects. It also has jars with sources and Javadoc. -->
       <id>library</id>
       <activation>
         <file>
-          <exists>${basedir}/api.jar</exists>
+          <exists>${basedir}/api.txt</exists>
         </file>
       </activation>
       <build>
         <plugins>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <version>0.27.0</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-                <configuration>
-                  <skip>${library.skip}</skip>
-                  <oldVersion>
-                    <file>
-                      <path>${project.basedir}/api.jar</path>
-                    </file>
-                  </oldVersion>
-                  <parameter>
-                    <onlyModified>true</onlyModified>
-                    <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-                  </parameter>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>

@@ -70,7 +70,7 @@ class DispatcherTest {
   /** The error may be that of a script, after its writes. */
   @Test
   void aRefusedCommandKeepsItsId() throws InterruptedException {
-    clientOfOne(PATIENT).send("INCR", "n");
+    clientOfOne(PATIENT).send(TorcCommand.of("INCR", "n").within(Duration.ofSeconds(30)));
     var refused = received.take();
     refused.answer("-BUSY for now");
 

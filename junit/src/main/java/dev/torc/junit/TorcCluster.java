@@ -240,7 +240,7 @@ public final class TorcCluster
   void settle() {
     long endNanos = System.nanoTime() + PATIENCE.toNanos();
     for (var node : nodes.stream().filter(TorcTestNode::isRunning).toList()) {
-      var connection = await(TorcConnection.open(vertx, node.address(), options));
+      var connection = await(TorcConnection.open(vertx, node.address(), options.withTimeout(PATIENCE)));
       try {
         for (var lack = lack(node, connection); lack.isPresent(); lack = lack(node, connection)) {
           if (System.nanoTime() - endNanos > 0) {
@@ -272,7 +272,7 @@ public final class TorcCluster
       await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "STRONG"));
       return await(connection.send("INFO", "torc")).asText().lines()
           .filter(line -> line.startsWith("catching_up:") && !line.endsWith(":no")).findFirst();
-    } catch (TorcException.Unavailable notYet) {
+    } catch (TorcException.Unavailable | TorcException.Uncertain notYet) {
       return Optional.of(notYet.getMessage());
     }
   }

@@ -10,6 +10,7 @@ import dev.torc.client.TorcClient;
 import dev.torc.client.TorcCommand;
 import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
+import dev.torc.client.TorcLock;
 import dev.torc.client.TorcReply;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.DeploymentOptions;
@@ -18,12 +19,15 @@ import io.vertx.core.Promise;
 import io.vertx.core.ThreadingModel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -185,15 +189,24 @@ class ClientOnOneNodeTest {
 
   @Test
   void aLockIsRenewedUntilAnotherValueReplacesIt() {
-    var lock = torc.tryLock("renewed", Duration.ofSeconds(9), Duration.ZERO).await().orElseThrow();
-    long firstEnd = torc.send("PEXPIRETIME", "renewed").await().asLong();
-    Waiting.until(() -> torc.send("PEXPIRETIME", "renewed").await().asLong() > firstEnd);
+    // A lease must be longer than the pauses of this machine.
+    var lock = LongStream.iterate(500, millis -> 2 * millis).limit(8).mapToObj(this::renewedLock)
+        .flatMap(Optional::stream).findFirst().orElseThrow();
 
     texts.set("renewed", "another holder").await();
 
     lock.lost().await();
     assertThat(lock.isHeld()).isFalse();
     assertThat(texts.value("renewed").await()).contains("another holder");
+  }
+
+  /** Empty if the lease has ended before its first renewal. */
+  private Optional<TorcLock> renewedLock(long leaseMillis) {
+    var lock = torc.tryLock("renewed", Duration.ofMillis(leaseMillis), HOUR).await().orElseThrow();
+    LongSupplier end = () -> torc.send("PEXPIRETIME", "renewed").await().asLong();
+    long firstEnd = end.getAsLong();
+    Waiting.until(() -> end.getAsLong() != firstEnd || !lock.isHeld());
+    return Optional.of(lock).filter(it -> end.getAsLong() > firstEnd);
   }
 
   @Test

@@ -7,8 +7,10 @@ import dev.torc.client.Codec;
 import dev.torc.client.Consistency;
 import dev.torc.client.TorcClient;
 import dev.torc.client.TorcCommand;
+import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
 import dev.torc.client.TorcOptions;
+import dev.torc.client.TorcReply;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -99,22 +101,36 @@ class ClientOnThreeNodesTest {
   }
 
   @Test
-  void aRepetitionThroughAnotherNodeGetsTheFirstReplyAfterAllNodesHaveRestarted() {
+  void aRepetitionThroughAnotherNodeGetsTheReplyOfADeadOne() {
     var torc = client(2, Waiting.PATIENT);
     torc.send("RPUSH", "queue", "first", "second").await();
     long deadline = System.currentTimeMillis() + 55_000;
-    assertThat(pop(1, deadline)).isEqualTo("first");
+    assertThat(pop(pinnedTo(1), deadline, 1).await()).hasToString("first");
 
-    IntStream.rangeClosed(1, 3).forEach(node -> CLUSTER.node(node).kill());
-    CLUSTER.heal();
+    CLUSTER.node(1).kill();
 
-    assertThat(pop(3, deadline)).isEqualTo("first");
+    assertThat(pop(pinnedTo(3), deadline, 2).await()).hasToString("first");
     assertThat(torc.send("LRANGE", "queue", 0, -1).await()).hasToString("[second]");
   }
 
-  /** The client repeats it after a refusal. */
-  private String pop(int node, long deadline) {
-    return pinnedTo(node).send("KV.ONCE", "id", deadline, 1, "LPOP", "queue").await().asText();
+  /** What the manual asks of any client. */
+  private static Future<TorcReply> pop(TorcClient torc, long deadline, int attempt) {
+    return torc.send("KV.ONCE", "id", deadline, attempt, "LPOP", "queue")
+        .recover(failure -> failure instanceof TorcException.Uncertain && System.currentTimeMillis() < deadline
+            ? pop(torc, deadline, attempt + 1)
+            : Future.failedFuture(failure));
+  }
+
+  @Test
+  void aRequestWaitsWhileAllNodesAreDown() {
+    var torc = client(2, Waiting.PATIENT.withTimeout(Duration.ofMinutes(4)));
+    torc.send("SET", "kept", "v").await();
+    IntStream.rangeClosed(1, 3).forEach(node -> CLUSTER.node(node).kill());
+    var value = torc.send("GET", "kept");
+
+    CLUSTER.heal();
+
+    assertThat(value.await()).hasToString("v");
   }
 
   @Test

@@ -32,9 +32,14 @@ class ClientRoutingTest {
     Waiting.until(() -> !cluster.node(1).isRunning());
 
     for (var name : names) {
-      int replica = torc.send("KV.EXPLAIN", name).await().toString().contains("n2") ? 2 : 3;
-      Waiting.until(() -> reachesOnly(keys, name, replica));
+      Waiting.until(() -> reachesOnly(keys, name, replicaOf(torc, name)));
     }
+  }
+
+  /** Node 2 or 3. */
+  private static int replicaOf(TorcClient torc, String name) {
+    var replica = torc.send("KV.EXPLAIN", name).await().asMap().get("replicas").asList().getFirst();
+    return replica.asMap().get("node").asText().equals("n2") ? 2 : 3;
   }
 
   private boolean reachesOnly(TorcKeys<String> keys, String name, int replica) {

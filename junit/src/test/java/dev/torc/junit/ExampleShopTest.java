@@ -26,10 +26,11 @@ class ExampleShopTest {
   @Test
   void theShopBuildsAndItsCartsMergeAfterAPartition() throws Exception {
     var project = copy(HOME.resolve("client/example"), directory.resolve("shop"));
+    takeLibrariesFromTheUser(project.resolve("pom.xml"));
     var log = directory.resolve("maven.log");
     var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test",
         "-Dmaven.repo.local=" + repository(),
-        "-Dtorc.test.ports=" + System.getProperty("torc.test.ports", "20000-32000"))
+        "-Dtorc.test.ports=" + System.getProperty("torc.test.ports"))
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());
     build.environment().put("JAVA_HOME", System.getProperty("java.home"));
     build.environment().put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1");
@@ -53,14 +54,18 @@ class ExampleShopTest {
     return to;
   }
 
-  /** It shares the libraries of the user's repository by links. Torc's own artifacts never get there. */
+  /** The build copies what the user's repository has, and downloads only the rest. It writes nothing there. */
+  private static void takeLibrariesFromTheUser(Path pom) throws IOException {
+    var source = "<id>user</id><url>" + Path.of(System.getProperty("maven.repository")).toUri() + "</url>"
+        + "<releases><checksumPolicy>ignore</checksumPolicy></releases><snapshots><enabled>false</enabled></snapshots>";
+    Files.writeString(pom, Files.readString(pom).replace("</project>", """
+        <repositories><repository>%1$s</repository></repositories>
+        <pluginRepositories><pluginRepository>%1$s</pluginRepository></pluginRepositories>
+        </project>""".formatted(source)));
+  }
+
   private Path repository() throws IOException {
-    var repository = Files.createDirectory(directory.resolve("repository"));
-    try (var groups = Files.list(Path.of(System.getProperty("maven.repository")))) {
-      for (var group : groups.filter(it -> Files.isDirectory(it) && !it.endsWith("dev")).toList()) {
-        Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
-      }
-    }
+    var repository = directory.resolve("repository");
     install(repository, "torc", HOME.resolve("pom.xml"), ".pom");
     for (var module : MODULES) {
       var artifact = "torc-" + module;
