@@ -18,6 +18,8 @@
     <dependency>
       <groupId>dev.torc</groupId>
       <artifactId>torc-verticles</artifactId>
+      <version>${project.version}</version>
+      <classifier>embedded</classifier>
       <!-- A test keeps its own logging. Native code of Netty would have to fit the version that the test has. -->
       <exclusions>
         <exclusion>
@@ -41,6 +43,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-simple</artifactId>
+      <version>${slf4j.version}</version>
+      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.client.Codec;
 import dev.torc.client.TorcClient;
+import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
+import dev.torc.client.TorcReply;
+import io.vertx.core.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,13 +30,20 @@ class ClientRoutingTest {
     names.forEach(name -> keys.set(name, name).await());
 
     cluster.addNode();
-    Waiting.until(() -> torc.send("KV.TOPOLOGY").await().asText().contains("all slots are where they belong"));
-    torc.send("KV.TOPOLOGY", "LEAVE", "n1", "FORCE").await();
+    var admin = TorcClient.create(cluster.vertx(), cluster.node(2).address(), Waiting.PATIENT.withSeedsOnly());
+    Waiting.until(() -> admin.send("KV.TOPOLOGY").await().asText().contains("all slots are where they belong"));
+    leave(admin).await();
     Waiting.until(() -> !cluster.node(1).isRunning());
 
     for (var name : names) {
       Waiting.until(() -> reachesOnly(keys, name, replicaOf(torc, name)));
     }
+  }
+
+  /** A slow council may decide after the reply. The same command may then be sent again. */
+  private static Future<TorcReply> leave(TorcClient admin) {
+    return admin.send("KV.TOPOLOGY", "LEAVE", "n1", "FORCE")
+        .recover(failure -> failure instanceof TorcException.Uncertain ? leave(admin) : Future.failedFuture(failure));
   }
 
   /** Node 2 or 3. */

@@ -69,9 +69,11 @@ class ExampleShopTest {
     install(repository, "torc", HOME.resolve("pom.xml"), ".pom");
     for (var module : MODULES) {
       var artifact = "torc-" + module;
-      var jar = module.equals("verticles") ? "torc.jar" : artifact + "-" + VERSION + ".jar";
+      boolean isServer = module.equals("verticles");
+      var ending = isServer ? "-embedded.jar" : ".jar";
+      var jar = (isServer ? "torc" : artifact + "-" + VERSION) + ending;
       install(repository, artifact, HOME.resolve(module).resolve("pom.xml"), ".pom");
-      install(repository, artifact, HOME.resolve(module).resolve("target").resolve(jar), ".jar");
+      install(repository, artifact, HOME.resolve(module).resolve("target").resolve(jar), ending);
     }
     return repository;
   }

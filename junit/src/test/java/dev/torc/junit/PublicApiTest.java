@@ -6,6 +6,7 @@ import japicmp.cmp.JApiCmpArchive;
 import japicmp.cmp.JarArchiveComparator;
 import japicmp.cmp.JarArchiveComparatorOptions;
 import japicmp.config.Options;
+import japicmp.model.JApiChangeStatus;
 import japicmp.model.JApiClass;
 import japicmp.output.OutputFilter;
 import japicmp.output.stdout.StdoutOutputGenerator;
@@ -16,6 +17,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
@@ -27,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** japicmp compares each library with its api.txt. So each change of the public API is a line in a review. */
 class PublicApiTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
+  private static final Pattern METHOD = Pattern.compile("(?m)^( +(?:public|static) .*\\));$");
 
   @TempDir
   Path directory;
@@ -43,7 +46,7 @@ class PublicApiTest {
   @Test
   void aRemovedMethodIsABreakAndANewOneIsNot() throws IOException {
     var former = promised("client").replace("long fencingToken()", "long token()")
-        .replace("public native TorcCommand atMostOnce();", "");
+        .replace("public TorcCommand atMostOnce();", "");
 
     var changes = changes("client", former);
 
@@ -65,6 +68,8 @@ class PublicApiTest {
     var changes = new JarArchiveComparator(settings).compare(archive("promised", compiled(promised)),
         archive("present", HOME.resolve(module).resolve("target/classes")));
     new OutputFilter(options()).filter(changes);
+    // The serialized form is no promise.
+    changes.removeIf(it -> it.getChangeStatus() == JApiChangeStatus.UNCHANGED && isCompatible(it));
     return changes;
   }
 
@@ -84,7 +89,7 @@ class PublicApiTest {
     var file = new SimpleJavaFileObject(URI.create("text:///api.txt"), JavaFileObject.Kind.SOURCE) {
       @Override
       public CharSequence getCharContent(boolean ignoresErrors) {
-        return source;
+        return METHOD.matcher(source).replaceAll("$1 { throw null; }");
       }
 
       /** One file has all public types. */
