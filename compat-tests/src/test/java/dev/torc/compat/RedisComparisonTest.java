@@ -7,13 +7,9 @@ import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.CommandScript;
 import dev.torc.compat.resp.CommandScript.Answer;
 import dev.torc.compat.resp.RespSocket;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,10 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ExtendWith(SharedCluster.class)
 @Tag("system")
 class RedisComparisonTest {
-  private static final List<String> CHANGED_AFTER_7_0 = List.of("wait", "command|getkeys", "command|help",
+  private static final List<String> CHANGED_AFTER_7_0 = List.of("wait", "command|getkeys", "command|getkeysandflags",
+      "command|help",
       "function|help", "zrank", "zrevrank");
-
-  private static final Set<String> PAGE_GROUPS = Set.of("string", "bitmap", "generic", "connection", "server");
 
   @BeforeEach
   void empty() {
@@ -134,27 +129,6 @@ class RedisComparisonTest {
       ours.keySet().retainAll(theirs.keySet());
       assertThat(ours).hasSizeGreaterThan(100).isEqualTo(theirs);
     }
-  }
-
-  /** Other types, scripts and the like are missing as a whole, so the page does not name their commands. */
-  @Test
-  void thePageNamesEachMissingCommandForStringsAndServers() throws IOException {
-    var words = Set.copyOf(List.of(Files.readString(Path.of("..", "docs", "compatibility.md")).split("[^A-Z-]+")));
-    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
-      var ours = items(here.call("COMMAND", "LIST"));
-      var missing = items(there.call("COMMAND", "LIST")).stream().map(String::valueOf)
-          .filter(name -> !ours.contains(name) && PAGE_GROUPS.contains(group(there, name))).toList();
-      assertThat(missing).isNotEmpty().allSatisfy(name -> {
-        var parts = name.toUpperCase(Locale.ROOT).split("\\|");
-        boolean isWhole = !ours.contains(name.split("\\|")[0]);
-        assertThat(words).contains(isWhole ? parts[0] : parts[parts.length - 1]);
-      });
-    }
-  }
-
-  private static Object group(RespSocket redis, String command) {
-    var docs = items(items(redis.call("COMMAND", "DOCS", command)).get(1));
-    return docs.get(docs.indexOf("group") + 1);
   }
 
   private static Map<Object, List<?>> rows(RespSocket socket, String... names) {

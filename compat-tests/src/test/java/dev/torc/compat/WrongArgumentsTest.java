@@ -44,7 +44,8 @@ class WrongArgumentsTest {
       "pexpiretime", "randomkey", "restore", "scan", "keys", "dbsize", "wait", "waitaof", "object|refcount",
       "object|idletime", "time", "lastsave", "info", "select", "swapdb", "hello", "quit", "reset", "client|id",
       "client|setinfo", "client|info", "client|no-touch", "client|reply", "client|tracking", "client|list",
-      "client|kill", "client|pause", "memory|usage",
+      "shutdown", "monitor", "save", "bgsave", "bgrewriteaof", "role", "lolwut", "memory|stats", "slowlog|get",
+      "slowlog|len", "latency|histogram", "command|getkeysandflags", "client|kill", "client|pause", "memory|usage",
       "command", "command|count", "command|docs", "command|info", "command|list", "command|getkeys", "config|get",
       "config|set", "config|rewrite", "latency|doctor", "acl|setuser", "acl|deluser", "acl|getuser", "acl|list",
       "acl|users", "acl|dryrun", "acl|log", "acl|save", "acl|load", "acl|genpass",
@@ -82,7 +83,9 @@ class WrongArgumentsTest {
       socket.send(RespSocket.command(words.toArray(String[]::new))).readRaw();
     }
     commands.forEach(words -> socket.send(RespSocket.command(words.toArray(String[]::new))));
+    // Redis calls a short string raw if it was changed in place. Torc names the encoding by the value alone.
     return IntStream.range(0, commands.size()).mapToObj(i -> i + ": " + commands.get(i) + " => " + socket.readRaw())
+        .map(reply -> reply.replace("$3\r\nraw\r\n", "$6\r\nembstr\r\n"))
         .toList();
   }
 

@@ -291,6 +291,11 @@ public final class RocksEngine implements AutoCloseable {
     return expired;
   }
 
+  /** Syncs all writes so far, on the calling thread. False if the disk fails. */
+  public boolean sync() {
+    return database.sync();
+  }
+
   public EngineFigures figures() {
     return EngineFigures.of(database, meters, shards.stream().mapToInt(StorageShard::queuedSteps).sum());
   }

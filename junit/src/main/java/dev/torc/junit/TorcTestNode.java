@@ -109,8 +109,8 @@ public final class TorcTestNode {
         "torc.client.cluster-port", "" + clusterPort));
     cluster.settings(joins).forEach((key, value) -> settings.put(key, value.replace("{port}", "" + clientPort)));
     isCutOff = false;
-    return NodeLife.start(NodeConfig.of(settings), code -> {
-      hasLeft = code == 0;
+    return NodeLife.start(NodeConfig.of(settings), end -> {
+      hasLeft = end == NodeLife.End.LEFT;
       life = null;
     }).andThen(started -> life = started.result());
   }

@@ -23,7 +23,9 @@ import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.verticles.client.CommandRunner;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
+import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.script.NodeInterpreter;
+import dev.torc.verticles.client.server.TimeReports;
 import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
@@ -63,6 +65,7 @@ final class LoopVerticle extends VerticleBase {
   private final List<BackgroundTask> tasks;
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
+  private final Runnable onShutdown;
   private CoordinatorShell shell;
   private LoopMachines machines;
   private PeerLinks links;
@@ -75,7 +78,9 @@ final class LoopVerticle extends VerticleBase {
 
   /** @param tasks the background work of the node for one of its loops; empty for the others */
   LoopVerticle(NodeState node, List<BackgroundTask> tasks,
-      Consumer<Effect.Event> announce, LoopFigures.Place figures, NodeInterpreter interpreter, LoopRelay relay) {
+      Consumer<Effect.Event> announce, LoopFigures.Place figures, NodeInterpreter interpreter, LoopRelay relay,
+      Runnable onShutdown) {
+    this.onShutdown = onShutdown;
     this.interpreter = interpreter;
     this.relay = relay;
     this.node = node;
@@ -103,7 +108,7 @@ final class LoopVerticle extends VerticleBase {
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));
-    commands = new CommandRunner(vertx, node, shell, interpreter);
+    commands = new CommandRunner(vertx, node, shell, interpreter, onShutdown);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());
@@ -127,8 +132,9 @@ final class LoopVerticle extends VerticleBase {
     switch (it.subject()) {
       case CHANNEL -> node.clients().channels().deliver(new PubSubCommand.Publish(Kind.CHANNEL, it.name(), it.text()));
       case SHARD -> node.clients().channels().deliver(new PubSubCommand.Publish(Kind.SHARD, it.name(), it.text()));
-      case CENSUS -> node.clients().census().onQuestion(it, node.shared()::post);
-      case COUNTED -> node.clients().census().onAnswer(it);
+      case CENSUS -> Polls.answer(it, node.clients().census().answer(it.text()), node.shared());
+      case SLOW_LOG -> Polls.answer(it, new TimeReports(node).answer(it.text()), node.shared());
+      case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);

@@ -6,7 +6,7 @@ import dev.torc.verticles.start.Removal;
 import dev.torc.verticles.start.StartException;
 import io.vertx.core.Future;
 import java.util.Optional;
-import java.util.function.IntConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,22 +26,29 @@ public final class NodeLife implements TorcNode.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
 
   private final NodeConfig config;
-  private final IntConsumer exit;
+  private final Consumer<End> exit;
   private Future<TorcNode> node;
   private boolean stopping;
 
-  private NodeLife(NodeConfig config, IntConsumer exit) {
+  /** Why a node has ended by itself. */
+  public enum End {
+    LEFT,
+    SHUT_DOWN,
+    FAILED
+  }
+
+  private NodeLife(NodeConfig config, Consumer<End> exit) {
     this.exit = exit;
     this.config = config;
   }
 
   /** Succeeds when the node accepts connections. If it fails, everything is closed again. */
   public static Future<NodeLife> start(NodeConfig config) {
-    return start(config, TorcNode::exit);
+    return start(config, end -> TorcNode.exit(end == End.FAILED ? 1 : 0));
   }
 
-  /** @param exit gets the exit code when the node has ended by itself, in a process that continues without it */
-  public static Future<NodeLife> start(NodeConfig config, IntConsumer exit) {
+  /** @param exit called when the node has ended by itself, in a process that continues without it */
+  public static Future<NodeLife> start(NodeConfig config, Consumer<End> exit) {
     var life = new NodeLife(config, exit);
     return life.begin().map(life);
   }
@@ -68,8 +75,23 @@ public final class NodeLife implements TorcNode.Listener {
       // The exit of the process calls stop(), which then finds no node to stop.
       node = node.compose(TorcNode::stop).transform(stopped -> {
         System.err.println("torc: " + new Removal(config).setAside());
-        exit.accept(0);
+        exit.accept(End.LEFT);
         return Future.failedFuture("this node has left the cluster");
+      });
+    }
+  }
+
+  /** It uses a thread of its own, as a signal does, because the event loop of the client ends with the node. */
+  @Override
+  public void onShutdown() {
+    Thread.ofPlatform().name("torc-shutdown").start(this::shutDown);
+  }
+
+  private synchronized void shutDown() {
+    if (!stopping) {
+      node = stop().transform(stopped -> {
+        exit.accept(End.SHUT_DOWN);
+        return Future.failedFuture("a client has stopped this node");
       });
     }
   }
@@ -84,7 +106,7 @@ public final class NodeLife implements TorcNode.Listener {
       } else {
         LOG.error("the node cannot start again: {}", failed.getMessage(), failed);
       }
-      exit.accept(1);
+      exit.accept(End.FAILED);
     });
   }
 

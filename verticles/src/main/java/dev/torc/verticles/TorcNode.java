@@ -29,6 +29,7 @@ import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.Scripts;
+import dev.torc.verticles.client.server.MemoryUse;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.gossip.ClusterView;
@@ -99,6 +100,9 @@ public final class TorcNode {
 
     /** The node is no member any more. */
     void onRemoved();
+
+    /** A client has sent SHUTDOWN. */
+    void onShutdown();
   }
 
   /** What ended the previous node of this process; empty for the first one. */
@@ -210,12 +214,13 @@ public final class TorcNode {
         var clients = new ClientRegistry(config.client().maxClients(),
             ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
         var shared = new SharedView(view, keys.key());
+        var meters = new CommandMeters(registry);
         var state = new NodeState(config, shared, engine,
             NodeSettings.memory(config, engine.figures().estimatedRecords() > 0),
-            clients, new RuntimeSettings(config, clients, shared::current),
+            clients, new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
             new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
                 new Invalidations(shared, clients.trackers(), config.request().timeoutMillis())),
-            new CommandMeters(registry), new EventCounts(), new ReplicaRounds(), new PendingHints(),
+            meters, new EventCounts(), new ReplicaRounds(), new PendingHints(),
             new UpkeepFigures(),
             runId(random), SystemClock.wallMillis());
         LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
@@ -307,11 +312,13 @@ public final class TorcNode {
   }
 
   private LoopVerticle loop(List<BackgroundTask> tasks, LoopFigures figures) {
-    return new LoopVerticle(state, tasks, state.events()::count, figures.register(), interpreter, relay);
+    return new LoopVerticle(state, tasks, state.events()::count, figures.register(), interpreter, relay,
+        listener::onShutdown);
   }
 
   private NodeLoad load() {
     var figures = state.engine().figures();
+    MemoryUse.notePeak(state, figures);
     long idleMillis = (long) state.engine().shards().stream().mapToLong(StorageShard::idleMillis).average().orElse(0);
     return new NodeLoad(keys(), figures.diskBytes(), state.startedAtMillis(),
         room.look(figures.diskBytes(), figures.usableDiskBytes(), idleMillis, SystemClock.now()));

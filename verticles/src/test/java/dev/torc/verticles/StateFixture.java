@@ -47,12 +47,12 @@ public final class StateFixture implements AutoCloseable {
         EngineHost.ofThisMachine(SystemClock::now, new SecureRandom(), broken -> {}));
     var clients = new ClientRegistry(10, 1_000_000, 2_000);
     var shared = new SharedView(view(), ClusterKey.none(Optional.empty()));
+    var meters = new CommandMeters(new SimpleMeterRegistry());
     state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients,
-        new RuntimeSettings(config, clients, shared::current),
+        new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
         new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
             new Invalidations(shared, clients.trackers(), 2_000)),
-        new CommandMeters(new SimpleMeterRegistry()),
-        new EventCounts(),
+        meters, new EventCounts(),
         new ReplicaRounds(), new PendingHints(),
         new UpkeepFigures(), "0".repeat(40), 0);
   }

@@ -19,6 +19,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
+import java.util.function.ObjLongConsumer;
 import java.util.random.RandomGenerator;
 
 /**
@@ -72,6 +74,8 @@ public final class Coordinator {
   private boolean trustsClock = true;
   int format = Format.SECOND;
   IntPredicate isCatchingUp = slot -> false;
+  /** Null unless the times of requests are reported. */
+  ObjLongConsumer<Spent> times;
 
   /**
    * @param clock the highest HLC that this coordinator has seen; the store has its own clock for dots
@@ -139,6 +143,15 @@ public final class Coordinator {
    */
   public void onSeen(long hlc, Moment now) {
     clock.fold(hlc, now);
+  }
+
+  /**
+   * From now on, the times of requests are reported, also to the peers whose requests this node executes.
+   *
+   * @param listener gets those of a client's request with its number, before its outcome
+   */
+  public void reportTimes(ObjLongConsumer<Spent> listener) {
+    times = listener;
   }
 
   /** For the settings of this event loop's executor. */
@@ -260,6 +273,9 @@ public final class Coordinator {
       case PeerMessage.Forwarded done -> {
         if (open.answered(done.id(), event.now) instanceof Call.OfOperation call) {
           executor.routes().onAnswer(call.replica());
+          if (done.outcome() instanceof Outcome.Executed executed) {
+            call.operation().spend(executed.spent());
+          }
           call.operation().onForwarded(done.outcome(), event);
         }
       }
@@ -358,6 +374,9 @@ public final class Coordinator {
         executor.routes().onAnswer(call.replica());
         if (answer instanceof StoreAnswer.CatchingUp) {
           open.latencies().onCatchingUp(call.replica(), event.now);
+        }
+        if (call.replica().equals(self)) {
+          call.operation().spend(Spent.onDisk(event.now.steadyMillis() - call.askedAt()));
         }
         call.operation().onAnswer(call.replica(), answer, event);
       }

@@ -11,6 +11,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.EpochStep;
@@ -134,7 +135,23 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public void reply(Coordination operation, Outcome outcome) {
     operation.onReplied();
-    reply(operation.target(), outcome);
+    boolean isTimed = coordinator.times != null && !operation.spent().isNothing();
+    reply(operation.target(), isTimed ? passOn(operation.spent(), operation.target(), outcome) : outcome);
+  }
+
+  private Outcome passOn(Spent spent, ReplyTarget target, Outcome outcome) {
+    switch (target) {
+      case ReplyTarget.Client client -> coordinator.times.accept(spent, client.request());
+      case ReplyTarget.Reader reader -> coordinator.times.accept(spent, reader.request());
+      case ReplyTarget.Writer writer -> coordinator.times.accept(spent, writer.request());
+      case ReplyTarget.Part part -> part.whole().spend(spent);
+      case ReplyTarget.Peer peer -> {
+        return outcome instanceof Outcome.Executed executed ? executed.after(spent) : outcome;
+      }
+      case ReplyTarget.None none -> {
+      }
+    }
+    return outcome;
   }
 
   @Override

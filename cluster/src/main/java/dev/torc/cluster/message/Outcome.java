@@ -72,8 +72,17 @@ public sealed interface Outcome {
    * @param versions of the keys that it has written, and on request of those that it has read
    * @param isWhole false if some of them are missing
    * @param replicas so many have each of its writes on disk
+   * @param spent at the executor, if that is another node
    */
-  record Executed(Bytes reply, List<Version> versions, boolean isWhole, int replicas) implements Outcome {
+  record Executed(Bytes reply, List<Version> versions, boolean isWhole, int replicas, Spent spent) implements Outcome {
+    public Executed(Bytes reply, List<Version> versions, boolean isWhole, int replicas) {
+      this(reply, versions, isWhole, replicas, Spent.NOTHING);
+    }
+
+    public Executed after(Spent atExecutor) {
+      return new Executed(reply, versions, isWhole, replicas, atExecutor);
+    }
+
     public record Version(Key key, VersionVector version, boolean isWritten) {}
   }
 

@@ -88,7 +88,7 @@ public sealed interface PeerMessage {
     SHARD,
     /** A question about the clients that listen to channels. */
     CENSUS,
-    /** The answer to it. */
+    /** The answer to such a question, or to one about the slow log. */
     COUNTED,
     /** Something has happened to a key. */
     KEY,
@@ -99,7 +99,9 @@ public sealed interface PeerMessage {
     /** Clients of the sender cache keys, so it wants to know which keys change. From format 3 on. */
     TRACKING,
     /** The answer to it, and each later report. */
-    CHANGED
+    CHANGED,
+    /** A question about the slow log. From format 3 on. */
+    SLOW_LOG
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.torc.cluster.wire;
 import dev.torc.cluster.batch.Work;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
@@ -16,6 +17,9 @@ final class OrderedCodec {
   private static final int PROGRAM = 1;
   private static final int ON_RECORD = 2;
   private static final int PUBLISH = 3;
+  /** The flags of an outcome. */
+  private static final int WHOLE = 1;
+  private static final int TIMED = 2;
 
   private OrderedCodec() {}
 
@@ -64,15 +68,28 @@ final class OrderedCodec {
     out.bytes(executed.reply())
         .all(executed.versions(),
             (it, to) -> RecordCodec.writeVersion(it.version(), to.key(it.key()).bool(it.isWritten())))
-        .bool(executed.isWhole()).u8(executed.replicas());
+        .u8((executed.isWhole() ? WHOLE : 0) | (executed.spent().isNothing() ? 0 : TIMED)).u8(executed.replicas());
+    var spent = executed.spent();
+    if (!spent.isNothing()) {
+      out.varint(spent.queueMillis()).varint(spent.executionMillis()).varint(spent.diskMillis())
+          .varint(spent.retryMillis()).varint(spent.retries());
+    }
   }
 
   static Outcome.Executed readExecuted(ByteReader in) {
-    return new Outcome.Executed(in.bytes(), in.all(from -> {
+    var reply = in.bytes();
+    var versions = in.all(from -> {
       var key = from.key();
       boolean isWritten = from.bool();
       return new Outcome.Executed.Version(key, RecordCodec.readVersion(from), isWritten);
-    }), in.bool(), in.u8());
+    });
+    int flags = in.u8();
+    if (flags > (WHOLE | TIMED)) {
+      throw new MalformedException("an outcome with the flags " + flags);
+    }
+    return new Outcome.Executed(reply, versions, (flags & WHOLE) != 0, in.u8(), (flags & TIMED) == 0
+        ? Spent.NOTHING
+        : new Spent(in.varint(), in.varint(), in.varint(), in.varint(), in.varint()));
   }
 
   static void write(Outcome.Redirected redirected, ByteWriter out) {

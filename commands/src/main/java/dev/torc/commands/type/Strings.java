@@ -43,6 +43,7 @@ public record Strings(CommandRun run) {
       case DataCommand.Ttl ttl -> keys.ttl(ttl);
       case DataCommand.Type type -> keys.type(type.key());
       case DataCommand.MemoryUsage usage -> keys.memory(usage.key());
+      case DataCommand.IdleTime idle -> keys.idleSeconds(idle.key());
       case DataCommand.ObjectEncoding encoding -> keys.encoding(encoding.key());
       case DataCommand.ByExistence query -> query.reply(run.read(run.key(query.key())).map(Root::value));
       case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());

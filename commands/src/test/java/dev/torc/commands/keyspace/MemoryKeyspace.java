@@ -280,4 +280,10 @@ public final class MemoryKeyspace implements Keyspace {
     onWritten(key, 0, () -> removed.forEach(entry -> stored.set(entry.orElseThrow().name(), entry)));
     return true;
   }
+
+  /** It has no clock, so no write is older than the command. */
+  @Override
+  public long writtenAtMillis(KeyName key) {
+    return Long.MAX_VALUE;
+  }
 }

@@ -38,10 +38,12 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
   }
 
   static ExtremeCase of(Syntax command, RandomGenerator random) {
-    // A pause of all clients is the purpose of this command.
-    var words = command.name().equals("client|pause")
-        ? List.of("CLIENT", "PAUSE", "0")
-        : ExtremeWords.of(command, random);
+    // The purpose of these two commands is to pause or to end all clients.
+    var words = switch (command.name()) {
+      case "client|pause" -> List.of("CLIENT", "PAUSE", "0");
+      case "shutdown" -> List.of("SHUTDOWN", "ABORT");
+      default -> ExtremeWords.of(command, random);
+    };
     var form = Form.values()[random.nextInt(Form.values().length)];
     long bytes = words.stream().mapToLong(word -> word.length() + 10).sum();
     int times = form == Form.ALONE ? 1 : Math.clamp(MOST_BYTES / bytes, 1, random.nextBoolean() ? 1 : 1_000);

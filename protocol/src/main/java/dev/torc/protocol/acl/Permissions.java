@@ -102,6 +102,10 @@ record Permissions(CommandRules commands, boolean hasAllKeys, List<KeyPattern> k
             .map(use -> new Denial(Denial.Subject.CHANNEL, use.at()));
   }
 
+  boolean mayReadAll() {
+    return hasAllKeys || keys.stream().anyMatch(known -> known.isReadable() && known.glob().matchesAll());
+  }
+
   boolean mayRead(Bytes key) {
     return hasAllKeys || keys.stream().anyMatch(known -> known.isReadable() && known.glob().matches(key));
   }

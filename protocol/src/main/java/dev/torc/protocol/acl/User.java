@@ -161,6 +161,17 @@ public record User(Bytes name, boolean isOn, boolean isFree, List<Bytes> passwor
     return denials.stream().max(Comparator.comparing(Denial::subject).thenComparingInt(Denial::at));
   }
 
+  /** Whether the user may read each key and use each channel. */
+  public boolean maySeeAll() {
+    return all().stream().anyMatch(Permissions::mayReadAll) && all().stream().anyMatch(Permissions::hasAllChannels);
+  }
+
+  /** Whether the user may read all keys, and use all channels, that the command of another client names. */
+  public boolean maySee(CommandSpec spec, List<Bytes> words) {
+    return spec.keyUses(words).stream().allMatch(use -> mayRead(words.get(use.at())))
+        && ChannelUse.of(spec, words).allMatch(use -> mayListen(words.get(use.at()), use.isPattern()));
+  }
+
   /** Whether a key pattern of the user allows reads of this key. */
   public boolean mayRead(Bytes key) {
     return all().stream().anyMatch(selector -> selector.mayRead(key));

@@ -49,6 +49,9 @@ public sealed interface ConnectionCommand extends Command {
 
   record Asking() implements ConnectionCommand {}
 
+  /** The connection gets a line for each command of this node. */
+  record Monitor() implements ConnectionCommand {}
+
   record ClientId() implements ConnectionCommand {}
 
   /** @param name empty: the name is removed */
@@ -117,8 +120,12 @@ public sealed interface ConnectionCommand extends Command {
       implements
         ConnectionCommand {}
 
-  /** CLIENT CACHING: whether the keys of the next command or transaction are tracked. */
-  record ClientCaching(boolean yes) implements ConnectionCommand {}
+  /**
+   * CLIENT CACHING: whether the keys of the next command or transaction are tracked.
+   *
+   * @param answer in lower case. As in Redis, the mode of the connection is checked before this word
+   */
+  record ClientCaching(String answer) implements ConnectionCommand {}
 
   record ClientGetRedir() implements ConnectionCommand {}
 

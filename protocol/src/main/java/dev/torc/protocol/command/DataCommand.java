@@ -121,6 +121,14 @@ public sealed interface DataCommand extends Command {
     RespValue reply(Optional<Bytes> value);
   }
 
+  /** OBJECT IDLETIME: the seconds since the last write. Reads are not recorded. */
+  record IdleTime(Bytes key) implements OfOneKey {
+    @Override
+    public Access access() {
+      return Access.READ;
+    }
+  }
+
   /**
    * A command whose reply depends only on whether the key exists. Redis looks the key up before it reads some
    * arguments. So it refuses a wrong argument only if the key exists.

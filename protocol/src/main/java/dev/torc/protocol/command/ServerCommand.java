@@ -70,4 +70,34 @@ public sealed interface ServerCommand extends Command {
   record SlowLogLen() implements ServerCommand {}
 
   record SlowLogReset() implements ServerCommand {}
+
+  /** KV.SLOWLOG: the latest slow commands of all nodes. */
+  record KvSlowLog(int count) implements ServerCommand {}
+
+  /** @param names of commands; empty for all */
+  record LatencyHistogram(List<Bytes> names) implements ServerCommand {}
+
+  /**
+   * SAVE, BGSAVE and BGREWRITEAOF: syncs the writes of this node.
+   *
+   * @param status the reply after the sync
+   */
+  record Save(String status) implements ServerCommand {
+    @Override
+    public Access access() {
+      return Access.BARRIER;
+    }
+  }
+
+  /** Stops this node, as a signal does. */
+  record Shutdown() implements ServerCommand {
+    @Override
+    public Access access() {
+      return Access.BARRIER;
+    }
+  }
+
+  record MemoryStats() implements ServerCommand {}
+
+  record Lolwut() implements ServerCommand {}
 }

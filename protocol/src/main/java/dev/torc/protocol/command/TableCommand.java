@@ -26,6 +26,9 @@ public sealed interface TableCommand extends Command {
   /** @param words the command whose keys are requested */
   record GetKeys(List<Bytes> words) implements TableCommand {}
 
+  /** As {@link GetKeys}, with the use of each key. */
+  record GetKeysAndFlags(List<Bytes> words) implements TableCommand {}
+
   /** The filter of COMMAND LIST. */
   sealed interface NameFilter {
     record Everything() implements NameFilter {}

@@ -23,7 +23,7 @@ public final class QuotedWord {
           if (b >= ' ' && b <= '~') {
             word.append((char) b);
           } else {
-            word.append(String.format("\\x%02x", b));
+            word.append("\\x").append(Character.forDigit(b >> 4 & 15, 16)).append(Character.forDigit(b & 15, 16));
           }
         }
       }

@@ -158,7 +158,7 @@ class StrongCommandParsingTest {
           + "out of range|-1",
       "BITPOS k 0 1 2 FOO|-ERR syntax error|0", "RESTORE k -1 x|-BUSYKEY Target key name already exists.|"
           + "-ERR Invalid TTL value, must be >= 0",
-      "OBJECT IDLETIME k|-ERR Torc does not record idle times|nil", "OBJECT REFCOUNT k|1|nil"})
+      "OBJECT REFCOUNT k|1|nil"})
   void someRepliesFollowFromWhetherTheKeyExists(String line) {
     var parts = line.split("\\|");
     var command = (DataCommand.ByExistence) parsed(parts[0]);

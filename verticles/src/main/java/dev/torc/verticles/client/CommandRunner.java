@@ -29,7 +29,6 @@ import dev.torc.verticles.client.command.KvCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.PubSubCommands;
-import dev.torc.verticles.client.command.ServerCommands;
 import dev.torc.verticles.client.command.SessionCommands;
 import dev.torc.verticles.client.command.TopologyCommands;
 import dev.torc.verticles.client.command.WaitCommands;
@@ -38,6 +37,7 @@ import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.reply.RingReplies;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
+import dev.torc.verticles.client.server.ServerCommands;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
@@ -64,8 +64,13 @@ public final class CommandRunner implements CommandHandler {
   private final Invalidations invalidations;
   private final Context context;
 
-  /** Must be called on the event loop. */
-  public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, NodeInterpreter interpreter) {
+  /**
+   * Must be called on the event loop.
+   *
+   * @param stop stops the node in order
+   */
+  public CommandRunner(Vertx vertx, NodeState node, CoordinatorShell shell, NodeInterpreter interpreter,
+      Runnable stop) {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
     this.invalidations = node.notifications().invalidations();
@@ -81,7 +86,7 @@ public final class CommandRunner implements CommandHandler {
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond());
     this.backups = new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies());
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
-    this.server = new ServerCommands(node, users, policies);
+    this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
     this.messages = new PubSubCommands(vertx, node.clients(), node.shared());
     this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
@@ -90,6 +95,7 @@ public final class CommandRunner implements CommandHandler {
   /** Called once a second on one event loop of the node. */
   public void onSecond() {
     scripts.onSecond();
+    server.onSecond();
   }
 
   @Override
@@ -122,8 +128,7 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand request -> run(request, connection, by, reply);
       case KeyspaceCommand request ->
         keyspace.run(request, connection.session().scope(), by, connection::isLeaving, reply);
-      case ServerCommand.ConfigSet request -> server.configure(request, reply);
-      case ServerCommand request -> reply.accept(server.reply(request, connection.localEnd()));
+      case ServerCommand request -> server.run(request, connection, by, reply);
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);

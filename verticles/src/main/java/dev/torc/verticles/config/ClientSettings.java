@@ -23,6 +23,7 @@ import dev.torc.verticles.config.memory.HeapPlan;
  * @param maxKeyBytes the longest key
  * @param maxMultibulk the most arguments in one command
  * @param maxInlineBytes the longest inline command
+ * @param isStandalone whether the port looks like a Redis server without a cluster
  */
 public record ClientSettings(int port, int maxClients, long idleTimeoutMillis, long commandTimeoutMillis,
     long loginTimeoutMillis, long unreadTimeoutMillis, long stopDelayMillis, long outputPauseBytes,
@@ -30,7 +31,7 @@ public record ClientSettings(int port, int maxClients, long idleTimeoutMillis, l
     long inputLimitBytes, long replyLimitBytes,
     int maxPipelined,
     int maxBulkBytes, int maxKeyBytes, int maxMultibulk,
-    int maxInlineBytes) {
+    int maxInlineBytes, boolean isStandalone) {
 
   private static final long WEEK_MILLIS = 7 * 24 * 3_600_000L;
 
@@ -64,6 +65,6 @@ public record ClientSettings(int port, int maxClients, long idleTimeoutMillis, l
         settings.autoOrBytes("torc.client.reply-limit", heap.replyBytes()),
         settings.count("torc.client.max-pipelined"), maxBulkBytes,
         settings.bytesInt("torc.client.max-key"), settings.count("torc.client.max-multibulk"),
-        settings.bytesInt("torc.client.max-inline"));
+        settings.bytesInt("torc.client.max-inline"), settings.flag("torc.client.standalone"));
   }
 }

@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.message.Spent;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.vertx.core.Context;
 import java.util.concurrent.Executor;
@@ -48,6 +49,12 @@ public abstract class CommandScope {
   public void resume(Runnable step) {
     runNow(step);
   }
+
+  /** A request that has waited behind others of the connection leaves now. */
+  public void onSent() {}
+
+  /** A request is about to end. */
+  public void onSpent(Spent spent) {}
 
   /** A step has ended with an exception. The command must be answered, unless it is already. */
   public abstract void onFault(Throwable fault);

@@ -56,6 +56,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       ValueSizes sizes, Consumer<Effect.Event> announce) {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
+    coordinator.reportTimes(waiting::onSpent);
     this.gathering = Gathering.on(turn, () -> perform(List::of));
     this.turn = turn;
     this.announce = announce;

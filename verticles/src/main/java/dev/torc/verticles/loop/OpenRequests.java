@@ -1,6 +1,7 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Spent;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -55,6 +56,13 @@ final class OpenRequests {
     }
     freePlaces[free++] = place;
     waiter.answer(outcome);
+  }
+
+  void onSpent(Spent spent, long place) {
+    var waiter = waiters.get((int) place);
+    if (waiter != null) {
+      waiter.scope.onSpent(spent);
+    }
   }
 
   List<Waiter> all() {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination.operation;
 
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
@@ -38,6 +39,7 @@ public abstract class Coordination {
   /** The epoch by which the receivers of the next requests are chosen. */
   private long epoch;
   private boolean hasReplied;
+  private Spent spent = Spent.NOTHING;
 
   public Coordination(ReplyTarget target) {
     this(target, 0);
@@ -175,6 +177,20 @@ public abstract class Coordination {
 
   public final void onReplied() {
     hasReplied = true;
+  }
+
+  /** Where its time has gone. No decision depends on it. */
+  public final Spent spent() {
+    return spent;
+  }
+
+  public final void spend(Spent more) {
+    spent = spent.plus(more);
+  }
+
+  /** All the time so far belongs to attempts that have failed. */
+  public final void onRetry(long sinceStartMillis) {
+    spent = Spent.retrying(sinceStartMillis, spent.retries() + 1);
   }
 
   public final long id() {

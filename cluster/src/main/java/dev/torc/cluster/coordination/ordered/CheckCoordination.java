@@ -77,6 +77,7 @@ final class CheckCoordination extends Coordination {
       start(context);
     } else if (votes.hasMajorities() && !isProbe) {
       context.end(this);
+      draft.jobs.forEach(job -> job.id().spend(spent()));
       executor.onChecked(draft, votes, context);
     } else {
       if (votes.hasNo()) {

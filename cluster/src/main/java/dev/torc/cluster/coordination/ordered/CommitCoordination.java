@@ -204,6 +204,7 @@ final class CommitCoordination extends Coordination {
       context.wakeAfter(this, context.config().hintAfterMillis() + ByteTime.millis(draft.bytes));
     }
     if (verdict == Verdict.COMMITTED) {
+      draft.jobs.forEach(job -> job.id().spend(spent()));
       executor.onCommitted(draft, votes, context);
     } else {
       executor.onAborted(draft, votes, context);

@@ -10,6 +10,7 @@ import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,6 +67,9 @@ final class Execution extends CompositeCoordination {
 
   /** The keys that their replicas keep for it. */
   private List<Key> claimed = List.of();
+  private long arrivedMillis;
+  /** When it has arrived, or its last round has ended. */
+  private long queuedMillis;
 
   Execution(Request.Execute request, Executor executor, ReplyTarget target) {
     super(target, request.leftMillis());
@@ -96,7 +100,20 @@ final class Execution extends CompositeCoordination {
   public void start(EventContext context) {
     ranBeforeMillis = executor.ranMillis(this, context);
     triedSinceMillis = context.now().steadyMillis();
+    arrivedMillis = triedSinceMillis;
+    queuedMillis = triedSinceMillis;
     executor.onArrived(this, context);
+  }
+
+  /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */
+  void onRan(long fromMillis, long toMillis) {
+    if (failures > spent().retries()) {
+      onRetry(fromMillis - arrivedMillis);
+    } else if (!hasFetched) {
+      spend(Spent.inQueue(fromMillis - queuedMillis));
+    }
+    spend(Spent.executing(toMillis - fromMillis));
+    queuedMillis = toMillis;
   }
 
   /**

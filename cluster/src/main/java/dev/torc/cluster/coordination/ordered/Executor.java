@@ -325,6 +325,7 @@ public final class Executor {
     for (var job : group.jobs()) {
       var execution = job.id();
       executions.add(execution);
+      execution.onRan(roundBegunMillis, context.now().steadyMillis());
       execution.keys = group.needs().isEmpty() && group.torn().isEmpty()
           ? job.keys()
           : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();

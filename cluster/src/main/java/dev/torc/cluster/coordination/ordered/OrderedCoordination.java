@@ -65,6 +65,7 @@ public final class OrderedCoordination extends Coordination {
 
   // Of the last send.
   private int sends;
+  private long firstAskedMillis;
   private NodeId executor;
   private long askedMillis;
   private boolean isProbing;
@@ -213,8 +214,12 @@ public final class OrderedCoordination extends Coordination {
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0);
-    sends++;
     askedMillis = context.now().steadyMillis();
+    if (sends++ == 0) {
+      firstAskedMillis = askedMillis;
+    } else {
+      onRetry(askedMillis - firstAskedMillis);
+    }
     isProbing = false;
     if (executor.equals(context.self())) {
       context.openHere(request, new ReplyTarget.Part(this, sends));

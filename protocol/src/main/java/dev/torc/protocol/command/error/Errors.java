@@ -156,7 +156,8 @@ public final class Errors {
   public static final String GETKEYS_ARITY = "ERR Invalid number of arguments specified for command";
 
   public static final String NO_SUCH_REDIRECT = "ERR The client ID you want redirect to does not exist";
-  public static final String NO_IDLE_TIMES = "ERR Torc does not record idle times";
+  public static final String NO_CLUSTER = "ERR This instance has cluster support disabled";
+  public static final String NOT_IN_TRANSACTION = "ERR Command not allowed inside a transaction";
   public static final String NO_FREQUENCIES = "ERR An LFU maxmemory policy is not selected, access frequency not "
       + "tracked. Please note that when switching between policies at runtime LRU and LFU data will take some "
       + "time to adjust.";

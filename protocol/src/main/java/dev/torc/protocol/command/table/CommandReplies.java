@@ -11,6 +11,7 @@ import dev.torc.protocol.command.spec.ArgumentGrammar;
 import dev.torc.protocol.command.spec.ArgumentSpec;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeySpec;
+import dev.torc.protocol.command.spec.KeyUse;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class CommandReplies {
       case TableCommand.Docs docs -> docs(docs.names());
       case TableCommand.Names names -> names(names.filter());
       case TableCommand.GetKeys getKeys -> getKeys(getKeys.words());
+      case TableCommand.GetKeysAndFlags asked -> keysAndFlags(asked.words());
     };
   }
 
@@ -145,5 +147,29 @@ public final class CommandReplies {
     return keys.isEmpty()
         ? RespValue.error(Errors.GETKEYS_ARGUMENTS)
         : RespValue.array(keys.stream().map(RespValue::bulk).toList());
+  }
+
+  private static RespValue keysAndFlags(List<Bytes> words) {
+    if (getKeys(words) instanceof RespValue.Error error) {
+      return error;
+    }
+    var spec = CommandTable.find(words);
+    var keys = new ArrayList<RespValue>();
+    if (spec.keySpecs().stream().allMatch(it -> it.keys().isPresent() && !it.flags().contains("variable_flags"))) {
+      spec.keySpecs().stream().filter(it -> !it.flags().contains("not_key")).forEach(it -> it.keys().orElseThrow()
+          .keys(words).forEach(key -> keys.add(RespValue.array(RespValue.bulk(key), words(it.flags())))));
+    } else {
+      spec.keyUses(words).stream().filter(use -> !use.isPattern())
+          .forEach(use -> keys.add(RespValue.array(RespValue.bulk(words.get(use.at())), words(flags(use)))));
+    }
+    return keys.isEmpty() ? RespValue.error(Errors.NO_KEY_ARGUMENTS) : RespValue.array(keys);
+  }
+
+  /** For a command whose options decide what happens to a key. */
+  private static List<String> flags(KeyUse use) {
+    if (!use.isWritten()) {
+      return List.of("RO", "access");
+    }
+    return use.isRead() ? List.of("RW", "access", "update") : List.of("OW", "update");
   }
 }

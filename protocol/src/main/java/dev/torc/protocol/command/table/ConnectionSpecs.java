@@ -81,7 +81,7 @@ final class ConnectionSpecs {
         "Controls the invalidations for a cache in the client.", ClientParsing::tracking);
     client.row("CACHING <YES | NO>", 3, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
         "Says whether the keys of the next command are tracked.",
-        words -> new ConnectionCommand.ClientCaching(Words.either(words.get(2), "YES", "NO")));
+        words -> new ConnectionCommand.ClientCaching(Words.lower(words.get(2))));
     client.row("GETREDIR", 2, ALWAYS, KeyRange.NONE, "6.0.0", "O(1)",
         "Returns the ID of the connection that gets the invalidations.",
         words -> new ConnectionCommand.ClientGetRedir());

@@ -7,6 +7,7 @@ import dev.torc.protocol.command.parse.data.KvParsing;
 import dev.torc.protocol.command.parse.data.SetParsing;
 import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.protocol.command.parse.server.PolicyParsing;
+import dev.torc.protocol.command.parse.server.ServerParsing;
 import dev.torc.protocol.command.parse.server.TopologyParsing;
 import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
@@ -36,6 +37,11 @@ final class KvSpecs {
         -1, "admin tip:nondeterministic_output", KeyRange.NONE, SINCE,
         "O(1)",
         "Returns the nodes of the cluster and the changes in progress, or changes them.", TopologyParsing::parse);
+    group.row("KV.SLOWLOG [count]", -1, "admin noscript loading stale tip:nondeterministic_output", KeyRange.NONE,
+        SINCE,
+        "O(N) where N is the number of nodes.",
+        "Returns the latest slow commands of all nodes, and where their time went.",
+        ServerParsing::kvSlowLog);
     group.container("KV.POLICY", SINCE, "A container for the policies of key prefixes.", KvSpecs::policy);
     group.container("KV.BACKUP", SINCE, "A container for the steps of torc backup.", KvSpecs::backup);
     return group.rows();

@@ -1,6 +1,8 @@
 package dev.torc.protocol.command.table;
 
+import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.Command.Refused;
+import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TableCommand;
@@ -11,6 +13,7 @@ import dev.torc.protocol.command.parse.server.ServerParsing;
 import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 
 /** The table's group {@code server}. */
@@ -27,6 +30,7 @@ final class ServerSpecs {
   static List<CommandSpec> rows() {
     var group = new CommandGroup("server");
     figures(group);
+    process(group);
     group.row("FLUSHALL [ASYNC | SYNC]", -1, FLUSH, KeyRange.NONE, "1.0.0", ALL_KEYS,
         "Removes all keys from all databases of the cluster.", KeyParsing::flushAll);
     group.row("FLUSHDB [ASYNC | SYNC]", -1, FLUSH, KeyRange.NONE, "1.0.0", ALL_KEYS,
@@ -39,8 +43,8 @@ final class ServerSpecs {
     AclSpecs.add(group);
     group.container("CONFIG", "2.0.0", "A container for server configuration commands.", ServerSpecs::config);
     group.container("MEMORY", "4.0.0", "A container for memory diagnostics commands.",
-        memory -> memory.row("USAGE key [SAMPLES count]", -3, "readonly key:RO", KeyRange.SECOND, "4.0.0", "O(1)",
-            "Estimates the bytes that a key and its value take.", KeyParsing::memoryUsage));
+        ServerSpecs::memory);
+    group.container("LATENCY", "2.8.13", "A container for latency diagnostics commands.", ServerSpecs::latency);
     group.container("SLOWLOG", "2.2.12", "A container for slow log commands.", ServerSpecs::slowLog);
     return group.rows();
   }
@@ -54,11 +58,45 @@ final class ServerSpecs {
         "Returns the server time: Unix seconds, and microseconds of the second.", words -> new ServerCommand.Time());
     group.row("LASTSAVE", 1, "loading stale fast @admin @dangerous tip:nondeterministic_output", KeyRange.NONE, "1.0.0",
         "O(1)",
-        "Returns the Unix time at which this node started: there are no snapshots, writes go to disk by themselves.",
+        "Returns the Unix time of the last SAVE at this node, or of its start.",
         words -> new ServerCommand.LastSave());
     group.row("DBSIZE", 1,
         "readonly fast @keyspace tip:request_policy:all_shards tip:response_policy:agg_sum", KeyRange.NONE, "1.0.0",
         "O(1)", "Returns the number of keys in the selected database.", words -> new KeyspaceCommand.DbSize());
+  }
+
+  private static void process(CommandGroup group) {
+    group.row("SAVE", 1, "admin noscript no_async_loading no_multi", KeyRange.NONE, "1.0.0", "O(1)",
+        "Syncs the writes of this node to its disk. There are no snapshots.", words -> new ServerCommand.Save("OK"));
+    group.row("BGSAVE [SCHEDULE]", -1, "admin noscript no_async_loading", KeyRange.NONE, "1.0.0", "O(1)",
+        "The same as SAVE.", ServerParsing::backgroundSave);
+    group.row("BGREWRITEAOF", 1, "admin noscript no_async_loading", KeyRange.NONE, "1.0.0", "O(1)", "The same as SAVE.",
+        words -> new ServerCommand.Save("Background append only file rewriting started"));
+    group.row("SHUTDOWN [NOSAVE | SAVE] [NOW] [FORCE] [ABORT]", -1, SETTINGS + " no_multi allow_busy", KeyRange.NONE,
+        "1.0.0", "O(1)", "Stops this node in order. Its data is kept, whatever the options are.",
+        ServerParsing::shutdown);
+    group.row("MONITOR", 1, SETTINGS, KeyRange.NONE, "1.0.0", "O(1)",
+        "Sends a line for each command that this node receives.", words -> new ConnectionCommand.Monitor());
+    group.row("ROLE", 1, "noscript loading stale fast @admin @dangerous", KeyRange.NONE, "2.8.12", "O(1)",
+        "Returns the role: each node is a master without replicas.", words -> new Command.Answered(
+            RespValue.array(RespValue.bulk("master"), RespValue.ZERO, RespValue.EMPTY_ARRAY)));
+    group.row("LOLWUT [VERSION version]", -1, "readonly fast", KeyRange.NONE, "5.0.0", "O(1)",
+        "Draws the ring, and returns the version.", words -> new ServerCommand.Lolwut());
+  }
+
+  private static void memory(CommandGroup memory) {
+    memory.row("USAGE key [SAMPLES count]", -3, "readonly key:RO", KeyRange.SECOND, "4.0.0", "O(1)",
+        "Estimates the bytes that a key and its value take.", KeyParsing::memoryUsage);
+    memory.row("STATS", 2, "tip:nondeterministic_output tip:request_policy:all_shards tip:response_policy:special",
+        KeyRange.NONE, "4.0.0", "O(1)", "Returns the memory of this node, by its use.",
+        words -> new ServerCommand.MemoryStats());
+  }
+
+  private static void latency(CommandGroup latency) {
+    latency.row("HISTOGRAM [command [command ...]]", -2, StubSpecs.LATENCY + StubSpecs.SPECIAL, KeyRange.NONE, "7.0.0",
+        "O(N) where N is the number of commands.", "Returns how many calls of each command ended within each time.",
+        words -> new ServerCommand.LatencyHistogram(Words.from(words, 2)));
+    StubSpecs.latencyEvents(latency);
   }
 
   private static void command(CommandGroup command) {
@@ -77,6 +115,9 @@ final class ServerSpecs {
     command.row("GETKEYS command [arg [arg ...]]", -3, ALWAYS + " @connection", KeyRange.NONE, "2.8.13",
         "O(N) where N is the number of arguments.", "Extracts the key names from an arbitrary command.",
         words -> new TableCommand.GetKeys(Words.from(words, 2)));
+    command.row("GETKEYSANDFLAGS command [arg [arg ...]]", -3, ALWAYS + " @connection", KeyRange.NONE, "7.0.0",
+        "O(N) where N is the number of arguments.", "Extracts the key names and their uses from an arbitrary command.",
+        words -> new TableCommand.GetKeysAndFlags(Words.from(words, 2)));
   }
 
   private static void config(CommandGroup config) {

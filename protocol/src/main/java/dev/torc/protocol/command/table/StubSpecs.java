@@ -11,31 +11,30 @@ import java.util.List;
  * Commands about features that Torc does not have, which some clients send anyway. Their answers are correct and empty.
  */
 final class StubSpecs {
-  private static final String LATENCY = "admin noscript loading stale tip:request_policy:all_nodes";
-  private static final String SPECIAL = " tip:nondeterministic_output tip:response_policy:special";
+  static final String LATENCY = "admin noscript loading stale tip:request_policy:all_nodes";
+  static final String SPECIAL = " tip:nondeterministic_output tip:response_policy:special";
 
   private StubSpecs() {}
 
   static List<CommandSpec> rows() {
-    return latency();
+    var group = new CommandGroup("server");
+    group.container("MODULE", "4.0.0", "A container for module commands.",
+        module -> module.row("LIST", 2, "admin noscript tip:nondeterministic_output_order", KeyRange.NONE, "4.0.0",
+            "O(1)", "Returns no modules.", words -> new Answered(RespValue.EMPTY_ARRAY)));
+    return group.rows();
   }
 
-  private static List<CommandSpec> latency() {
-    var group = new CommandGroup("server");
-    group.container("LATENCY", "2.8.13", "A container for latency diagnostics commands; nothing is recorded.",
-        latency -> {
-          latency.row("LATEST", 2, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
-              "Returns no events.",
-              words -> new Answered(RespValue.EMPTY_ARRAY));
-          latency.row("HISTORY event", 3, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
-              "Returns no events.", words -> new Answered(RespValue.EMPTY_ARRAY));
-          latency.row("RESET [event [event ...]]", -2, LATENCY + " tip:response_policy:all_succeeded", KeyRange.NONE,
-              "2.8.13", "O(1)",
-              "Returns 0.", words -> new Answered(RespValue.ZERO));
-          latency.row("DOCTOR", 2, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
-              "Says that nothing is recorded.",
-              words -> new Answered(new RespValue.Verbatim("Torc does not record latency events.\n")));
-        });
-    return group.rows();
+  static void latencyEvents(CommandGroup latency) {
+    latency.row("LATEST", 2, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
+        "Returns no events.",
+        words -> new Answered(RespValue.EMPTY_ARRAY));
+    latency.row("HISTORY event", 3, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
+        "Returns no events.", words -> new Answered(RespValue.EMPTY_ARRAY));
+    latency.row("RESET [event [event ...]]", -2, LATENCY + " tip:response_policy:all_succeeded", KeyRange.NONE,
+        "2.8.13", "O(1)",
+        "Returns 0.", words -> new Answered(RespValue.ZERO));
+    latency.row("DOCTOR", 2, LATENCY + SPECIAL, KeyRange.NONE, "2.8.13", "O(1)",
+        "Says that nothing is recorded.",
+        words -> new Answered(new RespValue.Verbatim("Torc does not record latency events; see KV.SLOWLOG.\n")));
   }
 }

@@ -77,7 +77,7 @@ public final class AclCommands {
   }
 
   /** CONFIG SET requirepass: the password of the default user; empty for none. */
-  void setPassword(Bytes password, Consumer<RespValue> reply) {
+  public void setPassword(Bytes password, Consumer<RespValue> reply) {
     set(User.DEFAULT, Passwords.only(password), reply);
   }
 

@@ -52,6 +52,7 @@ public final class ConnectionCommands {
         session.reset();
         connection.ignoreAll();
         connection.tracker().end();
+        connection.monitor(false);
         connection.logout();
         yield RespValue.RESET;
       }
@@ -63,6 +64,10 @@ public final class ConnectionCommands {
       case ConnectionCommand.ReadOnly readOnly -> readOnly(session, true);
       case ConnectionCommand.ReadWrite readWrite -> readOnly(session, false);
       case ConnectionCommand.Asking asking -> RespValue.OK;
+      case ConnectionCommand.Monitor monitor -> {
+        connection.monitor(true);
+        yield RespValue.OK;
+      }
       case ConnectionCommand.ClientId id -> RespValue.integer(session.id);
       case ConnectionCommand.ClientSetName name when isTooLong(name.name()) -> NAME_TOO_LONG;
       case ConnectionCommand.ClientSetName name -> {
@@ -102,7 +107,7 @@ public final class ConnectionCommands {
         connection.tracker().end();
         yield RespValue.OK;
       }
-      case ConnectionCommand.ClientCaching caching -> connection.tracker().caching(caching.yes());
+      case ConnectionCommand.ClientCaching caching -> connection.tracker().caching(caching.answer());
       case ConnectionCommand.ClientGetRedir redirect -> RespValue.integer(connection.tracker().redirect());
       case ConnectionCommand.ClientTrackingInfo info -> connection.tracker().info();
     };
@@ -127,7 +132,8 @@ public final class ConnectionCommands {
         RespValue.bulk(RedisVersion.TEXT),
         RespValue.bulk("proto"), RespValue.integer(session.version().number()), RespValue.bulk("id"),
         RespValue.integer(session.id),
-        RespValue.bulk("mode"), RespValue.bulk("cluster"), RespValue.bulk("role"), RespValue.bulk("master"),
+        RespValue.bulk("mode"), RespValue.bulk(connection.isStandalone() ? "standalone" : "cluster"),
+        RespValue.bulk("role"), RespValue.bulk("master"),
         RespValue.bulk("modules"),
         RespValue.EMPTY_ARRAY);
   }

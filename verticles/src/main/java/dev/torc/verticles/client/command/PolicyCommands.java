@@ -89,7 +89,7 @@ public final class PolicyCommands {
   }
 
   /** Sets which notifications about keys the clients of all nodes can get. */
-  void setEvents(EventClasses events, Consumer<RespValue> reply) {
+  public void setEvents(EventClasses events, Consumer<RespValue> reply) {
     if (events.equals(policies().events())) {
       reply.accept(RespValue.OK);
     } else {

@@ -11,9 +11,9 @@ import dev.torc.verticles.client.connection.Census;
 import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
+import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CommandScope;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,12 +34,14 @@ public final class PubSubCommands {
   private final Vertx vertx;
   private final Channels channels;
   private final Census census;
+  private final Polls polls;
   private final SharedView shared;
 
   public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared) {
     this.vertx = vertx;
     this.channels = clients.channels();
     this.census = clients.census();
+    this.polls = clients.polls();
     this.shared = shared;
   }
 
@@ -83,10 +85,9 @@ public final class PubSubCommands {
       result.accept(census.here(question));
       return;
     }
-    var back = CommandScope.backOn(vertx.getOrCreateContext());
-    long id = census.begin(question, listeners -> back.execute(() -> result.accept(listeners)));
-    census.onAsked(id, shared.postToAll(Census.message(id, shared.current().self().id(), question)));
-    vertx.setTimer(Census.PATIENCE_MILLIS, timer -> census.end(id));
+    var here = census.here(question);
+    polls.ask(PeerMessage.Subject.CENSUS, Census.encoded(question), shared, vertx,
+        answers -> result.accept(Census.sum(here, answers)));
   }
 
   private static RespValue counts(List<Bytes> channels, Map<Bytes, Long> listeners) {

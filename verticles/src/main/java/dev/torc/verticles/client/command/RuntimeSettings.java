@@ -9,7 +9,9 @@ import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientRegistry;
+import dev.torc.verticles.client.meter.SlowLog;
 import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.config.LogSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.gossip.ClusterView;
@@ -21,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -32,23 +36,31 @@ public final class RuntimeSettings {
   private static final String EVENTS = "notify-keyspace-events";
   private static final String PASSWORD = "requirepass";
   private static final String PROTECTED = "protected-mode";
-  private static final String TRACKED_KEYS = "tracking-table-max-keys";
+  private static final String LOG_LEVEL = "loglevel";
+  private static final String CLUSTER = "cluster-enabled";
   /** Stands for a password. Nobody can read one, because only its hash is kept. */
   private static final String HIDDEN = "(hidden)";
   private final Map<String, Supplier<String>> values = new TreeMap<>();
+  private final Map<String, Bounded> numbers = new TreeMap<>();
   private final ClientRegistry clients;
+  private volatile LogSettings.Level logLevel;
 
-  public RuntimeSettings(NodeConfig config, ClientRegistry clients, Supplier<ClusterView> view) {
+  /** A number that clients may change. */
+  private record Bounded(long least, long most, LongConsumer change) {}
+
+  public RuntimeSettings(NodeConfig config, ClientRegistry clients, SlowLog slowLog, Supplier<ClusterView> view) {
+    this.logLevel = config.log().level();
     this.clients = clients;
     clients.protect(config.access().isProtected());
     values.put("acllog-max-len", () -> Integer.toString(AclLog.MOST_ENTRIES));
     values.put("appendfsync", () -> config.engine().fsync().name().toLowerCase(Locale.ROOT));
     values.put("appendonly", () -> "yes");
     values.put("bind", config::bind);
-    values.put("cluster-enabled", () -> "yes");
+    values.put(CLUSTER, () -> "yes");
     values.put("databases", () -> Integer.toString(Key.DATABASES));
     values.put("dir", () -> config.data().toAbsolutePath().toString());
-    values.put(MAX_CLIENTS, () -> Integer.toString(clients.limit()));
+    values.put(LOG_LEVEL, () -> logLevel.word());
+    number(MAX_CLIENTS, 1, 1_000_000, clients::limit, count -> clients.limitTo((int) count));
     values.put("maxmemory", () -> "0");
     values.put("maxmemory-policy", () -> "noeviction");
     values.put(EVENTS, () -> view.get().policies().events().letters());
@@ -57,32 +69,38 @@ public final class RuntimeSettings {
     values.put(PASSWORD, () -> view.get().users().defaultUser().isFree() ? "" : HIDDEN);
     values.put(PROTECTED, () -> clients.isProtected() ? "yes" : "no");
     values.put("save", () -> "");
-    values.put("slowlog-log-slower-than", () -> "10000");
-    values.put("slowlog-max-len", () -> "128");
+    number("slowlog-log-slower-than", -1, Long.MAX_VALUE, slowLog::thresholdMicros, slowLog::thresholdMicros);
+    number("slowlog-max-len", 0, SlowLog.MOST_ENTRIES, slowLog::mostEntries, count -> slowLog.limitTo((int) count));
     values.put("tls-auth-clients", () -> config.tls().clientCertificates() == TlsSettings.Demand.REQUIRED
         ? "yes"
         : config.tls().clientCertificates().name().toLowerCase(Locale.ROOT));
     values.put("tls-cluster", () -> config.peer().tls().mode() == PeerTls.Mode.NO ? "no" : "yes");
     values.put("tls-port", () -> Integer.toString(config.tls().port()));
-    values.put(TRACKED_KEYS, () -> Long.toString(clients.trackers().mostKeys()));
+    number("tracking-table-max-keys", 0, Long.MAX_VALUE, clients.trackers()::mostKeys, clients.trackers()::limitTo);
     values.put("timeout", () -> Long.toString(config.client().idleTimeoutMillis() / 1000));
   }
 
-  RespValue matching(List<Glob> patterns) {
+  private void number(String name, long least, long most, LongSupplier value, LongConsumer change) {
+    values.put(name, () -> Long.toString(value.getAsLong()));
+    numbers.put(name, new Bounded(least, most, change));
+  }
+
+  /** @param isStandalone whether the port of the client looks like a Redis server without a cluster */
+  public RespValue matching(List<Glob> patterns, boolean isStandalone) {
     var pairs = new ArrayList<RespValue>();
     var matcher = new GlobMatcher();
     values.forEach((name, value) -> {
       var text = Bytes.of(name);
       if (!matcher.isExhausted() && patterns.stream().anyMatch(pattern -> matcher.matchesAnyCase(pattern, text))) {
         pairs.add(RespValue.bulk(name));
-        pairs.add(RespValue.bulk(value.get()));
+        pairs.add(RespValue.bulk(isStandalone && name.equals(CLUSTER) ? "no" : value.get()));
       }
     });
     return matcher.orError(new RespValue.MapReply(pairs));
   }
 
   /** The error if one of the settings cannot be changed so. */
-  Optional<String> refusal(List<ServerCommand.Setting> settings) {
+  public Optional<String> refusal(List<ServerCommand.Setting> settings) {
     var named = new TreeSet<String>();
     for (var setting : settings) {
       if (!values.containsKey(setting.key())) {
@@ -102,29 +120,30 @@ public final class RuntimeSettings {
   }
 
   /** The new password of the default user; empty if it stays as it is. */
-  Optional<Bytes> newPassword(List<ServerCommand.Setting> settings) {
+  public Optional<Bytes> newPassword(List<ServerCommand.Setting> settings) {
     return settings.stream()
         .filter(setting -> setting.key().equals(PASSWORD) && !setting.value().text().equals(values.get(PASSWORD).get()))
         .map(ServerCommand.Setting::value).findFirst();
   }
 
   /** The new classes of events; empty if the command does not name them. */
-  Optional<EventClasses> newEvents(List<ServerCommand.Setting> settings) {
+  public Optional<EventClasses> newEvents(List<ServerCommand.Setting> settings) {
     return settings.stream().filter(setting -> setting.key().equals(EVENTS)).findFirst()
         .flatMap(setting -> EventClasses.parse(setting.value().text()));
   }
 
-  void apply(List<ServerCommand.Setting> settings) {
+  public void apply(List<ServerCommand.Setting> settings) {
     settings.forEach(this::apply);
   }
 
   private void apply(ServerCommand.Setting setting) {
-    if (setting.key().equals(MAX_CLIENTS)) {
-      clients.limitTo((int) Decimal.parse(setting.value()).orElseThrow());
+    if (numbers.containsKey(setting.key())) {
+      numbers.get(setting.key()).change.accept(Decimal.parse(setting.value()).orElseThrow());
     } else if (setting.key().equals(PROTECTED)) {
       clients.protect(setting.value().isWord("YES"));
-    } else if (setting.key().equals(TRACKED_KEYS)) {
-      clients.trackers().limitTo(Decimal.parse(setting.value()).orElseThrow());
+    } else if (setting.key().equals(LOG_LEVEL)) {
+      logLevel = LogSettings.Level.named(setting.value().text()).orElseThrow();
+      logLevel.apply();
     }
   }
 
@@ -134,28 +153,30 @@ public final class RuntimeSettings {
       return null;
     }
     return switch (setting.key()) {
-      case MAX_CLIENTS -> refusalOfClients(setting.value());
+      case LOG_LEVEL -> LogSettings.Level.named(setting.value().text()).isPresent()
+          ? null
+          : "argument(s) must be one of the following: trace, debug, verbose, notice, warning, error";
       case EVENTS -> EventClasses.parse(setting.value().text()).isPresent()
           ? null
           : "Invalid event class character. Use 'Ag$lshzxeKEtmdn'.";
       case PASSWORD -> null;
-      case TRACKED_KEYS ->
-        Decimal.parse(setting.value()).orElse(-1) < 0 ? "argument must be an integer from 0 on" : null;
+
       case PROTECTED ->
         setting.value().isWord("YES") || setting.value().isWord("NO") ? null : "argument must be 'yes' or 'no'";
-      default -> "can't set immutable config";
+      default -> numbers.containsKey(setting.key()) ? refusalOfNumber(setting) : "can't set immutable config";
     };
   }
 
-  private String refusalOfClients(Bytes value) {
-    var number = Decimal.parse(value);
+  private String refusalOfNumber(ServerCommand.Setting setting) {
+    var bounds = numbers.get(setting.key());
+    var number = Decimal.parse(setting.value());
     if (number.isEmpty()) {
       return "argument couldn't be parsed into an integer";
     }
-    if (number.getAsLong() < 1 || number.getAsLong() > 1_000_000) {
-      return "argument must be between 1 and 1000000 inclusive";
+    if (number.getAsLong() < bounds.least || number.getAsLong() > bounds.most) {
+      return "argument must be between " + bounds.least + " and " + bounds.most + " inclusive";
     }
-    return number.getAsLong() <= clients.most()
+    return !setting.key().equals(MAX_CLIENTS) || number.getAsLong() <= clients.most()
         ? null
         : "The operating system is not able to handle the specified number of clients, try with " + clients.most();
   }

@@ -128,6 +128,11 @@ public final class Channels {
     return waitingBytes.get();
   }
 
+  /** The number of names with a listener. */
+  public int count(Kind kind) {
+    return listeners.get(kind).size();
+  }
+
   public List<Bytes> names(Kind kind) {
     return List.copyOf(listeners.get(kind).keySet());
   }

@@ -21,6 +21,7 @@ import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.Identity;
+import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.client.socket.ClientSocket;
 import dev.torc.verticles.client.socket.ReplyOutlet;
 import dev.torc.verticles.loop.ByteBudget;
@@ -61,7 +62,7 @@ public final class ClientConnection {
   private final Backlog backlog = new Backlog();
   private final RespDecoder decoder;
   private final ReplyPipeline pipeline;
-  private final GracefulClose closing = new GracefulClose();
+  private final GracefulClose closing;
   private final ClientOutput output;
   private final ReplyOutlet outlet;
   private final InputHold input;
@@ -81,6 +82,7 @@ public final class ClientConnection {
   private boolean givesWay;
   private boolean waitIsWatched;
   private boolean closed;
+  private boolean isMonitor;
   /** Null unless the line of ordered commands waits for the client to read. */
   private Runnable afterOutput;
 
@@ -88,6 +90,7 @@ public final class ClientConnection {
     this.socket = socket;
     this.client = new ClientSocket(socket, loop.clients().gate());
     this.loop = loop;
+    this.closing = new GracefulClose(client, loop, this::onHalfClosed);
     this.watched = Reservation.forWatches(loop.memory());
     this.session = new ClientSession(loop.clients().nextId(), ClientSession.text(socket.remoteAddress()),
         ClientSession.text(socket.localAddress()), Identity.first(loop.users()), watched, SystemClock.wallMillis());
@@ -102,7 +105,7 @@ public final class ClientConnection {
     var memory = loop.memory();
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
     this.replies = new ReplyHold(memory.replies(), memory.sizes(), () -> loop.run(this::onReplyGranted));
-    this.output = new ClientOutput(pipeline, outlet, listener, tracker, replies);
+    this.output = new ClientOutput(pipeline, outlet, listener, tracker, replies, loop.meters().traffic());
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);
     socket.handler(this::onData);
     socket.closeHandler(nothing -> onClosed());
@@ -164,6 +167,23 @@ public final class ClientConnection {
     session.listensTo(listener);
   }
 
+  /** Whether the client gets a line for each command of this node. */
+  public void monitor(boolean on) {
+    if (on) {
+      loop.clients().monitors().add(this);
+    } else if (isMonitor) {
+      loop.clients().monitors().remove(this);
+    }
+    isMonitor = on;
+  }
+
+  boolean isMonitor() { return isMonitor; }
+
+  /** Whether the port of the client looks like a Redis server without a cluster. */
+  public boolean isStandalone() {
+    return loop.limits().isStandalone() && session.scope() == KeyspaceScope.CLUSTER;
+  }
+
   /** With RESP2, a client that listens cannot tell other replies from messages. */
   public boolean mayOnlyListen() {
     return session.version() == RespVersion.RESP2 && listener.isActive();
@@ -201,7 +221,7 @@ public final class ClientConnection {
   }
 
   public String line() {
-    return session.line(tracker, loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(),
+    return session.line(tracker, isMonitor, loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(),
         outlet.unsentBytes(),
         SystemClock.wallMillis());
   }
@@ -257,12 +277,12 @@ public final class ClientConnection {
 
   /** Reads no more, and closes when everything is answered. */
   public void end() {
-    closing.begin(false);
+    closing.beginInOrder(backlog.hasEnded());
   }
 
   /** The node is about to stop. It runs none of the next commands, so the client may repeat them at another node. */
   private void retire() {
-    closing.begin(true);
+    closing.onRetire();
     unblock();
     pauseOrResume();
     flushLater();
@@ -279,7 +299,7 @@ public final class ClientConnection {
     if (backlog.hasEnded()) {
       unblock();
     }
-    if (idle > 0 && !commands.isHeld() && !listener.isActive() && pipeline.isEmpty()
+    if (idle > 0 && !commands.isHeld() && !listener.isActive() && !isMonitor && pipeline.isEmpty()
         && nowMillis - session.lastActiveMillis > idle) {
       LOG.debug("closing {}: idle", session.address);
       drop();
@@ -325,6 +345,7 @@ public final class ClientConnection {
   }
 
   private void onData(Buffer data) {
+    loop.meters().traffic().onRead(data.length());
     if (closing.isBegun()) {
       closing.onData(data.length());
       return;
@@ -633,7 +654,7 @@ public final class ClientConnection {
     countStranger();
     onOutput();
     if (closing.isBegun() && pipeline.isEmpty() && outlet.isFree()) {
-      closing.onAnswered(loop, client::close);
+      closing.onAnswered(outlet.unsentBytes() == 0);
     } else if ((paused || readsAhead) && mayRun()) {
       readCommands();
     }
@@ -661,11 +682,21 @@ public final class ClientConnection {
     loop.clients().blocked().end(session.id, Optional.empty());
   }
 
+  private void onHalfClosed() {
+    loop.clients().remove(this);
+    endPushes();
+  }
+
+  private void endPushes() {
+    listener.close();
+    tracker.end();
+    monitor(false);
+  }
+
   private void onClosed() {
     closed = true;
     unblock();
-    listener.close();
-    tracker.end();
+    endPushes();
     commands.onClosed();
     watched.close();
     closing.begin(false);

@@ -5,6 +5,7 @@ import dev.torc.protocol.resp.ReplyPipeline;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.memory.ReplyHold;
+import dev.torc.verticles.client.meter.Traffic;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.socket.ReplyOutlet;
 import dev.torc.verticles.loop.ByteBudget;
@@ -27,11 +28,14 @@ final class ClientOutput {
   private final Listener listener;
   private final Tracker tracker;
   private final ReplyHold replies;
+  private final Traffic traffic;
   /** The texts of the replies that are not encoded yet, and their objects. */
   private long heldBytes;
   private long overheadBytes;
 
-  ClientOutput(ReplyPipeline pipeline, ReplyOutlet outlet, Listener listener, Tracker tracker, ReplyHold replies) {
+  ClientOutput(ReplyPipeline pipeline, ReplyOutlet outlet, Listener listener, Tracker tracker, ReplyHold replies,
+      Traffic traffic) {
+    this.traffic = traffic;
     this.tracker = tracker;
     this.pipeline = pipeline;
     this.outlet = outlet;
@@ -98,6 +102,7 @@ final class ClientOutput {
       heldBytes = pipeline.isEmpty() ? 0 : Math.max(0, heldBytes - bytes);
       overheadBytes = pipeline.isEmpty() ? 0 : Math.max(0, overheadBytes - OVERHEAD_PER_BYTE * bytes);
       if (bytes > 0) {
+        traffic.onWritten(bytes);
         outlet.write(out);
       }
     }

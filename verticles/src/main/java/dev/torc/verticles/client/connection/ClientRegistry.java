@@ -38,6 +38,8 @@ public final class ClientRegistry {
   private final BlockedClients blocked = new BlockedClients();
   private final Trackers trackers = new Trackers();
   private final Census census = new Census(channels);
+  private final Polls polls = new Polls();
+  private final Monitors monitors = new Monitors(channels);
   private final AtomicLong strangerBytes = new AtomicLong();
   private final AtomicLong smallInputBytes = new AtomicLong();
   private volatile int limit;
@@ -85,6 +87,14 @@ public final class ClientRegistry {
 
   public Census census() {
     return census;
+  }
+
+  public Polls polls() {
+    return polls;
+  }
+
+  Monitors monitors() {
+    return monitors;
   }
 
   StrangerHold strangerHold() {

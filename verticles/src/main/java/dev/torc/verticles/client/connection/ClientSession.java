@@ -170,8 +170,9 @@ public final class ClientSession {
    *
    * @param isBlocked whether the client waits for an element
    */
-  String line(Tracker tracker, boolean isBlocked, int queryBytes, long outputBytes, long nowMillis) {
-    String flags = (type().equals("pubsub") ? "P" : "") + (isBlocked ? "b" : "") + tracker.letters()
+  String line(Tracker tracker, boolean isMonitor, boolean isBlocked, int queryBytes, long outputBytes, long nowMillis) {
+    String flags = (isMonitor ? "O" : "") + (type().equals("pubsub") ? "P" : "") + (isBlocked ? "b" : "")
+        + tracker.letters()
         + (terms.readOnly() ? "r" : "")
         + (noEvict ? "e" : "")
         + (noTouch ? "T" : "");

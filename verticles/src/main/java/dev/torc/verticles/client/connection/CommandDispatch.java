@@ -1,6 +1,8 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.message.Spent;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
@@ -8,6 +10,7 @@ import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
@@ -21,6 +24,7 @@ import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.meter.CommandMeters;
+import dev.torc.verticles.client.meter.SlowCommand;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
@@ -124,16 +128,13 @@ final class CommandDispatch {
   void onCommand(List<Bytes> sent, long startNanos) {
     var spec = CommandTable.find(sent);
     // Rights, limits and figures are those of the command in KV.ONCE.
-    var once = spec == OnceRules.SPEC && parse(sent) instanceof KvCommand.Once it ? it : null;
+    var once = spec == OnceRules.SPEC && parse(sent, spec) instanceof KvCommand.Once it ? it : null;
     var words = once == null ? sent : once.words();
     spec = once == null ? spec : CommandTable.find(words);
     var calls = loop.meters().of(spec);
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
-    var refusal = session.identity().isUnrestricted() ? null : refusal(words, spec);
-    if (refusal == null && connection.mayOnlyListen() && spec != null && !WHILE_LISTENING.contains(spec.name())) {
-      refusal = new Command.Refused(Errors.whileListening(spec.name()));
-    }
-    var parsed = refusal == null ? parse(words) : refusal;
+    var refusal = refusal(words, spec);
+    var parsed = refusal == null ? parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
     if (excess != null) {
       refusal = new Command.Refused(excess);
@@ -145,6 +146,9 @@ final class CommandDispatch {
     }
     if (hold(sent, spec, parsed)) {
       return;
+    }
+    if (!loop.clients().monitors().isEmpty() && spec != null && !(parsed instanceof Command.Refused)) {
+      loop.clients().monitors().onCommand(session, spec, words);
     }
     boolean wasOpen = transaction.isOpen();
     var command = transaction.next(words, parsed, refusal == null && spec != null && spec.accepts(words.size()));
@@ -162,7 +166,10 @@ final class CommandDispatch {
     }
   }
 
-  private Command parse(List<Bytes> words) {
+  private Command parse(List<Bytes> words, CommandSpec spec) {
+    if (connection.isStandalone() && spec != null && spec.name().startsWith("cluster|") && spec.accepts(words.size())) {
+      return new Command.Refused(Errors.NO_CLUSTER);
+    }
     try {
       return loop.parser().parse(words);
     } catch (RuntimeException | StackOverflowError fault) {
@@ -171,8 +178,22 @@ final class CommandDispatch {
     }
   }
 
-  /** The answer to a command that the client may not run; null if it may. Other errors come first, as in Redis. */
+  /** The answer to a command that the connection does not take in its present state; null if it does. */
   private Command refusal(List<Bytes> words, CommandSpec spec) {
+    var denied = session.identity().isUnrestricted() ? null : denial(words, spec);
+    if (denied != null || spec == null) {
+      return denied;
+    }
+    if (connection.mayOnlyListen() && !WHILE_LISTENING.contains(spec.name())) {
+      return new Command.Refused(Errors.whileListening(spec.name()));
+    }
+    return transaction.isOpen() && spec.flags().contains("no_multi")
+        ? new Command.Refused(Errors.NOT_IN_TRANSACTION)
+        : null;
+  }
+
+  /** The answer to a command that the client may not run; null if it may. Other errors come first, as in Redis. */
+  private Command denial(List<Bytes> words, CommandSpec spec) {
     if (!session.identity().isKnown()) {
       boolean isRefused = spec != null && spec.accepts(words.size()) && !spec.flags().contains("no_auth");
       return isRefused ? new Command.Refused(Errors.NO_AUTH) : null;
@@ -218,6 +239,11 @@ final class CommandDispatch {
     /** A plain GET or SET makes nothing but its reply, and is too short to be timed. */
     private final boolean isPlain;
     private long startNanos;
+    /** How long it has waited behind earlier commands of the connection. */
+    private long waitedNanos;
+    private Spent spent = Spent.NOTHING;
+    private boolean isQueued;
+    private boolean isSent;
     private long ticket = NO_TICKET;
     private ReplyMode mode;
     private KeyOrder.Claim claim;
@@ -270,6 +296,7 @@ final class CommandDispatch {
       }
       claim = order.claim(command, isProgram, terms.session().isPresent(), this);
       order.submit(claim);
+      isQueued = true;
     }
 
     @Override
@@ -280,7 +307,7 @@ final class CommandDispatch {
     private void takeTicket() {
       ticket = pipeline.open(session.version());
       mode = command instanceof ConnectionCommand.ClientReply ? session.replyMode : takeReplyMode();
-      if (command instanceof PubSubCommand.Subscribe) {
+      if (command instanceof PubSubCommand.Subscribe || command instanceof ConnectionCommand.Monitor) {
         listener.confirmBy(ticket);
       }
       if (tracker.isOn()) {
@@ -314,6 +341,9 @@ final class CommandDispatch {
         keptBytes = InputHold.bytesOf(words);
         arguments.release();
       }
+      if (isQueued) {
+        waitedNanos = SystemClock.nanos() - startNanos;
+      }
       if (!tracked.isEmpty()) {
         tracker.onRead(tracked);
       }
@@ -346,6 +376,19 @@ final class CommandDispatch {
       answer(command.onlyReads()
           ? ErrorCode.ERR.error("fault of the node: " + fault)
           : ErrorCode.UNCERTAIN.error("fault of the node: " + fault + "; the command may be applied"));
+    }
+
+    @Override
+    public void onSent() {
+      if (!isSent) {
+        isSent = true;
+        waitedNanos = SystemClock.nanos() - startNanos;
+      }
+    }
+
+    @Override
+    public void onSpent(Spent ofRequest) {
+      spent = spent.max(ofRequest);
     }
 
     /** Only the first reply counts. */
@@ -390,10 +433,23 @@ final class CommandDispatch {
       } else {
         given = connection.reply(ticket, wanted, command.onlyReads(), readBytes);
       }
-      loop.meters().record(calls, command, given,
+      long nanos = loop.meters().record(calls, command, given,
           !isPlain && BlockingCommand.waits(command) ? loop.meters().start() : startNanos);
+      if (loop.meters().slowLog().takes(nanos, startNanos + nanos)) {
+        logSlow(nanos);
+      }
       if (claim != null) {
         claim.done();
+      }
+    }
+
+    /** A command that waits as long as its client wants is not slow. */
+    private void logSlow(long nanos) {
+      if (!(command instanceof Command.Refused || CommandHandler.mayWaitLong(command))) {
+        boolean usesReplicas = isSent || command.access() != Access.NONE && !(command instanceof ServerCommand);
+        loop.meters().slowLog().add(calls.name(), words,
+            SlowCommand.Times.of(nanos / 1_000, waitedNanos / 1_000, spent, usesReplicas), session.address,
+            session.name(), SystemClock.wallMillis(), startNanos + nanos);
       }
     }
   }

@@ -47,7 +47,8 @@ public interface CommandHandler {
    */
   static boolean isAwaited(Command command) {
     return mayWaitLong(command) || command instanceof AclCommand.SetUser || command instanceof AclCommand.DelUser
-        || command instanceof ServerCommand.ConfigSet || command instanceof TransactionCommand.Exec
+        || command instanceof ServerCommand.ConfigSet || command instanceof ServerCommand.Shutdown
+        || command instanceof TransactionCommand.Exec
         || command instanceof TransactionCommand.Watch || command instanceof ConnectionCommand.ClientTracking;
   }
 

@@ -1,21 +1,36 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.verticles.client.socket.ClientSocket;
+
 /**
  * Closes a connection from this side. The node reads no more commands, answers the earlier ones, and closes the
  * connection.
  *
  * <p>
- * After a protocol error it closes a little later. If the client is still sending, an immediate close would reset the
- * connection, and the client would lose the error. So the node first discards what still arrives, within limits.
+ * If the client still sends, a close resets the connection, and the client loses the replies that it has not read. So
+ * the node discards what arrives, within limits. After QUIT it ends only its sending side, and waits for the client to
+ * close. After a protocol error, and when the node stops, it waits only while data arrives.
  */
 final class GracefulClose {
   private static final int LOOK_MILLIS = 50;
   private static final int MOST_LOOKS = 40;
+  private static final long CLIENT_MILLIS = 5_000;
 
+  private final ClientSocket socket;
+  private final ClientLoop loop;
+  private final Runnable onHalfClosed;
   private boolean begun;
   private boolean lingers;
+  private boolean awaitsClient;
   private boolean isAnswered;
   private long discardedBytes;
+
+  /** @param onHalfClosed called when the connection no longer counts as a client */
+  GracefulClose(ClientSocket socket, ClientLoop loop, Runnable onHalfClosed) {
+    this.socket = socket;
+    this.loop = loop;
+    this.onHalfClosed = onHalfClosed;
+  }
 
   boolean isBegun() { return begun; }
 
@@ -25,27 +40,60 @@ final class GracefulClose {
     lingers |= patient;
   }
 
+  /** @param hasHungUp whether the client has closed its side already */
+  void beginInOrder(boolean hasHungUp) {
+    awaitsClient |= !begun && !hasHungUp;
+    begun = true;
+  }
+
+  /** The node is about to stop, so it waits for no idle client. */
+  void onRetire() {
+    begin(true);
+    stopWaiting();
+  }
+
+  /** @param bytes 0 at the end of the input */
   void onData(int bytes) {
     discardedBytes += bytes;
+    if (bytes == 0) {
+      stopWaiting();
+    }
   }
 
-  /** Called when everything is answered. */
-  void onAnswered(ClientLoop loop, Runnable close) {
-    if (!isAnswered && lingers) {
-      linger(loop, close, MOST_LOOKS);
-    } else if (!isAnswered) {
-      close.run();
+  private void stopWaiting() {
+    if (awaitsClient && isAnswered) {
+      socket.close();
+    }
+    awaitsClient = false;
+  }
+
+  /**
+   * Called when everything is answered.
+   *
+   * @param isSent whether the system has taken all replies. If not, another call follows
+   */
+  void onAnswered(boolean isSent) {
+    if (isAnswered || awaitsClient && !isSent) {
+      return;
     }
     isAnswered = true;
+    if (awaitsClient) {
+      onHalfClosed.run();
+      socket.endOutput(CLIENT_MILLIS);
+    } else if (lingers) {
+      linger(MOST_LOOKS);
+    } else {
+      socket.close();
+    }
   }
 
-  private void linger(ClientLoop loop, Runnable close, int looks) {
+  private void linger(int looks) {
     long before = discardedBytes;
     loop.later(LOOK_MILLIS, () -> {
       if (looks == 0 || discardedBytes == before) {
-        close.run();
+        socket.close();
       } else {
-        linger(loop, close, looks - 1);
+        linger(looks - 1);
       }
     });
   }

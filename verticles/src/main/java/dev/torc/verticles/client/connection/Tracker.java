@@ -151,10 +151,14 @@ public final class Tracker {
   }
 
   /** CLIENT CACHING. */
-  public RespValue caching(boolean yes) {
+  public RespValue caching(String answer) {
     if (!isOn()) {
       return ErrorCode.ERR.error(
           "CLIENT CACHING can be called only when the client is in tracking mode with OPTIN or OPTOUT mode enabled");
+    }
+    boolean yes = answer.equals("yes");
+    if (!yes && !answer.equals("no")) {
+      return RespValue.error(Errors.SYNTAX);
     }
     var needed = yes ? TrackingMode.OPTIN : TrackingMode.OPTOUT;
     if (options.mode() != needed) {
@@ -207,7 +211,7 @@ public final class Tracker {
     boolean isTracked = switch (options.mode()) {
       case READS -> true;
       case OPTIN -> isReversed || command instanceof TransactionCommand.Exec exec
-          && exec.commands().contains(new ConnectionCommand.ClientCaching(true));
+          && exec.commands().contains(new ConnectionCommand.ClientCaching("yes"));
       case OPTOUT -> !isReversed;
       case BCAST -> false;
     };

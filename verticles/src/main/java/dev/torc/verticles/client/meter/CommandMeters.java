@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Stream;
 
 /**
  * Commands by name and outcome, and how long they took. Shared by all event loops.
@@ -32,6 +33,10 @@ public final class CommandMeters {
       Duration.ofMillis(10), Duration.ofMillis(20), Duration.ofMillis(50), Duration.ofMillis(100),
       Duration.ofMillis(500), Duration.ofSeconds(2)};
 
+  /** Scripts choose their own codes of errors. */
+  private static final int MOST_ERROR_CODES = 128;
+  private static final int MOST_CODE_LENGTH = 32;
+
   private record Meter(Timer ok, Timer failed) {}
 
   /** The calls of one command, by its name in the table. */
@@ -43,6 +48,7 @@ public final class CommandMeters {
     private final LongAdder failedNanos = new LongAdder();
     /** The failed calls that were refused before they ran. */
     private final LongAdder rejected = new LongAdder();
+    private final Durations durations = new Durations();
 
     private Calls(String name) {
       this.name = name;
@@ -56,7 +62,9 @@ public final class CommandMeters {
     private void record(boolean hasFailed, boolean wasRun, long nanos) {
       (hasFailed ? failed : done).increment();
       (hasFailed ? failedNanos : doneNanos).add(nanos);
-      if (!wasRun) {
+      if (wasRun) {
+        durations.add(nanos);
+      } else {
         rejected.increment();
       }
     }
@@ -78,11 +86,14 @@ public final class CommandMeters {
     }
   }
 
-  private final LongAdder processed = new LongAdder();
   private final LongAdder errors = new LongAdder();
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final HotKeys hotKeys = new HotKeys();
+  private final SlowLog slowLog = new SlowLog();
+  private final Traffic traffic = new Traffic();
+  private final ProcessFigures process = new ProcessFigures();
+  private final Map<String, LongAdder> errorsByCode = new ConcurrentHashMap<>();
   private final MeterRegistry registry;
   private final ClassValue<Meter> byOperation;
   private final Calls unknown;
@@ -133,18 +144,52 @@ public final class CommandMeters {
     return spec == null ? unknown : byName.computeIfAbsent(spec.name(), this::calls);
   }
 
-  public void record(Calls calls, Command command, RespValue reply, long startNanos) {
+  /** Returns the nanoseconds that the command has taken. */
+  public long record(Calls calls, Command command, RespValue reply, long startNanos) {
     long nanos = SystemClock.nanos() - startNanos;
     var meter = byOperation.get(command.getClass());
     boolean failed = reply instanceof RespValue.Error;
     (failed ? meter.failed() : meter.ok()).record(nanos, TimeUnit.NANOSECONDS);
     calls.record(failed, !(command instanceof Command.Refused), nanos);
-    processed.increment();
-    if (failed) {
+    if (reply instanceof RespValue.Error error) {
       errors.increment();
+      count(error.text());
     } else if (command instanceof DataCommand.Get) {
       (reply instanceof RespValue.Nil ? misses : hits).increment();
     }
+    return nanos;
+  }
+
+  /** An error that begins with no word counts as ERR. */
+  private void count(String error) {
+    int end = 0;
+    while (end < Math.min(error.length(), MOST_CODE_LENGTH)
+        && (Character.isLetterOrDigit(error.charAt(end)) || error.charAt(end) == '_')) {
+      end++;
+    }
+    var code = end == error.length() || error.charAt(end) == ' ' ? error.substring(0, end) : "";
+    code = code.isEmpty() ? "ERR" : code;
+    if (errorsByCode.size() < MOST_ERROR_CODES || errorsByCode.containsKey(code)) {
+      errorsByCode.computeIfAbsent(code, first -> new LongAdder()).increment();
+    }
+  }
+
+  /** Since the last {@link #reset}. */
+  public Map<String, Long> errorsByCode() {
+    var counts = new TreeMap<String, Long>();
+    errorsByCode.forEach((code, count) -> counts.put(code, count.sum()));
+    return counts;
+  }
+
+  /** By the name of the command, since the last {@link #reset}. */
+  public Map<String, Durations> durations() {
+    var durations = new TreeMap<String, Durations>();
+    figures().forEach((name, figures) -> {
+      if (figures.calls() > 0) {
+        durations.put(name, byName.get(name).durations);
+      }
+    });
+    return durations;
   }
 
   /** By name, since the last {@link #reset}. */
@@ -175,14 +220,29 @@ public final class CommandMeters {
     var now = new TreeMap<String, CallFigures>();
     byName.forEach((name, calls) -> now.put(name, calls.figures()));
     atReset = now;
+    byName.values().forEach(calls -> calls.durations.reset());
+    errorsByCode.clear();
   }
 
   public HotKeys hotKeys() {
     return hotKeys;
   }
 
+  public SlowLog slowLog() {
+    return slowLog;
+  }
+
+  public Traffic traffic() {
+    return traffic;
+  }
+
+  public ProcessFigures process() {
+    return process;
+  }
+
   public long processed() {
-    return processed.sum();
+    return Stream.concat(Stream.of(unknown), byName.values().stream())
+        .mapToLong(calls -> calls.done.sum() + calls.failed.sum()).sum();
   }
 
   public long errors() {

@@ -1,7 +1,8 @@
 /**
- * Counts what clients do: commands by name and outcome, and the keys that most requests use.
+ * Counts what clients do: commands by name, outcome and time, the slow ones, and the keys that most requests use.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.meter.CommandMeters}, {@link dev.torc.verticles.client.meter.HotKeys}.
+ * Read first: {@link dev.torc.verticles.client.meter.CommandMeters}, {@link dev.torc.verticles.client.meter.SlowLog},
+ * {@link dev.torc.verticles.client.meter.HotKeys}.
  */
 package dev.torc.verticles.client.meter;

@@ -3,6 +3,7 @@ package dev.torc.verticles.client.request;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.commands.program.Program;
@@ -129,6 +130,11 @@ public final class Line extends CommandScope {
       leave(() -> command.onFault(fault));
     }
 
+    @Override
+    public void onSpent(Spent spent) {
+      command.onSpent(spent);
+    }
+
     private boolean isWaiting() { return work != null && !isSent && !hasLeft; }
 
     /** A request has one level, and teaches one session. */
@@ -228,6 +234,7 @@ public final class Line extends CommandScope {
     boolean callsScripts = false;
     for (var place : sent) {
       place.isSent = true;
+      place.command.onSent();
       programs.add(place.program());
       keys.addAll(place.work.keys());
       onlyReads &= place.work.onlyReads();
@@ -303,6 +310,16 @@ public final class Line extends CommandScope {
     }
     for (int i = results.size(); i < sent.size(); i++) {
       sent.get(i).isSent = false;
+    }
+  }
+
+  @Override
+  public void onSpent(Spent spent) {
+    for (var place : places) {
+      if (!place.isSent && !place.hasLeft) {
+        return;
+      }
+      place.onSpent(spent);
     }
   }
 

@@ -15,8 +15,8 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
-import dev.torc.verticles.client.command.InfoReport;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.server.InfoReport;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -148,7 +148,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public RespValue info(List<String> sections) {
-      return info.reply(sections);
+      return info.reply(sections, node.config().client().isStandalone());
     }
 
     @Override

@@ -8,8 +8,11 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The functions of TCP that Vert.x does not offer and a client's connection needs: the end of one direction, a reset,
@@ -48,6 +51,15 @@ public final class ClientSocket {
   public void close() {
     isEnding = true;
     socket.close();
+  }
+
+  /** Ends the sending side behind what was sent, and closes after this time at the latest. */
+  public void endOutput(long closeAfterMillis) {
+    var timer = context.executor().schedule(this::close, closeAfterMillis, TimeUnit.MILLISECONDS);
+    channel().closeFuture().addListener(closed -> timer.cancel(false));
+    var tls = context.pipeline().get(SslHandler.class);
+    var sent = tls == null ? context.newSucceededFuture() : tls.closeOutbound();
+    sent.addListener(done -> ((DuplexChannel) channel()).shutdownOutput());
   }
 
   /**

@@ -123,7 +123,7 @@ public final class ClientParsing {
       refuseIf(optsIn || optsOut, "ERR OPTIN and OPTOUT are not compatible with BCAST");
       return TrackingMode.BCAST;
     }
-    refuseIf(optsIn && optsOut, "ERR You can't use both OPTIN and OPTOUT");
+    refuseIf(optsIn && optsOut, "ERR You can't specify both OPTIN mode and OPTOUT mode");
     return optsIn ? TrackingMode.OPTIN : optsOut ? TrackingMode.OPTOUT : TrackingMode.READS;
   }
 

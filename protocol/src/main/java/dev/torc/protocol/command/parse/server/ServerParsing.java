@@ -13,10 +13,12 @@ import dev.torc.protocol.command.parse.Words;
 import java.util.ArrayList;
 import java.util.List;
 
-/** CONFIG, CLUSTER, COMMAND, SLOWLOG, FUNCTION. */
+/** CONFIG, CLUSTER, COMMAND, SLOWLOG, and the commands about the process. */
 public final class ServerParsing {
   private static final int SLOTS = 16_384;
   private static final long SLOWLOG_COUNT = 10;
+  private static final long MOST_OF_ALL_NODES = 128;
+  private static final List<String> SHUTDOWN_OPTIONS = List.of("nosave", "save", "now", "force", "abort");
 
   private ServerParsing() {}
 
@@ -78,6 +80,32 @@ public final class ServerParsing {
       throw new RefusedException(Errors.SLOWLOG_COUNT);
     }
     return new ServerCommand.SlowLogGet(count);
+  }
+
+  public static Command kvSlowLog(List<Bytes> words) {
+    if (words.size() > 2) {
+      throw Words.syntax();
+    }
+    return new ServerCommand.KvSlowLog(
+        (int) (words.size() == 2 ? Words.between("count", words.get(1), 1, MOST_OF_ALL_NODES) : SLOWLOG_COUNT));
+  }
+
+  public static Command backgroundSave(List<Bytes> words) {
+    if (words.size() > 2 || words.size() == 2 && !words.get(1).isWord("SCHEDULE")) {
+      throw Words.syntax();
+    }
+    return new ServerCommand.Save("Background saving started");
+  }
+
+  public static Command shutdown(List<Bytes> words) {
+    var options = words.stream().skip(1).map(Words::lower).distinct().toList();
+    if (!SHUTDOWN_OPTIONS.containsAll(options) || options.containsAll(List.of("save", "nosave"))
+        || options.contains("abort") && options.size() > 1) {
+      throw Words.syntax();
+    }
+    return options.contains("abort")
+        ? new Command.Refused("ERR No shutdown in progress.")
+        : new ServerCommand.Shutdown();
   }
 
   private static int slot(Bytes word, String error) {

@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.command;
+package dev.torc.verticles.client.server;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
@@ -7,14 +7,17 @@ import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintAnswer.Owed;
 import dev.torc.protocol.RedisVersion;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.Warnings;
+import dev.torc.verticles.client.meter.ProcessFigures;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.EventCounts;
 import dev.torc.verticles.time.SystemClock;
-import java.lang.management.ManagementFactory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +33,17 @@ import java.util.stream.Collectors;
  */
 public final class InfoReport {
   /** A client gets these sections only if it asks for them or for all. */
-  private static final List<String> ON_REQUEST = List.of("commandstats", "hotkeys");
+  private static final List<String> ON_REQUEST = List.of("commandstats", "latencystats", "hotkeys");
+  /** Figures of work that a node never does. Dashboards for Redis read them. */
+  private static final Map<String, List<String>> ALWAYS_ZERO = Map.of(
+      "memory", List.of("mem_not_counted_for_evict", "mem_clients_slaves", "mem_replication_backlog",
+          "active_defrag_running", "lazyfree_pending_objects"),
+      "persistence", List.of("rdb_bgsave_in_progress", "aof_rewrite_in_progress", "aof_rewrite_scheduled"),
+      "stats", List.of("evicted_clients", "sync_full", "sync_partial_ok", "sync_partial_err", "total_forks",
+          "latest_fork_usec", "migrate_cached_sockets", "slave_expires_tracked_keys"),
+      "replication", List.of("repl_backlog_active", "repl_backlog_size", "repl_backlog_first_byte_offset",
+          "repl_backlog_histlen"),
+      "cpu", List.of("used_cpu_sys_children", "used_cpu_user_children"));
 
   private final NodeState node;
   private final Map<String, Consumer<StringBuilder>> sections = new LinkedHashMap<>();
@@ -44,19 +57,22 @@ public final class InfoReport {
     sections.put("stats", this::stats);
     sections.put("replication", this::replication);
     sections.put("cpu", this::cpu);
+    sections.put("errorstats", this::errorStats);
     sections.put("cluster", this::cluster);
     sections.put("keyspace", this::keyspace);
     sections.put("consistency", this::consistency);
     sections.put("torc", this::torc);
     sections.put("commandstats", this::commandStats);
+    sections.put("latencystats", this::latencyStats);
     sections.put("hotkeys", this::hotKeys);
   }
 
   /**
    * @param wanted names in lower case. {@code all} and {@code everything} stand for all sections; empty and
    *   {@code default} for those that need no request
+   * @param isStandalone whether the port of the client looks like a Redis server without a cluster
    */
-  public RespValue reply(List<String> wanted) {
+  public RespValue reply(List<String> wanted, boolean isStandalone) {
     boolean all = wanted.contains("all") || wanted.contains("everything");
     boolean usual = all || wanted.isEmpty() || wanted.contains("default");
     var text = new StringBuilder();
@@ -64,10 +80,31 @@ public final class InfoReport {
       if (wanted.contains(name) || (ON_REQUEST.contains(name) ? all : usual)) {
         text.append(text.isEmpty() ? "# " : "\r\n# ").append(name.substring(0, 1).toUpperCase(Locale.ROOT))
             .append(name.substring(1)).append("\r\n");
+        identify(name, isStandalone, text);
         section.accept(text);
+        ALWAYS_ZERO.getOrDefault(name, List.of()).forEach(figure -> line(text, figure, 0));
       }
     });
     return new RespValue.Verbatim(text.toString());
+  }
+
+  /** The lines by which clients decide whether they talk to a cluster. */
+  private static void identify(String section, boolean isStandalone, StringBuilder text) {
+    if (section.equals("server")) {
+      line(text, "redis_version", RedisVersion.TEXT);
+      line(text, "redis_mode", isStandalone ? "standalone" : "cluster");
+    } else if (section.equals("cluster")) {
+      line(text, "cluster_enabled", isStandalone ? 0 : 1);
+    }
+  }
+
+  private static String decimal(double number, int digits) {
+    return String.format(Locale.ROOT, "%." + digits + "f", number);
+  }
+
+  private static void bytes(StringBuilder text, String name, long bytes) {
+    line(text, name, bytes);
+    line(text, name + "_human", MemoryUse.human(bytes));
   }
 
   private static void line(StringBuilder text, String name, Object value) {
@@ -79,9 +116,7 @@ public final class InfoReport {
   }
 
   private void server(StringBuilder text) {
-    line(text, "redis_version", RedisVersion.TEXT);
     line(text, "torc_version", version());
-    line(text, "redis_mode", "cluster");
     line(text, "os",
         System.getProperty("os.name") + " " + System.getProperty("os.version") + " " + System.getProperty("os.arch"));
     line(text, "arch_bits", 64);
@@ -108,12 +143,15 @@ public final class InfoReport {
   }
 
   private void memory(StringBuilder text) {
-    var runtime = Runtime.getRuntime();
-    var figures = node.engine().figures();
-    long used = runtime.totalMemory() - runtime.freeMemory();
-    line(text, "used_memory", used + figures.memtableBytes() + figures.blockCacheBytes());
-    line(text, "used_memory_heap", used);
-    line(text, "maxmemory", 0);
+    var use = MemoryUse.of(node);
+    bytes(text, "used_memory", use.usedBytes());
+    line(text, "used_memory_heap", use.heapBytes());
+    bytes(text, "used_memory_rss", use.residentBytes());
+    bytes(text, "used_memory_peak", use.peakBytes());
+    line(text, "used_memory_peak_perc", decimal(100.0 * use.usedBytes() / use.peakBytes(), 2) + "%");
+    bytes(text, "total_system_memory", ProcessFigures.systemBytes());
+    line(text, "mem_clients_normal", use.clientBytes());
+    bytes(text, "maxmemory", 0);
     line(text, "maxmemory_policy", "noeviction");
     node.memory().budgets().forEach((name, budget) -> held(text, name, budget));
     line(text, "torc_held_messages", node.clients().channels().waitingBytes());
@@ -133,14 +171,29 @@ public final class InfoReport {
     line(text, "loading", node.view().isFormed() ? 0 : 1);
     line(text, "async_loading", node.engine().liveKeys().isPresent() ? 0 : 1);
     line(text, "aof_enabled", 1);
-    line(text, "aof_last_write_status", node.engine().refusal().isEmpty() ? "ok" : "err");
-    line(text, "rdb_bgsave_in_progress", 0);
-    line(text, "rdb_last_save_time", node.startedAtMillis() / 1000);
+    var status = node.engine().refusal().isEmpty() ? "ok" : "err";
+    line(text, "aof_last_write_status", status);
+    line(text, "aof_last_bgrewrite_status", status);
+    line(text, "rdb_last_bgsave_status", status);
+    line(text, "rdb_last_save_time", savedAtSeconds());
+    line(text, "rdb_saves", node.meters().process().saves());
+  }
+
+  /** The Unix time of the last SAVE, or of the start. */
+  long savedAtSeconds() {
+    return Math.max(node.startedAtMillis(), node.meters().process().savedAtMillis()) / 1000;
   }
 
   private void stats(StringBuilder text) {
     counters().forEach((name, count) -> line(text, name, node.meters().sinceReset(name, count)));
-    line(text, "pubsub_channels", 0);
+    var rates = node.meters().traffic().rates();
+    line(text, "instantaneous_ops_per_sec", Math.round(rates.commands()));
+    line(text, "instantaneous_input_kbps", decimal(rates.readBytes() / 1024, 2));
+    line(text, "instantaneous_output_kbps", decimal(rates.writtenBytes() / 1024, 2));
+    var channels = node.clients().channels();
+    line(text, "pubsub_channels", channels.count(PubSubCommand.Kind.CHANNEL));
+    line(text, "pubsub_patterns", channels.count(PubSubCommand.Kind.PATTERN));
+    line(text, "pubsubshard_channels", channels.count(PubSubCommand.Kind.SHARD));
     var tracking = node.clients().trackers().figures();
     line(text, "tracking_total_keys", tracking.keys());
     line(text, "tracking_total_items", tracking.items());
@@ -155,6 +208,10 @@ public final class InfoReport {
     var counters = new LinkedHashMap<String, Long>();
     counters.put("total_connections_received", node.clients().accepted());
     counters.put("total_commands_processed", meters.processed());
+    counters.put("total_net_input_bytes", meters.traffic().readBytes());
+    counters.put("total_net_output_bytes", meters.traffic().writtenBytes());
+    counters.put("total_reads_processed", meters.traffic().reads());
+    counters.put("total_writes_processed", meters.traffic().writes());
     counters.put("rejected_connections", node.clients().rejected());
     counters.put("total_error_replies", meters.errors());
     var denials = node.clients().denials();
@@ -181,6 +238,16 @@ public final class InfoReport {
         figures.failed())));
   }
 
+  private void errorStats(StringBuilder text) {
+    node.meters().errorsByCode().forEach((code, count) -> line(text, "errorstat_" + code, "count=" + count));
+  }
+
+  private void latencyStats(StringBuilder text) {
+    node.meters().durations().forEach((name, it) -> line(text, "latency_percentiles_usec_" + name,
+        "p50=" + decimal((double) it.percentileMicros(50), 3) + ",p99=" + decimal((double) it.percentileMicros(99), 3)
+            + ",p99.9=" + decimal((double) it.percentileMicros(99.9), 3)));
+  }
+
   /** The name comes last, because it may contain commas. */
   private void hotKeys(StringBuilder text) {
     int number = 0;
@@ -199,13 +266,14 @@ public final class InfoReport {
   }
 
   private void cpu(StringBuilder text) {
-    if (ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system) {
-      line(text, "used_cpu_sys_and_user", String.format(Locale.ROOT, "%.3f", system.getProcessCpuTime() / 1e9));
-    }
+    var cpu = ProcessFigures.cpu();
+    line(text, "used_cpu_sys", decimal(cpu.systemSeconds(), 6));
+    line(text, "used_cpu_user", decimal(cpu.userSeconds(), 6));
+    line(text, "used_cpu_sys_and_user", decimal(cpu.systemSeconds() + cpu.userSeconds(), 3));
   }
 
   private void cluster(StringBuilder text) {
-    line(text, "cluster_enabled", 1);
+
     line(text, "torc_divergent_keys", node.rounds().divergent());
     line(text, "torc_antientropy_repaired", node.rounds().repaired());
     line(text, "torc_antientropy_oldest_round_seconds", node.rounds().oldestSeconds());
@@ -356,7 +424,7 @@ public final class InfoReport {
         health.phi(), health.suspectedBy().stream().map(view::name).collect(Collectors.joining("|")))).orElse("");
   }
 
-  private static String version() {
+  static String version() {
     var version = InfoReport.class.getPackage().getImplementationVersion();
     return version == null ? "development" : version;
   }

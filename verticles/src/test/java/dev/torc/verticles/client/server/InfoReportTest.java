@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.command;
+package dev.torc.verticles.client.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,7 +78,7 @@ class InfoReportTest {
   }
 
   private String line(String beginning) {
-    var report = ((RespValue.Verbatim) new InfoReport(node.state).reply(List.of("torc"))).text();
+    var report = ((RespValue.Verbatim) new InfoReport(node.state).reply(List.of("torc"), false)).text();
     return report.lines().filter(line -> line.startsWith(beginning)).findFirst().orElseThrow();
   }
 }

@@ -1,4 +1,4 @@
-package dev.torc.verticles.client.command;
+package dev.torc.verticles.client.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,78 @@
+package dev.torc.verticles.client.connection;
+
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.Bytes;
+import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.loop.CommandScope;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Asks all other nodes a question, and collects their answers. These arrive on any event loop, so any thread may use
+ * it.
+ */
+public final class Polls {
+  /** After this time, the nodes that have not answered are left out. */
+  private static final long PATIENCE_MILLIS = 1_000;
+
+  private final Map<Long, Poll> open = new HashMap<>();
+  private long lastId;
+
+  private static final class Poll {
+    private final List<Bytes> answers = new ArrayList<>();
+    private final Consumer<List<Bytes>> result;
+    private int unanswered;
+
+    private Poll(Consumer<List<Bytes>> result) {
+      this.result = result;
+    }
+  }
+
+  /** @param result the next step of the current command */
+  public synchronized void ask(PeerMessage.Subject subject, Bytes question, SharedView shared, Vertx vertx,
+      Consumer<List<Bytes>> result) {
+    var back = CommandScope.backOn(vertx.getOrCreateContext());
+    var poll = new Poll(answers -> back.execute(() -> result.accept(answers)));
+    long id = ++lastId;
+    open.put(id, poll);
+    var asker = new ByteWriter(16).i64(shared.current().self().id().value()).i64(id);
+    poll.unanswered = shared.postToAll(new PeerMessage.Notice(subject, Bytes.of(asker.toArray()), question));
+    if (poll.unanswered == 0) {
+      end(id);
+    } else {
+      vertx.setTimer(PATIENCE_MILLIS, timer -> end(id));
+    }
+  }
+
+  /** Answers the question of another node. */
+  public static void answer(PeerMessage.Notice question, Bytes answer, SharedView shared) {
+    var asker = new ByteReader(question.name().array());
+    shared.post(new NodeId(asker.i64()), new PeerMessage.Notice(PeerMessage.Subject.COUNTED,
+        Bytes.of(new ByteWriter(16).i64(asker.i64()).toArray()), answer));
+  }
+
+  public synchronized void onAnswer(PeerMessage.Notice answer) {
+    long id = new ByteReader(answer.name().array()).i64();
+    var poll = open.get(id);
+    if (poll != null) {
+      poll.answers.add(answer.text());
+      if (--poll.unanswered == 0) {
+        end(id);
+      }
+    }
+  }
+
+  private synchronized void end(long id) {
+    var poll = open.remove(id);
+    if (poll != null) {
+      poll.result.accept(poll.answers);
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package dev.torc.verticles.client.server;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
+import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.meter.SlowCommand;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** SLOWLOG, KV.SLOWLOG and LATENCY HISTOGRAM. */
+public final class TimeReports {
+  private final NodeState node;
+
+  private record AtNode(String node, SlowCommand entry) {}
+
+  public TimeReports(NodeState node) {
+    this.node = node;
+  }
+
+  /** @param count negative for all */
+  RespValue slowLog(long count, User user) {
+    return RespValue.array(node.meters().slowLog().latest(count < 0 ? Long.MAX_VALUE : count).stream()
+        .map(entry -> RespValue.array(RespValue.integer(entry.id()), RespValue.integer(entry.endedAtMillis() / 1_000),
+            RespValue.integer(entry.times().micros()), words(entry, user), RespValue.bulk(entry.address()),
+            RespValue.bulk(entry.name())))
+        .toList());
+  }
+
+  /** A node of an older release has no slow log, and cannot read the question. */
+  void slowLogOfCluster(int count, User user, Vertx vertx, Consumer<RespValue> reply) {
+    var question = Bytes.of(new ByteWriter(2).varint(count).toArray());
+    Consumer<List<Bytes>> merge = answers -> reply.accept(RespValue.array(
+        Stream.concat(Stream.of(answer(question)), answers.stream()).flatMap(TimeReports::entries)
+            .sorted(Comparator.comparingLong(it -> -it.entry.endedAtMillis())).limit(count).map(it -> details(it, user))
+            .toList()));
+    if (node.view().format() > Format.SECOND) {
+      node.clients().polls().ask(PeerMessage.Subject.SLOW_LOG, question, node.shared(), vertx, merge);
+    } else {
+      merge.accept(List.of());
+    }
+  }
+
+  /** The latest entries of this node, for the node that answers KV.SLOWLOG. */
+  public Bytes answer(Bytes question) {
+    var entries = node.meters().slowLog().latest(new ByteReader(question.array()).intVarint());
+    return Bytes.of(new ByteWriter(256).text(node.config().name()).all(entries, SlowCommand::write).toArray());
+  }
+
+  private static Stream<AtNode> entries(Bytes answer) {
+    var in = new ByteReader(answer.array());
+    var name = in.text();
+    return in.all(SlowCommand::read).stream().map(entry -> new AtNode(name, entry));
+  }
+
+  private static RespValue details(AtNode at, User user) {
+    var times = at.entry.times();
+    var fields = new LinkedHashMap<String, RespValue>();
+    fields.put("node", RespValue.bulk(at.node));
+    fields.put("id", RespValue.integer(at.entry.id()));
+    fields.put("time_ms", RespValue.integer(at.entry.endedAtMillis()));
+    fields.put("command", words(at.entry, user));
+    fields.put("client", RespValue.bulk(at.entry.address()));
+    fields.put("client_name", RespValue.bulk(at.entry.name()));
+    fields.put("total_usec", RespValue.integer(times.micros()));
+    fields.put("queue_usec", RespValue.integer(times.queueMicros()));
+    fields.put("execution_usec", RespValue.integer(times.executionMicros()));
+    fields.put("replicas_usec", RespValue.integer(times.replicasMicros()));
+    fields.put("disk_usec", RespValue.integer(times.diskMicros()));
+    fields.put("retries_usec", RespValue.integer(times.retryMicros()));
+    fields.put("retries", RespValue.integer(times.retries()));
+    return new RespValue.MapReply(
+        fields.entrySet().stream().flatMap(it -> Stream.of(RespValue.bulk(it.getKey()), it.getValue())).toList());
+  }
+
+  private static RespValue words(SlowCommand entry, User user) {
+    return RespValue.array(entry.command().wordsFor(user).stream().map(RespValue::bulk).toList());
+  }
+
+  /** @param names empty for all. A container stands for its subcommands */
+  RespValue histograms(List<Bytes> names) {
+    var wanted = names.stream().map(CommandTable::findFullName).filter(Objects::nonNull).map(CommandSpec::name)
+        .collect(Collectors.toSet());
+    var pairs = new ArrayList<RespValue>();
+    node.meters().durations().forEach((name, durations) -> {
+      if (names.isEmpty() || wanted.contains(name) || wanted.contains(name.replaceFirst("[|].*", ""))) {
+        pairs.add(RespValue.bulk(name));
+        pairs.add(histogram(durations.byDoublings()));
+      }
+    });
+    return new RespValue.MapReply(pairs);
+  }
+
+  private static RespValue histogram(Map<Long, Long> sums) {
+    var buckets = sums.entrySet().stream().flatMap(it -> Stream.of(it.getKey(), it.getValue())).map(RespValue::integer)
+        .toList();
+    return RespValue.map(RespValue.bulk("calls"), buckets.isEmpty() ? RespValue.ZERO : buckets.getLast(),
+        RespValue.bulk("histogram_usec"), new RespValue.MapReply(buckets));
+  }
+}
