@@ -39,6 +39,7 @@ class BackupTest {
 
   private static Cluster cluster;
   private static Map<String, String> before;
+  private static Object stream;
   private static List<Path> copies;
 
   @BeforeAll
@@ -86,6 +87,10 @@ class BackupTest {
         socket.call("DEL", "counted" + i);
         socket.call("SET", "brief" + i, "value", "EX", "10000");
       }
+      socket.call("XGROUP", "CREATE", "stream", "g", "0", "MKSTREAM");
+      IntStream.range(0, 50).forEach(i -> socket.call("XADD", "stream", "MAXLEN", "40", "1-*", "f", "v"));
+      socket.call("XREADGROUP", "GROUP", "g", "c", "COUNT", "2", "STREAMS", "stream", ">");
+      stream = socket.call("XINFO", "STREAM", "stream", "FULL", "COUNT", "0");
       socket.call("SELECT", "1");
       for (int i = 0; i < KEYS; i++) {
         socket.call("SET", "key" + i, "of database 1, " + i);
@@ -155,6 +160,9 @@ class BackupTest {
       assertThat(socket.call("EXISTS", "gone" + i, "counted" + i)).isEqualTo(0L);
       assertThat((long) socket.call("TTL", "brief" + i)).isBetween(1L, 10_000L);
     }
+    assertThat(socket.call("XINFO", "STREAM", "stream", "FULL", "COUNT", "0")).isEqualTo(stream);
+    assertThat(socket.call("XADD", "stream", "MAXLEN", "1", "1-*", "f", "v")).isEqualTo("1-50");
+    assertThat(socket.call("XRANGE", "stream", "-", "+")).isEqualTo(List.of(List.of("1-50", List.of("f", "v"))));
     for (int mover = 0; mover < MOVERS; mover++) {
       for (int i = 0; i < MOVED; i++) {
         assertThat(socket.call("EXISTS", moved(mover, i, 0), moved(mover, i, 1))).as(moved(mover, i, 0)).isEqualTo(1L);

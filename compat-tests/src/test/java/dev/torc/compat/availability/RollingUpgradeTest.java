@@ -10,9 +10,11 @@ import dev.torc.compat.process.SingleNodes;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
@@ -31,6 +33,7 @@ class RollingUpgradeTest {
   private static final int COUNTERS = 10;
   private static final int CLIENTS = 18;
   private static final String PASSWORD = "the-password-of-the-cluster";
+  private static final String EMPTY_STREAM = new String(HexFormat.of().parseHex("13000001000000000001000a00231b39ed1f9f105f"), StandardCharsets.ISO_8859_1);
 
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
@@ -151,6 +154,9 @@ class RollingUpgradeTest {
   /** Only the first node is upgraded. */
   private void assertServesBesideTheFormerRelease() {
     assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
+    assertThat(nodes.ask(0, "XADD", "stream", "*", "f", "v")).as("the former release has no streams").contains("TRYAGAIN");
+    assertThat(nodes.ask(0, "RESTORE", "stream", "0", EMPTY_STREAM, "REPLACE")).contains("TRYAGAIN");
+    assertThat(nodes.ask(0, "XLEN", "stream")).isEqualTo("0");
     assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("2");
     for (int node = 0; node < 3; node++) {
       assertThat(nodes.ask(node, "INCR", "hits")).isEqualTo("" + (node + 1));

@@ -26,11 +26,12 @@ class StreamNodesTest {
   private final Client client = Client.at(SharedCluster.get().port(0));
   private final String key = Client.freshKey();
   private final String other = Client.freshKey();
+  private final String restored = Client.freshKey();
 
   @AfterEach
   void deleteKeys() {
     try (client) {
-      client.call("DEL", key, other);
+      client.call("DEL", key, other, restored);
     }
   }
 
@@ -69,16 +70,17 @@ class StreamNodesTest {
     return socket;
   }
 
-  /** The entries of the copy were published, and those that are added to it are appended. */
+  /** The entries of the copies were published, and those that are added to them are appended. */
   @Test
-  void aLongStreamIsCopiedWithItsGroupAndBothAreTrimmed() {
+  void aLongStreamIsCopiedAndRestoredWithItsGroupAndEachIsTrimmed() {
     for (int i = 0; i < 12; i++) {
       client.pipeline(Collections.nCopies(1_000, List.of("XADD", key, "1-*", "f", "v")));
     }
     client.call("XGROUP", "CREATE", key, "g", "0");
     client.call("XREADGROUP", "GROUP", "g", "c", "COUNT", 2, "STREAMS", key, ">");
     assertThat(client.call("COPY", key, other)).isEqualTo(1L);
-    for (var name : List.of(key, other)) {
+    assertThat(client.call("RESTORE", restored, 0, client.call("DUMP", key))).isEqualTo("OK");
+    for (var name : List.of(key, other, restored)) {
       assertThat(client.call("XADD", name, "MAXLEN", 2, "2-0", "f", "last")).isEqualTo("2-0");
       assertThat(client.call("XRANGE", name, "-", "+"))
           .isEqualTo(List.of(List.of("1-11999", List.of("f", "v")), List.of("2-0", List.of("f", "last"))));
@@ -113,6 +115,7 @@ class StreamNodesTest {
         assertThat(socket.call(("ACL DRYRUN streams " + command).split(" ", -1)).toString()).as(command)
             .contains("no permissions to access");
       }
+      assertThat(socket.call("COMMAND GETKEYS GEORADIUS mine 0 0 1 km STORE other".split(" ", -1))).isEqualTo(List.of("mine", "other"));
       socket.call("ACL", "DELUSER", "streams");
     }
   }

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DumpPayloadTest {
   private static final int LIMIT = 1 << 20;
   private static final String COMPRESSED = "00c30a405002616261e042010161620a00949d5f0eb1dea445";
-  /** A stream without entries. */
   private static final byte[] MODULE = {7, 0, 0};
 
   private static Bytes bytes(String hex) {

@@ -22,6 +22,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The source has several pages of members, so the copy takes many steps. Other clients use both keys meanwhile. */
@@ -117,6 +119,46 @@ class LargeCopyTest {
     assertThat(((Outcome.Refused) moved.getFirst()).reason()).isEqualTo(Outcome.Reason.CONTENTION);
     assertThat(members(FROM)).hasSize(1);
     assertThat(members(TO)).isEmpty();
+  }
+
+  @Test
+  void whatChangesInAStreamMeanwhileIsMovedToo() {
+    beginToMoveAStream();
+    run("XADD # 2-0 f late", "XDEL # 1-700", "XREADGROUP GROUP g late COUNT 2 STREAMS # >", "XACK # g 1-0");
+    var expected = run("XINFO STREAM # FULL COUNT 0");
+    assertThat(moved).isEmpty();
+    awaitEnd();
+    assertThat(done()).isTrue();
+    assertThat(run("XINFO STREAM board FULL COUNT 0")).isEqualTo(expected).contains("late");
+    run("XADD board 3-0 f later", "XADD board MAXLEN 1 4-0 f last");
+    assertThat(run("XRANGE board - +")).contains("last").doesNotContain("late");
+  }
+
+  /** A trimming leaves no tombstones, so the difference would not show it. */
+  @Test
+  void aStreamThatIsTrimmedMeanwhileIsNotMoved() {
+    beginToMoveAStream();
+    run("XADD # MAXLEN " + MEMBERS + " 2-0 f late");
+    awaitEnd();
+    assertThat(((Outcome.Refused) moved.getFirst()).reason()).isEqualTo(Outcome.Reason.CONTENTION);
+    assertThat(run("XLEN #")).isEqualTo(":" + MEMBERS);
+    assertThat(run("EXISTS board")).isEqualTo(":0");
+  }
+
+  private void beginToMoveAStream() {
+    begin();
+    for (int i = 0; i < MEMBERS / 100; i++) {
+      run(Collections.nCopies(100, "XADD # 1-* f v").toArray(String[]::new));
+    }
+    run("XGROUP CREATE # g 0", "XREADGROUP GROUP g early COUNT 2 STREAMS # >");
+    transfer(true, false);
+    pass(10);
+  }
+
+  /** @param lines have # for the source */
+  private String run(String... lines) {
+    return SimPrograms.text(ask(SimPrograms
+        .request(Stream.of(lines).map(line -> line.replace("#", FROM.bytes().text())).toArray(String[]::new))));
   }
 
   @Test

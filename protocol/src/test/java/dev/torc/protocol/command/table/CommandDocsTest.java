@@ -11,6 +11,12 @@ class CommandDocsTest {
   private static final Path PAGE = Path.of("..", "docs", "commands.md");
 
   @Test
+  void thePageHasEachCommand() {
+    var page = CommandDocs.markdown();
+    assertThat(CommandTable.commands()).allSatisfy(spec -> assertThat(page).containsIgnoringCase("| `" + spec.name()));
+  }
+
+  @Test
   void thePageIsWhatTheTableSays() throws IOException {
     if (Boolean.getBoolean("commands.write")) {
       Files.createDirectories(PAGE.getParent());
