@@ -192,7 +192,7 @@ final class KeyState {
     return head.record;
   }
 
-  /** The next record of a collection that goes on. Its version covers all elements so far. */
+  /** The next record of a collection that is not replaced. Its version covers all elements so far. */
   private StoredRecord renewed(Content content, Dot dot) {
     boolean isStream = content.collection().type() == ValueType.STREAM;
     return head.record.replacedBy(content,

@@ -33,7 +33,8 @@ class RollingUpgradeTest {
   private static final int COUNTERS = 10;
   private static final int CLIENTS = 18;
   private static final String PASSWORD = "the-password-of-the-cluster";
-  private static final String EMPTY_STREAM = new String(HexFormat.of().parseHex("13000001000000000001000a00231b39ed1f9f105f"), StandardCharsets.ISO_8859_1);
+  private static final String EMPTY_STREAM = new String(
+      HexFormat.of().parseHex("13000001000000000001000a00231b39ed1f9f105f"), StandardCharsets.ISO_8859_1);
 
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
@@ -154,7 +155,8 @@ class RollingUpgradeTest {
   /** Only the first node is upgraded. */
   private void assertServesBesideTheFormerRelease() {
     assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
-    assertThat(nodes.ask(0, "XADD", "stream", "*", "f", "v")).as("the former release has no streams").contains("TRYAGAIN");
+    assertThat(nodes.ask(0, "XADD", "stream", "*", "f", "v")).as("the former release has no streams")
+        .contains("TRYAGAIN");
     assertThat(nodes.ask(0, "RESTORE", "stream", "0", EMPTY_STREAM, "REPLACE")).contains("TRYAGAIN");
     assertThat(nodes.ask(0, "XLEN", "stream")).isEqualTo("0");
     assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("2");

@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
 import org.springframework.data.redis.connection.StringRedisConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.stream.Consumer;
-import org.springframework.data.redis.connection.stream.MapRecord;
+
 import org.springframework.data.redis.connection.stream.ReadOffset;
 import org.springframework.data.redis.connection.stream.StreamOffset;
 import org.springframework.data.redis.core.RedisCallback;
@@ -31,7 +31,7 @@ public final class SpringStreamJob implements UsualJob {
   private static final Duration PATIENCE = Duration.ofMinutes(8);
 
   private final List<LettuceConnectionFactory> connections;
-  private final List<StreamMessageListenerContainer<String, MapRecord<String, String, String>>> containers = new ArrayList<>();
+  private final List<StreamMessageListenerContainer<?, ?>> containers = new ArrayList<>();
   private final StringRedisTemplate producer;
   private final Set<String> orders = ConcurrentHashMap.newKeySet();
   private final AtomicInteger deliveries = new AtomicInteger();

@@ -115,7 +115,8 @@ class StreamNodesTest {
         assertThat(socket.call(("ACL DRYRUN streams " + command).split(" ", -1)).toString()).as(command)
             .contains("no permissions to access");
       }
-      assertThat(socket.call("COMMAND GETKEYS GEORADIUS mine 0 0 1 km STORE other".split(" ", -1))).isEqualTo(List.of("mine", "other"));
+      assertThat(socket.call("COMMAND GETKEYS GEORADIUS mine 0 0 1 km STORE other".split(" ", -1)))
+          .isEqualTo(List.of("mine", "other"));
       socket.call("ACL", "DELUSER", "streams");
     }
   }

@@ -8,7 +8,8 @@ import java.util.Locale;
 public final class StreamErrors {
   public static final String INVALID_ID = "ERR Invalid stream ID specified as stream command argument";
   public static final String ZERO_ID = "ERR The ID specified in XADD must be greater than 0-0";
-  public static final String SMALL_ID = "ERR The ID specified in XADD is equal or smaller than the target stream top item";
+  public static final String SMALL_ID = "ERR The ID specified in XADD is equal or smaller than the target "
+      + "stream top item";
   public static final String EXHAUSTED = "ERR The stream has exhausted the last possible ID, unable to add more items";
   public static final String BELOW_TOP = "ERR The ID specified in XSETID is smaller than the target stream top item";
   public static final String BELOW_DELETED = "ERR The ID specified in XSETID is smaller than the provided "

@@ -7,7 +7,8 @@ import java.util.Locale;
 
 /** Writes the table as the page docs/commands.md. */
 final class CommandDocs {
-  private static final List<String> GROUPS = List.of("string", "hash", "set", "sorted-set", "list", "stream", "bitmap", "hyperloglog", "geo", "generic",
+  private static final List<String> GROUPS = List.of("string", "hash", "set", "sorted-set", "list", "stream", "bitmap",
+      "hyperloglog", "geo", "generic",
       "connection", "server", "cluster",
       "torc", "pubsub", "transactions", "scripting");
 

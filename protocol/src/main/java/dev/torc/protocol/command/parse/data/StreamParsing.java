@@ -264,14 +264,15 @@ public final class StreamParsing {
   }
 
   private static StreamCommand.Start start(Bytes word, boolean isOfGroup) {
-    Words.refuseIf(isOfGroup && word.isWord("$"),
-        "ERR The $ ID is meaningless in the context of XREADGROUP: you want to "
-            + "read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The $ ID "
-            + "would just return an empty result set.");
+    if (isOfGroup && (word.isWord("$") || word.isWord("+"))) {
+      throw new RefusedException("ERR The " + word.text() + " ID is meaningless in the context of XREADGROUP: you want "
+          + "to read the history of this consumer by specifying a proper ID, or use the > ID to get new messages. The "
+          + word.text() + " ID would just return an empty result set.");
+    }
     Words.refuseIf(!isOfGroup && word.isWord(">"),
         "ERR The > ID can be specified only when calling XREADGROUP using the "
             + "GROUP <group> <consumer> option.");
-    if (!isOfGroup && word.isWord("+")) {
+    if (word.isWord("+")) {
       return new StreamCommand.Start.AtLastEntry();
     }
     return word.isWord("$") || word.isWord(">") || isOfGroup && id(word).equals(StreamId.LAST)
