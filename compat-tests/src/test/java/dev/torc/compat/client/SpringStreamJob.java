@@ -1,5 +1,7 @@
 package dev.torc.compat.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.torc.compat.process.Eventually;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
@@ -8,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.springframework.data.redis.connection.StringRedisConnection;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.connection.stream.Consumer;
 
@@ -35,6 +37,8 @@ public final class SpringStreamJob implements UsualJob {
   private final StringRedisTemplate producer;
   private final Set<String> orders = ConcurrentHashMap.newKeySet();
   private final AtomicInteger deliveries = new AtomicInteger();
+  /** A listener ends at its first error. */
+  private final List<Throwable> errors = new CopyOnWriteArrayList<>();
 
   /** @param ports of two nodes that stay up */
   public SpringStreamJob(int... ports) {
@@ -45,7 +49,7 @@ public final class SpringStreamJob implements UsualJob {
     for (var node : connections) {
       var template = new StringRedisTemplate(node);
       var container = StreamMessageListenerContainer.create(node, StreamMessageListenerContainerOptions.builder()
-          .pollTimeout(Duration.ofSeconds(2)).batchSize(10).build());
+          .pollTimeout(Duration.ofSeconds(2)).batchSize(10).errorHandler(errors::add).build());
       for (int i = 0; i < LISTENERS; i++) {
         container.receive(Consumer.from(GROUP, node.getPort() + "-" + i),
             StreamOffset.create(STREAM, ReadOffset.lastConsumed()), entry -> {
@@ -72,7 +76,10 @@ public final class SpringStreamJob implements UsualJob {
   @Override
   public JsonObject secondHalf() {
     add(ENTRIES / 5 + BATCH, ENTRIES);
-    Eventually.that("all entries are acknowledged", PATIENCE, () -> orders.size() == ENTRIES);
+    Eventually.that("all entries are acknowledged", PATIENCE, () -> orders.size() == ENTRIES || !errors.isEmpty());
+    if (!errors.isEmpty()) {
+      throw new AssertionError("a listener has failed", errors.getFirst());
+    }
     return new JsonObject().put("jobs", orders.size()).put("runs", deliveries.get()).put("pending",
         producer.opsForStream().groups(STREAM).get(0).pendingCount());
   }
@@ -82,7 +89,8 @@ public final class SpringStreamJob implements UsualJob {
       var numbers = IntStream.range(first, first + BATCH);
       producer.executePipelined((RedisCallback<Object>) connection -> {
         numbers.forEach(
-            number -> ((StringRedisConnection) connection).xAdd(STREAM, Map.of("order", Integer.toString(number))));
+            number -> connection.streamCommands().xAdd(STREAM.getBytes(UTF_8),
+                Map.of("order".getBytes(UTF_8), Integer.toString(number).getBytes(UTF_8))));
         return null;
       });
     }
