@@ -43,7 +43,8 @@ public final class ClientLoad {
       case "torc" -> useTorc(address, TorcOptions.defaults(), value);
       case "torc-one-address" -> useTorc(address, TorcOptions.defaults().withSeedsOnly(), value);
       case "lettuce" -> useLettuce(address, value);
-      case "vertx-redis" -> useVertx(address, value);
+      case "vertx-redis" -> useVertx(address, value, false);
+      case "vertx-redis-task" -> useVertx(address, value, true);
       default -> throw new IllegalArgumentException("there is no client " + client);
     }
   }
@@ -62,11 +63,21 @@ public final class ClientLoad {
     senders.put("set", (key, done) -> redis.set(key, value).whenComplete((reply, failure) -> done.accept(failure)));
   }
 
-  private void useVertx(String address, String value) {
-    var redis = Redis.createClient(Vertx.vertx(), address).connect().await();
+  /**
+   * Vert.x joins the writes to a socket only while it reads from that socket.
+   *
+   * @param isTask whether a request begins in a task of the event loop, and not within the reply to the one before
+   */
+  private void useVertx(String address, String value, boolean isTask) {
+    var vertx = Vertx.vertx();
+    var context = vertx.getOrCreateContext();
+    var redis = Redis.createClient(vertx, address).connect().await();
     senders.put("get", (key, done) -> pass(
         redis.send(Request.cmd(Command.GET).arg(key)).map(reply -> reply == null ? "" : reply.toString()), done));
     senders.put("set", (key, done) -> pass(redis.send(Request.cmd(Command.SET).arg(key).arg(value)), done));
+    if (isTask) {
+      senders.replaceAll((name, sender) -> (key, done) -> context.runOnContext(nothing -> sender.send(key, done)));
+    }
   }
 
   private static void pass(Future<?> future, Consumer<Throwable> done) {

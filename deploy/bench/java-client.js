@@ -8,7 +8,7 @@ const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, until, work } = requir
 const { PATIENT, ask, printHeading, start } = require('./servers');
 const { Table } = require('./table');
 
-const CLIENTS = ['torc', 'torc-one-address', 'lettuce', 'vertx-redis'];
+const CLIENTS = ['torc', 'torc-one-address', 'lettuce', 'vertx-redis', 'vertx-redis-task'];
 const KILLS = 6;
 
 /** The client of this checkout, and the other clients in the versions of the tests. */
@@ -56,7 +56,7 @@ async function startClient(name, port, classes, { keys, bytes, connections }) {
 async function compare(server, classes, options, table) {
   await load(server, options.keys, number => ['SET', key('key', number), 'x'.repeat(options.bytes)]);
   const clients = [];
-  for (const name of CLIENTS) {
+  for (const name of options.clients) {
     clients.push(await startClient(name, server.ports[0], classes, options));
   }
   for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
@@ -137,9 +137,10 @@ module.exports = {
     run: javaClient,
     tests: ['set', 'get', 'kill'],
     servers: ['torc1', 'torc3', 'torc5'],
+    clients: CLIENTS,
     options: {
-      servers: ['torc3', 'torc5'], tests: ['set', 'get', 'kill'], rounds: 3, 'warm-ups': 3, requests: 100_000,
-      keys: 100_000, bytes: 100, connections: 50,
+      servers: ['torc3', 'torc5'], clients: CLIENTS, tests: ['set', 'get', 'kill'], rounds: 3, 'warm-ups': 3,
+      requests: 100_000, keys: 100_000, bytes: 100, connections: 50,
     },
   },
 };

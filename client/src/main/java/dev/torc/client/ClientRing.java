@@ -17,11 +17,16 @@ import java.util.function.Function;
 /**
  * The nodes of the cluster and the replicas of each slot, as KV.RING has last shown them. Any node serves any key, so
  * an outdated ring costs only time. The seeds stay as the last choice, so the client finds a cluster that has moved.
+ *
+ * <p>
+ * Each client ranks the nodes at random, and sends a request to the best replica of its key. Its requests so meet at
+ * few nodes, where they share writes to sockets and messages to peers. Many clients still spread over all nodes.
  */
 final class ClientRing {
   private static final int SLOTS = 16_384;
   private static final char[] CRC = new char[256];
   private static final Route NO_ROUTE = new Route(List.of(), List.of());
+  private static final Comparator<KnownNode> BY_RANK = Comparator.comparingInt(node -> node.rank);
 
   static {
     for (int i = 0; i < CRC.length; i++) {
@@ -167,9 +172,8 @@ final class ClientRing {
       }
     }
     var all = new ArrayList<>(byHost.values());
-    Collections.shuffle(all);
     var zoneFirst = Comparator.<KnownNode, Boolean>comparing(node -> !inZone.contains(node));
-    all.sort(zoneFirst);
+    all.sort(zoneFirst.thenComparing(BY_RANK));
     for (var seed : cluster.seeds()) {
       if (!byHost.containsKey(seed)) {
         all.add(byHost.computeIfAbsent(seed, known));
@@ -189,7 +193,8 @@ final class ClientRing {
     var shared = new HashMap<Route, Route>();
     for (var range : ranges) {
       var numbers = range.asList().stream().map(number -> (int) number.asLong()).toList();
-      var replicas = numbers.stream().skip(3).map(listed::get).filter(Objects::nonNull).sorted(zoneFirst).toList();
+      var replicas = numbers.stream().skip(3).map(listed::get).filter(Objects::nonNull)
+          .sorted(zoneFirst.thenComparing(BY_RANK)).toList();
       var executor = listed.get(numbers.get(2));
       var route = new Route(replicas,
           replicas.stream().sorted(zoneFirst.thenComparing(node -> !node.equals(executor))).toList());

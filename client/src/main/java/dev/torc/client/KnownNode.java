@@ -48,6 +48,8 @@ final class KnownNode {
   }
 
   final ClusterAddress.Host host;
+  /** Of equally good nodes, the client takes the one with the lowest rank. */
+  final int rank = ThreadLocalRandom.current().nextInt();
   /** Whether the ring names it as up, and in the client's data centre. Without a ring, the seeds are. */
   boolean isPreferred = true;
   private final Owner owner;
