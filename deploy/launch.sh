@@ -235,6 +235,11 @@ launch() {
       exec "$java" "${sizes[@]}" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} \
         -jar "$jar" "$@"
       ;;
+    import | export)
+      read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
+      exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${self_options[@]}" \
+        ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
+      ;;
     check-config)
       TORC_MEMORY='' node_memory "$@"
       self_options+=("-Dtorc.launch.memory=$memory")

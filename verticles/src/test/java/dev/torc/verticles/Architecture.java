@@ -60,7 +60,8 @@ record Architecture(String root) {
       "cluster.coordination", List.of(List.of("operation"), List.of("read", "write", "keyspace", "element", "ordered"),
           List.of("")),
       "verticles",
-      List.of(List.of("time"), List.of("config.file"), List.of("config.memory"), List.of("security"), List.of("config"),
+      List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
+          List.of("security"), List.of("config"),
           List.of("admission"), List.of("gossip"),
           List.of("loop"),
           List.of("peer"),
@@ -70,6 +71,7 @@ record Architecture(String root) {
           List.of("client.command"), List.of("client.server"), List.of("client.script"), List.of("client"),
           List.of("http"), List.of("start", "metrics"),
           List.of(""), List.of("cli.ring"), List.of("cli.local"), List.of("cli.remote"), List.of("cli.node"),
+          List.of("cli.transfer"),
           List.of("cli")));
 
   /** A growing array of bytes, the byte orders, a checksum and a hash. They are allowed, whatever their packages. */

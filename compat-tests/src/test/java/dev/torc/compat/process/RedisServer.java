@@ -1,8 +1,10 @@
 package dev.torc.compat.process;
 
+import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,9 +24,20 @@ public final class RedisServer implements AutoCloseable {
   /** @param options further options, name and value in turn */
   public static RedisServer start(String... options) {
     Program.assumeInstalled("redis-server", "redis-server");
+    return startProgram("redis-server", options);
+  }
+
+  /** @param name redis or valkey, as {@code compat-tests/servers/fetch} installs them */
+  public static RedisServer startRecent(String name, String... options) {
+    var program = Path.of("servers", name, "bin", name + "-server").toAbsolutePath();
+    Requirement.check(Files.isExecutable(program), "no " + program + "; run compat-tests/servers/fetch");
+    return startProgram(program.toString(), options);
+  }
+
+  private static RedisServer startProgram(String program, String... options) {
     Path directory = Cluster.fresh("redis");
     int port = Ports.base(1);
-    var line = new ArrayList<>(List.of("redis-server", "--port", Integer.toString(port), "--bind", "127.0.0.1", "--dir",
+    var line = new ArrayList<>(List.of(program, "--port", Integer.toString(port), "--bind", "127.0.0.1", "--dir",
         directory.toString(), "--save", "", "--appendonly", "no"));
     line.addAll(Arrays.asList(options));
     try {
@@ -52,7 +65,7 @@ public final class RedisServer implements AutoCloseable {
 
   private boolean answers() {
     try (var socket = connect()) {
-      return "PONG".equals(socket.call("PING"));
+      return !socket.call("PING").toString().contains("LOADING");
     }
   }
 

@@ -52,6 +52,11 @@ public sealed interface ConnectionCommand extends Command {
   /** The connection gets a line for each command of this node. */
   record Monitor() implements ConnectionCommand {}
 
+  /** REPLCONF rdb-only 1: the client is no replica, and expects no commands behind a snapshot. */
+  record OnlySnapshot() implements ConnectionCommand {}
+
+  record Sync() implements ConnectionCommand {}
+
   record ClientId() implements ConnectionCommand {}
 
   /** @param name empty: the name is removed */

@@ -8,7 +8,12 @@ final class Crc64 {
   private Crc64() {}
 
   static long of(byte[] bytes, int size) {
-    long crc = 0;
+    return after(0, bytes, size);
+  }
+
+  /** @param before the checksum of the bytes before these */
+  static long after(long before, byte[] bytes, int size) {
+    long crc = before;
     for (int i = 0; i < size; i++) {
       crc = TABLE[(int) (crc ^ bytes[i]) & 0xff] ^ crc >>> 8;
     }

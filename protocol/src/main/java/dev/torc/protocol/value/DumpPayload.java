@@ -26,7 +26,6 @@ public final class DumpPayload {
   private static final int LAST_KNOWN_VERSION = 80;
   private static final int FOOTER_BYTES = 10;
   private static final int STRING = 0;
-  private static final int LIBRARY = 0xf5;
   /** All libraries are stored as one value. Their texts may take this many times its limit in memory. */
   private static final long LIBRARIES_TIMES = 3;
 
@@ -68,7 +67,7 @@ public final class DumpPayload {
   public static Bytes of(Content.Elements collection) {
     var out = new RdbWriter(32 * collection.elements().size());
     DumpedCollection.write(collection, out);
-    return withFooter(out, DumpedCollection.hasExpiries(collection) ? VERSION_WITH_EXPIRIES : VERSION);
+    return withFooter(out, DumpedCollection.firstExpiry(collection) != 0 ? VERSION_WITH_EXPIRIES : VERSION);
   }
 
   public static Bytes of(DumpedStream stream) {
@@ -85,7 +84,7 @@ public final class DumpPayload {
   /** The payload of FUNCTION DUMP. */
   public static Bytes ofLibraries(List<Bytes> texts) {
     var out = new RdbWriter(FOOTER_BYTES);
-    texts.forEach(text -> out.u8(LIBRARY).text(text));
+    texts.forEach(text -> out.u8(RdbFile.LIBRARY).text(text));
     return withFooter(out, VERSION);
   }
 
@@ -122,7 +121,7 @@ public final class DumpPayload {
     var reader = new RdbReader(in, in.length - FOOTER_BYTES, maxBytes, bytes -> (left[0] -= bytes) >= 0);
     var texts = new ArrayList<Bytes>();
     while (!reader.isAtEnd()) {
-      if (reader.u8() != LIBRARY) {
+      if (reader.u8() != RdbFile.LIBRARY) {
         throw new IllegalArgumentException("ERR given type is not a function");
       }
       try {

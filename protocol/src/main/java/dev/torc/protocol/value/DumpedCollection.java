@@ -8,6 +8,7 @@ import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * A collection in the format of an RDB file. Redis has several forms for each type, and chooses one by the size of the
@@ -42,26 +43,32 @@ final class DumpedCollection {
 
   private DumpedCollection() {}
 
-  /** Whether {@link #write} needs the format of Redis 7.4. */
-  static boolean hasExpiries(DumpPayload.Content.Elements content) {
-    return content.elements().stream().anyMatch(it -> it.expiresAtMillis() != 0);
+  /** The earliest expiry of a field; 0 if there is none. Any other needs the format of Redis 7.4. */
+  static long firstExpiry(DumpPayload.Content.Elements content) {
+    return content.elements().stream().mapToLong(DumpedElement::expiresAtMillis).filter(it -> it != 0).min().orElse(0);
   }
 
   static void write(DumpPayload.Content.Elements content, RdbWriter out) {
-    boolean hasExpiries = hasExpiries(content);
-    out.u8(switch (content.type()) {
+    long first = firstExpiry(content);
+    writeElements(content, first, writeCount(content.elements().size(), first, out.u8(form(content.type(), first))));
+  }
+
+  static int form(ValueType type, long firstExpiry) {
+    return switch (type) {
       case LIST -> LIST;
       case SET -> SET;
       case SORTED_SET -> SORTED_SET;
-      case HASH -> hasExpiries ? HASH_WITH_EXPIRIES : HASH;
-      case STRING, STREAM -> throw new IllegalArgumentException("a " + content.type().word() + " has another form");
-    });
-    long first = content.elements().stream().mapToLong(DumpedElement::expiresAtMillis).filter(it -> it != 0).min()
-        .orElse(0);
-    if (hasExpiries) {
-      out.little(first, Long.BYTES);
-    }
-    out.size(content.elements().size());
+      case HASH -> firstExpiry != 0 ? HASH_WITH_EXPIRIES : HASH;
+      case STRING, STREAM -> throw new IllegalArgumentException("a " + type.word() + " has another form");
+    };
+  }
+
+  static RdbWriter writeCount(long count, long firstExpiry, RdbWriter out) {
+    return (firstExpiry == 0 ? out : out.little(firstExpiry, Long.BYTES)).size(count);
+  }
+
+  /** @param firstExpiry of the whole collection */
+  static void writeElements(DumpPayload.Content.Elements content, long firstExpiry, RdbWriter out) {
     for (var element : content.elements()) {
       switch (content.type()) {
         case LIST -> out.string(element.value());
@@ -69,8 +76,8 @@ final class DumpedCollection {
         case SORTED_SET ->
           out.string(element.name()).little(Double.doubleToLongBits(StoredScore.read(element.value())), Long.BYTES);
         default -> {
-          if (hasExpiries) {
-            out.size(element.expiresAtMillis() == 0 ? 0 : element.expiresAtMillis() - first + 1);
+          if (firstExpiry != 0) {
+            out.size(element.expiresAtMillis() == 0 ? 0 : element.expiresAtMillis() - firstExpiry + 1);
           }
           out.string(element.name()).string(element.value());
         }
@@ -78,68 +85,71 @@ final class DumpedCollection {
     }
   }
 
+  /** Empty if the form is that of no collection. */
+  static Optional<ValueType> type(int form) {
+    return switch (form) {
+      case LIST, LIST_ZIPLIST, LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> Optional.of(ValueType.LIST);
+      case SET, SET_INTSET, SET_LISTPACK -> Optional.of(ValueType.SET);
+      case SORTED_SET, SORTED_SET_OF_TEXTS, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK ->
+        Optional.of(ValueType.SORTED_SET);
+      case HASH, HASH_ZIPLIST, HASH_LISTPACK, HASH_WITH_TIMES, HASH_WITH_EXPIRIES, HASH_LISTPACK_WITH_EXPIRIES ->
+        Optional.of(ValueType.HASH);
+      default -> Optional.empty();
+    };
+  }
+
   /**
-   * The elements of a value of this form. Empty if it is no collection.
+   * The elements of a payload of this form. Empty if it is no collection.
    *
    * @throws RdbReader.Refused if the value cannot be decoded, or is empty, which Redis refuses as well
    */
   static Optional<DumpPayload.Content.Elements> read(int form, RdbReader in) {
-    var type = switch (form) {
-      case LIST, LIST_ZIPLIST, LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> ValueType.LIST;
-      case SET, SET_INTSET, SET_LISTPACK -> ValueType.SET;
-      case SORTED_SET, SORTED_SET_OF_TEXTS, SORTED_SET_ZIPLIST, SORTED_SET_LISTPACK -> ValueType.SORTED_SET;
-      case HASH, HASH_ZIPLIST, HASH_LISTPACK, HASH_WITH_TIMES, HASH_WITH_EXPIRIES, HASH_LISTPACK_WITH_EXPIRIES ->
-        ValueType.HASH;
-      default -> ValueType.STRING;
-    };
-    if (type == ValueType.STRING) {
-      return Optional.empty();
-    }
-    var elements = elements(form, type, in);
-    in.checkEnd();
-    boolean hasRepeated = type != ValueType.LIST
-        && elements.stream().map(DumpedElement::name).distinct().count() < elements.size();
-    if (elements.isEmpty() || hasRepeated) {
-      throw RdbReader.malformed();
-    }
-    return Optional.of(new DumpPayload.Content.Elements(type, elements));
+    return type(form).map(type -> {
+      var elements = new ArrayList<DumpedElement>();
+      read(form, in, elements::add);
+      in.checkEnd();
+      boolean hasRepeated = type != ValueType.LIST
+          && elements.stream().map(DumpedElement::name).distinct().count() < elements.size();
+      RdbReader.check(!elements.isEmpty() && !hasRepeated);
+      return new DumpPayload.Content.Elements(type, elements);
+    });
   }
 
-  private static List<DumpedElement> elements(int form, ValueType type, RdbReader in) {
-    return switch (form) {
-      case LIST_ZIPLIST, HASH_ZIPLIST, SORTED_SET_ZIPLIST -> elements(type, PackedStrings.ofZiplist(in.packed()));
-      case SET_LISTPACK, HASH_LISTPACK, SORTED_SET_LISTPACK -> elements(type, PackedStrings.ofListpack(in.packed()));
-      case SET_INTSET -> elements(type, PackedStrings.ofIntset(in.packed()));
-      case LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> elements(type, items(form == LIST_OF_LISTPACKS, in));
+  /** Passes on the elements of a collection while it reads them. */
+  static void read(int form, RdbReader in, Consumer<DumpedElement> out) {
+    var type = type(form).orElseThrow();
+    switch (form) {
+      case LIST_ZIPLIST, HASH_ZIPLIST, SORTED_SET_ZIPLIST ->
+        elements(type, in.packed(PackedStrings::ofZiplist)).forEach(out);
+      case SET_LISTPACK, HASH_LISTPACK, SORTED_SET_LISTPACK ->
+        elements(type, in.packed(PackedStrings::ofListpack)).forEach(out);
+      case SET_INTSET -> elements(type, in.packed(PackedStrings::ofIntset)).forEach(out);
+      case LIST_OF_ZIPLISTS, LIST_OF_LISTPACKS -> items(form == LIST_OF_LISTPACKS, in, out);
       case HASH_LISTPACK_WITH_EXPIRIES -> {
         in.little(Long.BYTES);
-        yield withExpiries(PackedStrings.ofListpack(in.packed()));
+        withExpiries(in.packed(PackedStrings::ofListpack)).forEach(out);
       }
-      default -> each(form, in);
-    };
+      default -> each(form, in, out);
+    }
   }
 
   /** The items of the parts of a list. */
-  private static List<Bytes> items(boolean hasPlainItems, RdbReader in) {
-    var items = new ArrayList<Bytes>();
+  private static void items(boolean hasPlainItems, RdbReader in, Consumer<DumpedElement> out) {
     for (long left = in.size(); left > 0; left--) {
       long container = hasPlainItems ? in.size() : PACKED_ITEMS;
-      if (container == PLAIN_ITEM) {
-        items.add(in.string());
-      } else {
-        RdbReader.check(container == PACKED_ITEMS);
-        items.addAll(hasPlainItems ? PackedStrings.ofListpack(in.packed()) : PackedStrings.ofZiplist(in.packed()));
-      }
+      RdbReader.check(container == PLAIN_ITEM || container == PACKED_ITEMS);
+      var items = container == PLAIN_ITEM
+          ? List.of(in.string())
+          : in.packed(hasPlainItems ? PackedStrings::ofListpack : PackedStrings::ofZiplist);
+      elements(ValueType.LIST, items).forEach(out);
     }
-    return items;
   }
 
   /** Elements that are not packed. */
-  private static List<DumpedElement> each(int form, RdbReader in) {
+  private static void each(int form, RdbReader in, Consumer<DumpedElement> out) {
     long first = form == HASH_WITH_EXPIRIES ? in.little(Long.BYTES) : 0;
-    var elements = new ArrayList<DumpedElement>();
     for (long left = in.size(); left > 0; left--) {
-      elements.add(switch (form) {
+      out.accept(switch (form) {
         case LIST -> new DumpedElement(Bytes.EMPTY, in.string());
         case SET -> new DumpedElement(in.string(), Bytes.EMPTY);
         case HASH -> new DumpedElement(in.string(), in.string());
@@ -153,7 +163,6 @@ final class DumpedCollection {
         default -> throw new IllegalArgumentException("form " + form);
       });
     }
-    return elements;
   }
 
   /** @param after one more than the distance from the first expiry */

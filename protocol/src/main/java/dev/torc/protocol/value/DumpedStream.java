@@ -8,12 +8,13 @@ import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 7.4, and writes that of Redis 7.0.
+ * A stream in a payload of DUMP. Torc reads the forms of Redis 5.0 to 8.8, and writes that of Redis 7.0.
  *
  * <p>
  * The entries are in listpacks. Each begins with its numbers of live and deleted entries and a list of field names. An
@@ -30,6 +31,11 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   private static final int OF_REDIS_7 = 19;
   /** With a second time for each consumer. */
   private static final int OF_REDIS_7_2 = 21;
+  /** With the ids by which producers repeat an entry. Torc drops them. */
+  private static final int OF_REDIS_8_6 = 26;
+  /** With pending entries that no consumer has. Torc gives them to a consumer with an empty name. */
+  private static final int OF_REDIS_8_8 = 27;
+  static final int WRITTEN_FORM = OF_REDIS_7;
   private static final int DELETED = 1;
   private static final int SAME_FIELDS = 2;
   private static final int NODE_BYTES = 4_096;
@@ -44,12 +50,28 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
   public record Pending(StreamId id, Bytes consumer, long deliveredMillis, long deliveries) {}
 
   static boolean isForm(int form) {
-    return form == OF_REDIS_5 || form == OF_REDIS_7 || form == OF_REDIS_7_2;
+    return form == OF_REDIS_5 || form == OF_REDIS_7 || form == OF_REDIS_7_2 || form == OF_REDIS_8_6
+        || form == OF_REDIS_8_8;
+  }
+
+  DumpedStream withEntries(List<StreamEntry> others) {
+    return new DumpedStream(others, lastId, maxDeletedId, added, groups);
+  }
+
+  StreamId firstId() {
+    return entries.isEmpty() ? StreamId.ZERO : entries.getFirst().id();
   }
 
   // ---- writing
 
   void write(RdbWriter out) {
+    var nodes = nodes();
+    writeNodes(nodes, out.u8(WRITTEN_FORM).size(nodes.size()));
+    writeState(entries.size(), firstId(), out);
+  }
+
+  /** The entries of each listpack. */
+  List<List<StreamEntry>> nodes() {
     var nodes = new ArrayList<List<StreamEntry>>();
     long bytes = 0;
     for (var entry : entries) {
@@ -60,14 +82,22 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
       nodes.getLast().add(entry);
       bytes += entry.fields().stream().mapToLong(Bytes::size).sum();
     }
-    out.u8(OF_REDIS_7).size(nodes.size());
+    return nodes;
+  }
+
+  static void writeNodes(List<List<StreamEntry>> nodes, RdbWriter out) {
     for (var node : nodes) {
       writeRaw(node.getFirst().id(), out.size(StreamId.BYTES)).text(PackedStrings.listpack(strings(node)));
     }
-    write(lastId, out.size(entries.size()));
-    write(entries.isEmpty() ? StreamId.ZERO : entries.getFirst().id(), out);
+  }
+
+  /** Writes what follows the entries, with the length and the first id of the whole stream. */
+  RdbWriter writeState(long length, StreamId first, RdbWriter out) {
+    write(lastId, out.size(length));
+    write(first, out);
     write(maxDeletedId, out).size(added).size(groups.size());
     groups.forEach(group -> write(group, out));
+    return out;
   }
 
   private static List<Bytes> strings(List<StreamEntry> node) {
@@ -123,30 +153,89 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
 
   // ---- reading
 
-  /** @throws RdbReader.Refused if the value cannot be decoded, or contradicts itself */
+  /** @throws RdbReader.Refused if the payload cannot be decoded, or contradicts itself */
   static DumpedStream read(int form, RdbReader in) {
     var entries = new ArrayList<StreamEntry>();
+    var state = read(form, in, entries::add);
+    in.checkEnd();
+    return state.withEntries(entries);
+  }
+
+  /** Passes on the entries while it reads them, and returns the stream without them. */
+  static DumpedStream read(int form, RdbReader in, Entries out) {
+    var seen = new Seen(out);
     for (long left = in.size(); left > 0; left--) {
-      readNode(id(in.string()), PackedStrings.ofListpack(in.packed()).iterator(), entries, in);
+      var base = in.string();
+      var strings = in.packed(PackedStrings::ofListpack);
+      if (!in.hasSkipped()) {
+        readNode(id(base), strings.iterator(), seen, in);
+      }
     }
-    RdbReader.check(in.size() == entries.size());
+    RdbReader.check(in.size() == seen.count || in.hasSkipped());
     var lastId = readId(in);
-    RdbReader.check(entries.isEmpty() || !entries.getLast().id().isAfter(lastId));
+    RdbReader.check(!seen.last.isAfter(lastId));
     if (form != OF_REDIS_5) {
       readId(in);
     }
     var maxDeletedId = form == OF_REDIS_5 ? StreamId.ZERO : readId(in);
-    long added = form == OF_REDIS_5 ? entries.size() : in.size();
+    long added = form == OF_REDIS_5 ? seen.count : in.size();
     var groups = new TreeMap<Bytes, Group>();
     for (long left = in.size(); left > 0; left--) {
-      var group = readGroup(form, in, id -> countUpTo(id, entries, lastId));
+      var group = readGroup(form, in, id -> seen.countUpTo(id, lastId));
       RdbReader.check(groups.put(group.name, group) == null);
     }
-    in.checkEnd();
-    return new DumpedStream(entries, lastId, maxDeletedId, added, List.copyOf(groups.values()));
+    if (form >= OF_REDIS_8_6) {
+      skipProducers(in);
+    }
+    return new DumpedStream(List.of(), lastId, maxDeletedId, added, List.copyOf(groups.values()));
   }
 
-  private static void readNode(StreamId base, Iterator<Bytes> strings, List<StreamEntry> entries, RdbReader in) {
+  interface Entries {
+    void add(StreamEntry entry);
+  }
+
+  /** The entries that were passed on. */
+  private static final class Seen {
+    private final Entries out;
+    private long count;
+    private StreamId first = StreamId.ZERO;
+    private StreamId last = StreamId.ZERO;
+
+    private Seen(Entries out) {
+      this.out = out;
+    }
+
+    private void add(StreamEntry entry) {
+      RdbReader.check(!entry.fields().isEmpty() && entry.id().isAfter(last));
+      first = count++ == 0 ? entry.id() : first;
+      last = entry.id();
+      out.add(entry);
+    }
+
+    /** How many entries are not after the id. As in Redis, that is known only at the ends of the stream. */
+    private long countUpTo(StreamId id, StreamId lastId) {
+      if (count == 0 || id.equals(lastId)) {
+        return count;
+      }
+      int order = id.compareTo(first);
+      return order < 0 ? 0 : order == 0 ? 1 : UNKNOWN;
+    }
+  }
+
+  /** Two limits, each producer with its own ids and those of their entries, and two counters. */
+  private static void skipProducers(RdbReader in) {
+    in.skipNumbers(2);
+    for (long producers = in.size(); producers > 0; producers--) {
+      in.skipString();
+      for (long ids = in.size(); ids > 0; ids--) {
+        in.skipString();
+        readId(in);
+      }
+    }
+    in.skipNumbers(2);
+  }
+
+  private static void readNode(StreamId base, Iterator<Bytes> strings, Seen entries, RdbReader in) {
     long count = number(strings) + number(strings);
     var names = new ArrayList<Bytes>();
     for (long left = number(strings); left > 0; left--) {
@@ -165,7 +254,6 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
       }
       next(strings);
       if ((flags & DELETED) == 0) {
-        RdbReader.check(pairs > 0 && id.isAfter(entries.isEmpty() ? StreamId.ZERO : entries.getLast().id()));
         entries.add(new StreamEntry(id, fields));
       }
     }
@@ -179,15 +267,6 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
 
   private static long number(Iterator<Bytes> strings) {
     return Decimal.parse(next(strings)).orElseThrow(RdbReader::malformed);
-  }
-
-  /** How many entries are not after the id. As in Redis, that is known only at the ends of the stream. */
-  private static long countUpTo(StreamId id, List<StreamEntry> entries, StreamId lastId) {
-    if (entries.isEmpty() || id.equals(lastId)) {
-      return entries.size();
-    }
-    int order = id.compareTo(entries.getFirst().id());
-    return order < 0 ? 0 : order == 0 ? 1 : UNKNOWN;
   }
 
   /**
@@ -209,16 +288,26 @@ public record DumpedStream(List<StreamEntry> entries, StreamId lastId, StreamId 
     for (long left = in.size(); left > 0; left--) {
       var consumer = new Consumer(in.string(), in.little(Long.BYTES));
       RdbReader.check(consumers.put(consumer.name, consumer) == null);
-      in.little(form == OF_REDIS_7_2 ? Long.BYTES : 0);
-      for (long ids = in.size(); ids > 0; ids--) {
-        var pending = unowned.remove(id(in.bytes(StreamId.BYTES)));
-        RdbReader.check(pending != null);
-        owned.put(pending.id,
-            new Pending(pending.id, in.again(consumer.name), pending.deliveredMillis, pending.deliveries));
-      }
+      in.little(form >= OF_REDIS_7_2 ? Long.BYTES : 0);
+      readOwned(consumer.name, in, unowned, owned);
+    }
+    if (form >= OF_REDIS_8_8 && readOwned(Bytes.EMPTY, in, unowned, owned) > 0) {
+      consumers.putIfAbsent(Bytes.EMPTY, new Consumer(Bytes.EMPTY, 0));
     }
     RdbReader.check(unowned.isEmpty());
     return new Group(name, lastId, entriesRead, List.copyOf(consumers.values()), List.copyOf(owned.values()));
+  }
+
+  /** Gives the next ids to a consumer, and returns their number. */
+  private static long readOwned(Bytes consumer, RdbReader in, Map<StreamId, Pending> unowned,
+      Map<StreamId, Pending> owned) {
+    long count = in.size();
+    for (long left = count; left > 0; left--) {
+      var pending = unowned.remove(id(in.bytes(StreamId.BYTES)));
+      RdbReader.check(pending != null);
+      owned.put(pending.id, new Pending(pending.id, in.again(consumer), pending.deliveredMillis, pending.deliveries));
+    }
+    return count;
   }
 
   private static StreamId readId(RdbReader in) {

@@ -2,22 +2,37 @@ package dev.torc.protocol.value;
 
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 
 /**
  * Reads the parts of a value as in an RDB file. The checksum of the payload is correct, but a client can still have
  * created any content. A short payload can expand to many strings, so each string is counted before it is made.
+ *
+ * <p>
+ * A reader for an {@link RdbFile} holds only a part of its input. It skips a string above the limit, and returns an
+ * empty one in its place, so that the next key can be read.
  */
 final class RdbReader {
   private static final int COMPRESSED = 0xc3;
   /** The memory of a string beside its bytes. */
   private static final int EACH_BYTES = 48;
+  private static final int BUFFER_BYTES = 64 << 10;
+  private static final RdbFile.Input NOTHING_MORE = (into, from, most) -> -1;
 
-  private final byte[] in;
-  private final int end;
   private final int maxBytes;
   private final LongPredicate memory;
+  /** Null unless it reads for a file. */
+  private RdbFile.Input input;
+  private byte[] in;
+  private int end;
   private int at;
+  /** The number and the checksum of the bytes that have left the array. */
+  private long droppedBytes;
+  private long droppedChecksum;
+  private long skippedBytes;
+  private boolean isCutShort;
 
   /** The value cannot be decoded, or it is larger than the caller allows. */
   static final class Refused extends RuntimeException {
@@ -54,10 +69,21 @@ final class RdbReader {
     this.memory = memory;
   }
 
-  /** A reader of the next string, which holds packed strings. */
-  RdbReader packed() {
+  RdbReader(RdbFile.Input input, int maxBytes) {
+    this(new byte[BUFFER_BYTES], 0, maxBytes, bytes -> true);
+    this.input = input;
+  }
+
+  /** Reads a payload as a part of a file. */
+  RdbReader(Bytes payload, int maxBytes) {
+    this(payload.array(), payload.size(), maxBytes, bytes -> true);
+    this.input = NOTHING_MORE;
+  }
+
+  /** The strings that the next string holds in this form. None if it was skipped. */
+  List<Bytes> packed(Function<RdbReader, List<Bytes>> form) {
     var packed = string();
-    return new RdbReader(packed.array(), packed.size(), maxBytes, memory);
+    return hasSkipped() ? List.of() : form.apply(new RdbReader(packed.array(), packed.size(), maxBytes, memory));
   }
 
   void checkEnd() {
@@ -68,7 +94,30 @@ final class RdbReader {
     return at;
   }
 
-  boolean isAtEnd() { return at == end; }
+  boolean isAtEnd() { return !has(1); }
+
+  /** The bytes of the input that it has read. */
+  long offset() {
+    return droppedBytes + at;
+  }
+
+  /** Of the bytes that it has read. */
+  long checksum() {
+    return Crc64.after(droppedChecksum, in, at);
+  }
+
+  boolean isCutShort() { return isCutShort; }
+
+  boolean hasSkipped() {
+    return skippedBytes > 0;
+  }
+
+  /** The size of the longest string that it has skipped since the last call; 0 if there is none. */
+  long takeSkipped() {
+    long bytes = skippedBytes;
+    skippedBytes = 0;
+    return bytes;
+  }
 
   int u8() {
     skip(1);
@@ -87,6 +136,9 @@ final class RdbReader {
   }
 
   Bytes bytes(long size) {
+    if (input != null && size > maxBytes) {
+      return skipped(size, size);
+    }
     skip(size);
     take(size);
     return Bytes.of(Arrays.copyOfRange(in, at - (int) size, at));
@@ -100,10 +152,50 @@ final class RdbReader {
   }
 
   private void skip(long bytes) {
-    if (bytes < 0 || bytes > end - at) {
+    if (bytes < 0 || !has(bytes)) {
+      isCutShort = bytes > 0;
+      at = end;
       throw malformed();
     }
     at += (int) bytes;
+  }
+
+  /** Whether the array has so many more bytes, after it was filled. */
+  private boolean has(long bytes) {
+    if (bytes <= end - at || input == null || input == NOTHING_MORE) {
+      return bytes <= end - at;
+    }
+    droppedChecksum = checksum();
+    droppedBytes += at;
+    var next = bytes > in.length ? new byte[(int) bytes] : in;
+    System.arraycopy(in, at, next, 0, end - at);
+    in = next;
+    end -= at;
+    at = 0;
+    for (int count = 0; end < bytes && count >= 0; end += Math.max(0, count)) {
+      count = input.read(in, end, in.length - end);
+    }
+    return bytes <= end;
+  }
+
+  private Bytes skipped(long storedBytes, long size) {
+    for (long left = storedBytes; left > 0; left -= BUFFER_BYTES) {
+      skip(Math.min(left, BUFFER_BYTES));
+    }
+    skippedBytes = Math.max(skippedBytes, size);
+    return Bytes.EMPTY;
+  }
+
+  void skipString() {
+    long before = skippedBytes;
+    string();
+    skippedBytes = before;
+  }
+
+  void skipNumbers(int count) {
+    for (int i = 0; i < count; i++) {
+      unsigned();
+    }
   }
 
   /** A string. Redis writes short numbers in binary form, and compresses long strings. */
@@ -121,7 +213,13 @@ final class RdbReader {
   private Bytes compressed() {
     long packed = size();
     long size = size();
-    if (packed > end - at || size < 1 || size > Lzf.MOST_TIMES * packed) {
+    if (input != null && Math.max(packed, size) > maxBytes) {
+      return skipped(packed, Math.max(packed, size));
+    }
+    if (!has(packed)) {
+      skip(packed);
+    }
+    if (size < 1 || size > Lzf.MOST_TIMES * packed) {
       throw malformed();
     }
     take(size);

@@ -17,8 +17,11 @@ import dev.torc.verticles.cli.remote.ReplicasCommand;
 import dev.torc.verticles.cli.remote.StatusCommand;
 import dev.torc.verticles.cli.remote.TopologyCommand;
 import dev.torc.verticles.cli.remote.WeightCommand;
+import dev.torc.verticles.cli.transfer.ExportCommand;
+import dev.torc.verticles.cli.transfer.ImportCommand;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.transfer.TransferException;
 import java.security.Security;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -75,7 +78,8 @@ public final class Main implements Runnable {
         .addSubcommand(new ReplicasCommand()).addSubcommand(new TopologyCommand())
         .addSubcommand(new CertificatesCommand()).addSubcommand(new CheckConfigCommand())
         .addSubcommand(new GenerateCompletion()).addSubcommand(new BackupCommand())
-        .addSubcommand(new RestoreCommand()).addSubcommand(new ProfileCommand())
+        .addSubcommand(new RestoreCommand()).addSubcommand(new ImportCommand())
+        .addSubcommand(new ExportCommand(starter)).addSubcommand(new ProfileCommand())
         .setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
         .setExecutionExceptionHandler(Main::fail);
   }
@@ -114,7 +118,8 @@ public final class Main implements Runnable {
   }
 
   private static int fail(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
-    if (failure instanceof ConfigException || failure instanceof StartException) {
+    if (failure instanceof ConfigException || failure instanceof StartException
+        || failure instanceof TransferException) {
       command.getErr().println("torc: " + oneLine(failure.getMessage()));
       return 1;
     }

@@ -42,6 +42,7 @@ import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -63,6 +64,7 @@ public final class CommandRunner implements CommandHandler {
   private final RingReplies ring;
   private final Invalidations invalidations;
   private final Context context;
+  private final Path data;
 
   /**
    * Must be called on the event loop.
@@ -73,6 +75,7 @@ public final class CommandRunner implements CommandHandler {
       Runnable stop) {
     var config = node.config();
     this.context = vertx.getOrCreateContext();
+    this.data = config.data();
     this.invalidations = node.notifications().invalidations();
     this.keys = new KeyCommands(node, shell, context);
     var levels = keys.requests().levels();
@@ -132,6 +135,7 @@ public final class CommandRunner implements CommandHandler {
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
       case ConnectionCommand.ClientTracking request -> invalidations.track(request, connection, context, reply);
+      case ConnectionCommand.Sync request -> new SnapshotSender(this, connection, by, context).start(data, reply);
       case ConnectionCommand request -> reply.accept(connections.reply(request, connection));
       case TransactionCommand request -> scripts.run(request, connection, by, reply);
       case FunctionCommand request -> scripts.run(request, connection, by, reply);

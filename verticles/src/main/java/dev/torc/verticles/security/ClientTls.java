@@ -4,7 +4,12 @@ import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.KeyCertOptions;
 import io.vertx.core.net.TrustOptions;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManager;
 
 /** TLS for a program that asks a node. As in redis-cli, the node's certificate need not name the node's address. */
 public final class ClientTls {
@@ -30,5 +35,18 @@ public final class ClientTls {
       options.setTrustOptions(TrustOptions.wrap(new CurrentTrust(() -> trust, false)));
     }
     return options;
+  }
+
+  /** The same for sockets that block. The certificate is always checked. */
+  public static SSLSocketFactory sockets(Optional<Path> authorities, Optional<Path> certificate, Optional<Path> key) {
+    var keys = certificate.map(file -> new KeyManager[] {new Certificates(file, key.orElse(file), authorities).key()});
+    var trust = authorities.map(file -> new TrustManager[] {Certificates.trust(Pem.certificates(file))});
+    try {
+      var context = SSLContext.getInstance("TLS");
+      context.init(keys.orElse(null), trust.orElse(null), null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this Java has no TLS", missing);
+    }
   }
 }

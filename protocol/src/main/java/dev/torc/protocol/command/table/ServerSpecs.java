@@ -77,6 +77,10 @@ final class ServerSpecs {
         ServerParsing::shutdown);
     group.row("MONITOR", 1, SETTINGS, KeyRange.NONE, "1.0.0", "O(1)",
         "Sends a line for each command that this node receives.", words -> new ConnectionCommand.Monitor());
+    group.row("SYNC", 1, "admin noscript no_async_loading no_multi", KeyRange.NONE, "1.0.0", ALL_KEYS,
+        "Sends all keys as an RDB file, for redis-cli --rdb.", words -> new ConnectionCommand.Sync());
+    group.row("REPLCONF option value", -1, SETTINGS + " allow_busy", KeyRange.NONE, "3.0.0", "O(1)",
+        "Takes the options that redis-cli --rdb sends before SYNC.", ServerParsing::replicaOption);
     group.row("ROLE", 1, "noscript loading stale fast @admin @dangerous", KeyRange.NONE, "2.8.12", "O(1)",
         "Returns the role: each node is a master without replicas.", words -> new Command.Answered(
             RespValue.array(RespValue.bulk("master"), RespValue.ZERO, RespValue.EMPTY_ARRAY)));

@@ -101,7 +101,7 @@ public final class RehearseCommand implements Callable<Integer> {
     }
   }
 
-  private static int[] freePorts(int count) throws IOException {
+  public static int[] freePorts(int count) throws IOException {
     var held = new ArrayList<ServerSocket>();
     try {
       for (int i = 0; i < count; i++) {

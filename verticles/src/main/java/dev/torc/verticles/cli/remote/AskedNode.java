@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of a command that asks a running node. */
-final class AskedNode {
+public final class AskedNode {
   @Option(names = "--port", paramLabel = "PORT", defaultValue = "7001",
       description = "The client port of the node to ask (default ${DEFAULT-VALUE}).")
   private String port;
@@ -22,16 +22,16 @@ final class AskedNode {
   private LoginOptions options;
 
   /** One of the questions that a {@link NodeQuery} can ask. */
-  interface Question<T> {
+  public interface Question<T> {
     T ask(NodeQuery query) throws IOException;
   }
 
-  Login login() {
+  public Login login() {
     return options.login();
   }
 
   /** Returns the node's answer. If it cannot be reached, the command ends with one line that says so. */
-  <T> T answer(int timeoutMillis, Question<T> question) {
+  public <T> T answer(int timeoutMillis, Question<T> question) {
     int number = ClusterLayout.count("--port", port, 1, 65_535);
     try {
       return question.ask(new NodeQuery(host, number, timeoutMillis, login()));

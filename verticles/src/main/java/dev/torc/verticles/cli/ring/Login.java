@@ -18,7 +18,7 @@ public record Login(String user, String password, Optional<ClientSSLOptions> tls
     this(user, password, Optional.empty());
   }
 
-  TorcOptions options() {
+  public TorcOptions options() {
     var options = TorcOptions.defaults().withName("torc").withUser(user, password);
     return tls.map(options::withTls).orElse(options);
   }

@@ -29,6 +29,11 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
             new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
   }
 
+  /** For all clients of a command. */
+  public static Vertx vertx() {
+    return SharedVertx.INSTANCE;
+  }
+
   /** The same node, with another limit for each answer. */
   public NodeQuery within(int millis) {
     return new NodeQuery(host, port, millis, login);

@@ -102,6 +102,11 @@ public final class ConnectionCommands {
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientReply mode -> RespValue.OK;
+      case ConnectionCommand.OnlySnapshot only -> {
+        session.wantOnlySnapshot();
+        yield RespValue.OK;
+      }
+      case ConnectionCommand.Sync sync -> throw new IllegalArgumentException("it has a thread of its own");
       case ConnectionCommand.ClientTracking on -> throw new IllegalArgumentException("it waits for the other nodes");
       case ConnectionCommand.ClientTrackingOff off -> {
         connection.tracker().end();

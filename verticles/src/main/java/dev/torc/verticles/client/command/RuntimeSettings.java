@@ -61,6 +61,7 @@ public final class RuntimeSettings {
     values.put("dir", () -> config.data().toAbsolutePath().toString());
     values.put(LOG_LEVEL, () -> logLevel.word());
     number(MAX_CLIENTS, 1, 1_000_000, clients::limit, count -> clients.limitTo((int) count));
+    values.put("max-key", () -> Integer.toString(config.client().maxKeyBytes()));
     values.put("maxmemory", () -> "0");
     values.put("maxmemory-policy", () -> "noeviction");
     values.put(EVENTS, () -> view.get().policies().events().letters());

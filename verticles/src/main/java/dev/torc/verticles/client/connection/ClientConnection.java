@@ -190,7 +190,7 @@ public final class ClientConnection {
   }
 
   /** Sends a message that answers no command. On the event loop. */
-  void push(RespValue message) {
+  public void push(RespValue message) {
     push(loop.clients().channels().share(message).retain());
   }
 

@@ -44,6 +44,7 @@ public final class ClientSession {
   /** Follows from the port by which the client connected. It is set before the first command. */
   KeyspaceScope scope = KeyspaceScope.CLUSTER;
   String lastCommand = NO_COMMAND;
+  private boolean wantsOnlySnapshot;
   /** As CLIENT LIST shows the client's channels, patterns and shard channels. */
   private String listens = NOWHERE;
   private final Reservation watchedMemory;
@@ -117,6 +118,14 @@ public final class ClientSession {
   /** A client that has asked for the ring does not add up the answers of the nodes, as a cluster client does. */
   public void seeWholeCluster() {
     scope = KeyspaceScope.CLUSTER;
+  }
+
+  public void wantOnlySnapshot() {
+    wantsOnlySnapshot = true;
+  }
+
+  public boolean wantsOnlySnapshot() {
+    return wantsOnlySnapshot;
   }
 
   public KeyspaceScope scope() {

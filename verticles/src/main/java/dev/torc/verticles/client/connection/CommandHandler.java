@@ -52,10 +52,10 @@ public interface CommandHandler {
         || command instanceof TransactionCommand.Watch || command instanceof ConnectionCommand.ClientTracking;
   }
 
-  /** Whether the command waits for an element or for replicas, as long as its client wants. */
+  /** Whether the command waits for an element, for replicas or for its reader, as long as its client wants. */
   static boolean mayWaitLong(Command command) {
     return BlockingCommand.waits(command) || command instanceof KeyspaceCommand.Wait
-        || command instanceof KeyspaceCommand.WaitAof;
+        || command instanceof KeyspaceCommand.WaitAof || command instanceof ConnectionCommand.Sync;
   }
 
   /**
@@ -63,7 +63,8 @@ public interface CommandHandler {
    * sent.
    */
   static boolean isAtOnce(Command command) {
-    return command instanceof ConnectionCommand && !(command instanceof ConnectionCommand.ClientTracking)
+    return command instanceof ConnectionCommand
+        && !(command instanceof ConnectionCommand.ClientTracking || command instanceof ConnectionCommand.Sync)
         || command instanceof Command.Refused
         || command instanceof Command.Answered || command instanceof PubSubCommand.Subscribe
         || command instanceof PubSubCommand.Unsubscribe || command instanceof KvCommand.Levels

@@ -2,6 +2,7 @@ package dev.torc.protocol.command.parse.server;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TableCommand;
@@ -10,6 +11,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
+import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -114,5 +116,14 @@ public final class ServerParsing {
       throw new RefusedException(error);
     }
     return (int) slot;
+  }
+
+  public static Command replicaOption(List<Bytes> words) {
+    if (words.size() == 3 && words.get(1).isWord("RDB-ONLY") && words.get(2).isWord("1")) {
+      return new ConnectionCommand.OnlySnapshot();
+    }
+    return words.size() == 3 && words.get(1).isWord("CAPA")
+        ? new Command.Answered(RespValue.OK)
+        : new Command.Refused("ERR Torc has no replicas of Redis; allowed: REPLCONF capa NAME, REPLCONF rdb-only 1");
   }
 }

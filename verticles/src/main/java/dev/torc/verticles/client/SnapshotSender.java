@@ -1,0 +1,168 @@
+package dev.torc.verticles.client;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.table.CommandParser;
+import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.connection.ClientConnection;
+import dev.torc.verticles.client.connection.CommandHandler;
+import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.client.session.KeyspaceScope;
+import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.transfer.KeyServer;
+import dev.torc.verticles.transfer.RdbExport;
+import dev.torc.verticles.transfer.RespInput;
+import dev.torc.verticles.transfer.TransferException;
+import io.vertx.core.Context;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers SYNC, as {@code redis-cli --rdb} sends it. A thread reads the keys through ordinary commands, with the rights
+ * of the client. It writes the file between two equal marks, as fast as the client reads.
+ */
+final class SnapshotSender implements KeyServer {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);
+  /** The pages that a snapshot holds are in no budget. So a process sends one snapshot at a time. */
+  private static final Semaphore FREE = new Semaphore(1);
+  private static final int CHUNK_BYTES = 128 << 10;
+  private static final int MARK_BYTES = 20;
+
+  private final CommandHandler handler;
+  private final ClientConnection connection;
+  private final ConnectionTerms by;
+  private final Context context;
+  private final Executor steps;
+  private final CommandParser parser = new CommandParser(Integer.MAX_VALUE);
+  private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+  private boolean hasSent;
+
+  /** Must be called on the event loop, as a step of SYNC. */
+  SnapshotSender(CommandHandler handler, ClientConnection connection, ConnectionTerms by, Context context) {
+    this.handler = handler;
+    this.connection = connection;
+    this.by = by.withVersion(RespVersion.RESP2).withLevels(Optional.of(Level.QUORUM), by.write());
+    this.context = context;
+    this.steps = CommandScope.backOn(context);
+  }
+
+  /** @param scratch a directory with room for the largest key */
+  void start(Path scratch, Consumer<RespValue> reply) {
+    if (!connection.session().wantsOnlySnapshot()) {
+      reply.accept(ErrorCode.ERR.error("Torc sends no replication stream. Ask for a snapshot with redis-cli --rdb"));
+    } else if (!FREE.tryAcquire()) {
+      reply.accept(ErrorCode.BUSY.error("this node is sending another snapshot"));
+    } else {
+      int databases = connection.session().scope() == KeyspaceScope.CLUSTER ? Key.DATABASES : 1;
+      Thread.ofVirtual().name("torc-snapshot").start(() -> {
+        var last = send(databases, scratch);
+        boolean isBroken = hasSent && last instanceof RespValue.Error;
+        steps.execute(() -> {
+          if (isBroken) {
+            connection.kill();
+          }
+          reply.accept(isBroken ? new RespValue.Encoded(Bytes.EMPTY) : last);
+        });
+      });
+    }
+  }
+
+  /** Returns the last bytes, or an error. */
+  private RespValue send(int databases, Path scratch) {
+    try {
+      var random = new byte[MARK_BYTES];
+      new SecureRandom().nextBytes(random);
+      var mark = HexFormat.of().formatHex(random);
+      write(Bytes.of("$EOF:" + mark + "\r\n").array());
+      RdbExport.write(this, databases, scratch, this::write, new AtomicLong(), (key, why) -> {
+        throw new TransferException("the snapshot would lack " + key + ": " + why);
+      });
+      chunk.writeBytes(Bytes.of(mark).array());
+      return new RespValue.Encoded(Bytes.of(chunk.toByteArray()));
+    } catch (RuntimeException failed) {
+      var why = (failed instanceof CompletionException ? failed.getCause() : failed).getMessage();
+      LOG.warn("a snapshot for a client has failed: {}", why);
+      return ErrorCode.ERR.error("no snapshot: " + why);
+    } finally {
+      FREE.release();
+    }
+  }
+
+  private void write(byte[] bytes) {
+    for (int from = 0; from < bytes.length; from += CHUNK_BYTES) {
+      if (chunk.size() >= CHUNK_BYTES) {
+        var piece = new RespValue.Encoded(Bytes.of(chunk.toByteArray()));
+        chunk.reset();
+        hasSent = true;
+        onLoop(done -> {
+          connection.push(piece);
+          context.runOnContext(flushed -> afterOutput(() -> done.accept(piece)));
+        }).join();
+      }
+      chunk.write(bytes, from, Math.min(CHUNK_BYTES, bytes.length - from));
+    }
+  }
+
+  private void afterOutput(Runnable step) {
+    if (connection.isOutputFull()) {
+      connection.afterOutput(step);
+    } else {
+      step.run();
+    }
+  }
+
+  @Override
+  public List<RespValue> call(int database, List<List<Bytes>> commands) {
+    var replies = commands.stream().map(words -> onLoop(reply -> run(database, words, reply))).toList();
+    return replies.stream().map(CompletableFuture::join).map(RespInput::asReceived).toList();
+  }
+
+  private void run(int database, List<Bytes> words, Consumer<RespValue> reply) {
+    var spec = CommandTable.find(words);
+    var command = connection.denial(by.identity(), spec, words, AclLog.Moment.TOPLEVEL)
+        .<Command>map(denial -> new Command.Refused(denial.error(spec))).orElseGet(() -> parser.parse(words));
+    var terms = by.withDatabase(database).withMemory(Reservation.NONE);
+    if (handler.isOrdered(command, terms)) {
+      handler.runOrdered(words, command, connection, terms, reply);
+    } else {
+      handler.run(command, connection, terms, reply);
+    }
+  }
+
+  /** Runs a step in a scope of its own. The result fails after a fault, and if the client has left. */
+  private CompletableFuture<RespValue> onLoop(Consumer<Consumer<RespValue>> step) {
+    var result = new CompletableFuture<RespValue>();
+    var scope = new CommandScope() {
+      @Override
+      public void onFault(Throwable fault) {
+        result.completeExceptionally(fault);
+      }
+    };
+    context.runOnContext(nothing -> scope.resume(() -> {
+      if (connection.isClosed()) {
+        throw new TransferException("the client has left");
+      }
+      step.accept(result::complete);
+    }));
+    return result;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.torc.verticles.transfer;
+
+import dev.torc.protocol.value.DumpedPart;
+import dev.torc.protocol.value.KeySink;
+import dev.torc.protocol.value.RdbFileWriter;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/** Writes the functions and keys of a server as an RDB file. */
+public final class RdbExport implements KeySink {
+  private final RdbFileWriter file;
+  private final BiConsumer<DumpedPart.Head, String> unfit;
+  private final AtomicLong keys;
+
+  private RdbExport(RdbFileWriter file, AtomicLong keys, BiConsumer<DumpedPart.Head, String> unfit) {
+    this.file = file;
+    this.keys = keys;
+    this.unfit = unfit;
+  }
+
+  /**
+   * @param databases so many are read, from 0 on
+   * @param scratch a directory with room for the largest key
+   * @param keys counts what is written
+   * @param unfit gets each key that the file lacks, with the reason
+   * @return whether the file has fields that expire
+   */
+  public static boolean write(KeyServer server, int databases, Path scratch, Consumer<byte[]> output, AtomicLong keys,
+      BiConsumer<DumpedPart.Head, String> unfit) {
+    try (var spool = new FileSpool(scratch)) {
+      var scanner = new KeyScanner(server, Integer.MAX_VALUE);
+      var libraries = scanner.libraries();
+      var export = new RdbExport(new RdbFileWriter(output, spool), keys, unfit);
+      libraries.forEach(export.file::addLibrary);
+      IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START,
+          (names, cursor) -> scanner.read(database, names, export)));
+      export.file.end();
+      return export.file.hasFieldExpiries();
+    }
+  }
+
+  @Override
+  public void onPart(DumpedPart part) {
+    file.add(part);
+    keys.addAndGet(part.isLast() ? 1 : 0);
+  }
+
+  @Override
+  public void onUnfit(DumpedPart.Head head, String why) {
+    unfit.accept(head, why);
+  }
+}
