@@ -47,6 +47,7 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.17.3</micrometer.version>
     <hash4j.version>0.31.0</hash4j.version>
+    <uplot.version>1.6.30</uplot.version>
     <picocli.version>4.7.7</picocli.version>
     <config.version>1.4.10</config.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -149,6 +150,11 @@
         <groupId>com.dynatrace.hash4j</groupId>
         <artifactId>hash4j</artifactId>
         <version>${hash4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <dependency>
         <groupId>org.rocksdb</groupId>

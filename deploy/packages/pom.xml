@@ -80,6 +80,10 @@
                 <chmod file="${home}/bin/torc" perm="755"/>
                 <copy todir="${home}/completion" file="src/_torc"/>
                 <copy todir="${home}" file="../../LICENSE"/>
+                <!-- The manual, and the files of deploy to which it links. They keep their places, so the links work. -->
+                <copy todir="${home}">
+                  <fileset dir="../.." includes="README.md,CHANGELOG.md,docs/**,deploy/alerts.yml,deploy/grafana-dashboard.json,deploy/kubernetes.yaml"/>
+                </copy>
                 <!-- The service has a directory of its own. -->
                 <copy todir="${project.build.directory}/deb" file="${home}/conf/torc.conf"/>
                 <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">

@@ -27,6 +27,8 @@ import dev.torc.verticles.client.connection.Polls;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.server.TimeReports;
 import dev.torc.verticles.client.socket.Loopback;
+import dev.torc.verticles.console.KeyLookup;
+import dev.torc.verticles.console.NodeFigures;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.http.ReadProbe;
@@ -134,6 +136,7 @@ final class LoopVerticle extends VerticleBase {
       case SHARD -> node.clients().channels().deliver(new PubSubCommand.Publish(Kind.SHARD, it.name(), it.text()));
       case CENSUS -> Polls.answer(it, node.clients().census().answer(it.text()), node.shared());
       case SLOW_LOG -> Polls.answer(it, new TimeReports(node).answer(it.text()), node.shared());
+      case FIGURES -> Polls.answer(it, NodeFigures.of(node).encoded(), node.shared());
       case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
@@ -201,6 +204,10 @@ final class LoopVerticle extends VerticleBase {
             JoinRequest.Answer.refused("too few members can be reached to decide on it"
                 + node.shared().councilTrouble().map(trouble -> "; " + trouble).orElse(""));
         }));
+  }
+
+  KeyLookup keyLookup() {
+    return new KeyLookup(node, context, shell);
   }
 
   ReadProbe readProbe() {

@@ -31,6 +31,7 @@ import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.Scripts;
 import dev.torc.verticles.client.server.MemoryUse;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.console.ConsoleRoutes;
 import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.GossipVerticle;
@@ -269,10 +270,11 @@ public final class TorcNode {
         .compose(deployed -> current.future())
         .compose(known -> Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList()))
         .onSuccess(open -> gossip.announce(Member.Service.SERVING))
-        .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble, () -> {
-          metrics.refresh(state.view(), state.rounds());
-          return registry.scrape();
-        })))
+        .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble,
+            new ConsoleRoutes(vertx, state, loops.getFirst().keyLookup()), () -> {
+              metrics.refresh(state.view(), state.rounds());
+              return registry.scrape();
+            })))
         .onSuccess(deployed -> orderlyStop = new OrderlyStop(vertx, state, gossip, loops))
         .onSuccess(deployed -> settleDoubt())
         .onSuccess(deployed -> vertx.setPeriodic(NEW_FILES_MILLIS, timer -> refreshCertificates()))

@@ -69,7 +69,7 @@ record Architecture(String root) {
           List.of("client.session", "client.socket", "client.meter"), List.of("client.connection"),
           List.of("client.request"),
           List.of("client.command"), List.of("client.server"), List.of("client.script"), List.of("client"),
-          List.of("http"), List.of("start", "metrics"),
+          List.of("console"), List.of("http"), List.of("start", "metrics"),
           List.of(""), List.of("cli.ring"), List.of("cli.local"), List.of("cli.remote"), List.of("cli.node"),
           List.of("cli.transfer"),
           List.of("cli")));

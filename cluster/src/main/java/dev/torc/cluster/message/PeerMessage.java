@@ -88,7 +88,7 @@ public sealed interface PeerMessage {
     SHARD,
     /** A question about the clients that listen to channels. */
     CENSUS,
-    /** The answer to such a question, or to one about the slow log. */
+    /** The answer to such a question, or to one about the slow log or the figures. */
     COUNTED,
     /** Something has happened to a key. */
     KEY,
@@ -101,7 +101,9 @@ public sealed interface PeerMessage {
     /** The answer to it, and each later report. */
     CHANGED,
     /** A question about the slow log. From format 3 on. */
-    SLOW_LOG
+    SLOW_LOG,
+    /** A question about the figures that the console shows. From format 3 on. */
+    FIGURES
   }
 
   /**

@@ -51,6 +51,15 @@ class PackagesTest {
     assertThat(Program.run("rm", "-r", home.toString()).exit()).isZero();
   }
 
+  @Test
+  void eachArchiveHasTheManualTheAlertsAndTheDashboard() throws IOException {
+    for (var archive : List.of("linux-x64.tar.gz", "linux-arm64.tar.gz")) {
+      assertThat(Program.run("tar", "--list", "--file", Packages.built(archive).toString()).out()).contains(
+          "/docs/metrics.md", "/docs/console.png", "/deploy/alerts.yml", "/deploy/grafana-dashboard.json",
+          "/lib/uplot-");
+    }
+  }
+
   /** Bash calls the function of the installed file when a user presses the tab key. */
   @Test
   void bashCompletesTheCommandsAndOptions() throws IOException {

@@ -1,6 +1,7 @@
 package dev.torc.protocol.resp;
 
 import dev.torc.protocol.Bytes;
+import java.util.Optional;
 
 /**
  * Any bytes as one word in double quotes, as redis-cli prints them. All characters are printable ASCII, so the word can
@@ -29,5 +30,11 @@ public final class QuotedWord {
       }
     }
     return word.append('"').toString();
+  }
+
+  /** The reverse of {@link #of}. Empty if the text is not one word. */
+  public static Optional<Bytes> parse(Bytes text) {
+    var words = InlineWords.split(text.array(), 0, text.size());
+    return words == null || words.size() != 1 ? Optional.empty() : Optional.of(words.getFirst());
   }
 }

@@ -21,17 +21,21 @@ record HttpAccess(NodeState node) {
   private static final String BASIC = "basic ";
   private static final List<Bytes> INFO = List.of(Bytes.of("INFO"));
 
+  sealed interface Decision {}
+
+  record Admission(User user) implements Decision {}
+
   /** The answer to a request that is refused. */
-  record Refusal(int status, String text) {}
+  record Refusal(int status, String text) implements Decision {}
 
   private record Credentials(Bytes user, Bytes password) {}
 
-  Optional<Refusal> refusal(HttpServerRequest request) {
+  Decision decide(HttpServerRequest request) {
     var users = node.view().users();
     var sent = credentials(request.getHeader("authorization"));
     if (sent.isEmpty() && users.defaultUser().isFree() && node.clients().isProtected()
         && !Loopback.has(request.remoteAddress())) {
-      return Optional.of(new Refusal(403, "protected-mode: no password is set, so only this machine is served"));
+      return new Refusal(403, "protected-mode: no password is set, so only this machine is served");
     }
     var user = sent.isPresent()
         ? users.login(sent.get().user, sent.get().password)
@@ -40,11 +44,11 @@ record HttpAccess(NodeState node) {
       sent.ifPresent(
           it -> node.clients().denials().add(AclLog.Reason.AUTH, AclLog.Moment.TOPLEVEL, Bytes.of("HTTP"), it.user,
               "addr=" + ClientSession.text(request.remoteAddress()), SystemClock.wallMillis()));
-      return Optional.of(new Refusal(401, "the name and the password of a user are needed"));
+      return new Refusal(401, "the name and the password of a user are needed");
     }
     return user.get().denial(CommandTable.find(INFO), INFO).isPresent()
-        ? Optional.of(new Refusal(403, "this user may not send INFO, and so not see these figures"))
-        : Optional.empty();
+        ? new Refusal(403, "this user may not send INFO, and so not see these figures")
+        : new Admission(user.get());
   }
 
   /** Without a name it is the default user. */

@@ -1,6 +1,8 @@
 package dev.torc.verticles.http;
 
+import dev.torc.protocol.acl.User;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.console.ConsoleRoutes;
 import dev.torc.verticles.security.RefusalLog;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -14,9 +16,10 @@ import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** {@code /metrics} for Prometheus, {@code /health} for load balancers, and a status page. */
+/** {@code /metrics} for Prometheus, {@code /health} for load balancers, and the console. */
 public final class HttpVerticle extends VerticleBase {
   /** Each connection is an open file, of which clients and the database need most. */
   public static final int MOST_CONNECTIONS = 64;
@@ -24,13 +27,16 @@ public final class HttpVerticle extends VerticleBase {
   private final NodeState node;
   private final Callable<String> metrics;
   private final Supplier<Future<Optional<String>>> reads;
+  private final ConsoleRoutes console;
   private final HttpAccess access;
   /** The oldest first. */
   private final SequencedSet<HttpConnection> connections = new LinkedHashSet<>();
   private HttpServer server;
 
   /** @param reads returns why reads fail; empty if they work */
-  public HttpVerticle(NodeState node, Supplier<Future<Optional<String>>> reads, Callable<String> metrics) {
+  public HttpVerticle(NodeState node, Supplier<Future<Optional<String>>> reads, ConsoleRoutes console,
+      Callable<String> metrics) {
+    this.console = console;
     this.reads = reads;
     this.node = node;
     this.metrics = metrics;
@@ -72,21 +78,24 @@ public final class HttpVerticle extends VerticleBase {
       request.response().setStatusCode(405).putHeader("allow", "GET, HEAD").end("only GET and HEAD are allowed\n");
       return;
     }
-    boolean isOpen = !request.path().equals("/metrics") && !request.path().equals("/");
-    var refusal = isOpen ? Optional.<HttpAccess.Refusal>empty() : access.refusal(request);
-    if (refusal.isPresent()) {
-      request.response().putHeader("www-authenticate", "Basic realm=\"torc\", charset=\"UTF-8\"");
-      answer(request, refusal.get().status(), "text/plain; charset=utf-8", refusal.get().text() + "\n");
-      return;
-    }
     switch (request.path()) {
-      case "/metrics" -> vertx.executeBlocking(metrics)
+      case "/metrics" -> ifAdmitted(request, user -> vertx.executeBlocking(metrics)
           .onSuccess(figures -> answer(request, 200, "text/plain; version=0.0.4; charset=utf-8", figures))
-          .onFailure(failed -> answer(request, 500, "text/plain", failed + "\n"));
+          .onFailure(failed -> answer(request, 500, "text/plain", failed + "\n")));
       case "/health" -> health(request);
       case "/live" -> answer(request, 200, "text/plain; charset=utf-8", "running\n");
-      case "/" -> answer(request, 200, "text/html; charset=utf-8", ConsolePage.of(node.view()));
+      case String path when ConsoleRoutes.has(path) -> ifAdmitted(request, user -> console.answer(request, user));
       default -> answer(request, 404, "text/plain", "not found; the paths are /, /health, /live and /metrics\n");
+    }
+  }
+
+  private void ifAdmitted(HttpServerRequest request, Consumer<User> serve) {
+    switch (access.decide(request)) {
+      case HttpAccess.Admission admission -> serve.accept(admission.user());
+      case HttpAccess.Refusal refusal -> {
+        request.response().putHeader("www-authenticate", "Basic realm=\"torc\", charset=\"UTF-8\"");
+        answer(request, refusal.status(), "text/plain; charset=utf-8", refusal.text() + "\n");
+      }
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * The HTTP port of a node. It serves metrics, the health of the node, and a page that shows the ring.
+ * The HTTP port of a node. It serves metrics, the health of the node, and the console.
  *
  * <p>
  * Read first: {@link dev.torc.verticles.http.HttpVerticle}.

@@ -40,7 +40,9 @@ class HttpVerticleTest {
       var health = ask(node, "GET", "/health");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).isEqualTo("the cluster has not formed yet\n");
-      assertThat(ask(node, "GET", "/").body()).contains("the cluster has not formed yet");
+      assertThat(ask(node, "GET", "/console/cluster").body()).contains("the cluster has not formed yet");
+      assertThat(ask(node, "GET", "/console/ring").body()).contains("\"ranges\":[]");
+      assertThat(ask(node, "GET", "/console/key?name=a").statusCode()).isEqualTo(503);
     }
   }
 
@@ -91,7 +93,7 @@ class HttpVerticleTest {
   void theFiguresNeedAUserThatMaySendInfo() throws Exception {
     var users = "monitoring on >m +info\nshop on >s ~* +get";
     try (var node = OneNode.start(directory, Map.of("requirepass", "secret", "users", users))) {
-      for (var path : List.of("/", "/metrics")) {
+      for (var path : List.of("/", "/console/cluster", "/metrics")) {
         assertThat(ask(node, "GET", path).statusCode()).isEqualTo(401);
         assertThat(ask(node, "GET", path).headers().firstValue("www-authenticate")).get().asString().contains("Basic");
         assertThat(ask(node, "GET", path, "monitoring:m").statusCode()).isEqualTo(200);
@@ -114,14 +116,6 @@ class HttpVerticleTest {
       var head = ask(node, "HEAD", "/health");
       assertThat(head.statusCode()).isEqualTo(200);
       assertThat(head.body()).isEmpty();
-    }
-  }
-
-  @Test
-  void thePageForPeopleNamesTheNodesOfTheRing() throws Exception {
-    try (var node = OneNode.start(directory, Map.of("name", "alpha"))) {
-      assertThat(ask(node, "GET", "/").body()).contains("<h1>alpha</h1>", "serving",
-          "127.0.0.1:" + node.config().client().port(), "100.0 %");
     }
   }
 

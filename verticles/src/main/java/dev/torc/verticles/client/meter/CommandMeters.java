@@ -192,6 +192,13 @@ public final class CommandMeters {
     return durations;
   }
 
+  /** The calls of all commands since the start of the node, by the microseconds that they took at most. */
+  public Map<Long, Long> allDurations() {
+    var calls = new TreeMap<Long, Long>();
+    byName.values().forEach(command -> command.durations.addTo(calls));
+    return calls;
+  }
+
   /** By name, since the last {@link #reset}. */
   public Map<String, CallFigures> figures() {
     var before = atReset;

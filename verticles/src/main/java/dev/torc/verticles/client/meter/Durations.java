@@ -31,6 +31,16 @@ public final class Durations {
     atReset = Arrays.stream(counts).mapToLong(LongAdder::sum).toArray();
   }
 
+  /** Adds the calls of each bucket since the start of the node, under the end of the bucket in microseconds. */
+  void addTo(Map<Long, Long> calls) {
+    for (int i = 0; i < BUCKETS; i++) {
+      long count = counts[i].sum();
+      if (count > 0) {
+        calls.merge(endMicros(i), count, Long::sum);
+      }
+    }
+  }
+
   /** For each time in microseconds at which calls have ended, the number of calls up to it. */
   private TreeMap<Long, Long> cumulative() {
     var before = atReset;

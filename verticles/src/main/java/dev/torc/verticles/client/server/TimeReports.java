@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 public final class TimeReports {
   private final NodeState node;
 
-  private record AtNode(String node, SlowCommand entry) {}
+  /** An entry of the slow log, with the name of its node. */
+  public record AtNode(String node, SlowCommand entry) {}
 
   public TimeReports(NodeState node) {
     this.node = node;
@@ -41,13 +42,19 @@ public final class TimeReports {
         .toList());
   }
 
-  /** A node of an older release has no slow log, and cannot read the question. */
   void slowLogOfCluster(int count, User user, Vertx vertx, Consumer<RespValue> reply) {
+    ofCluster(count, vertx,
+        entries -> reply.accept(RespValue.array(entries.stream().map(it -> details(it, user)).toList())));
+  }
+
+  /**
+   * The latest slow commands of all nodes. A node of an older release has no slow log, and cannot read the question.
+   */
+  public void ofCluster(int count, Vertx vertx, Consumer<List<AtNode>> result) {
     var question = Bytes.of(new ByteWriter(2).varint(count).toArray());
-    Consumer<List<Bytes>> merge = answers -> reply.accept(RespValue.array(
+    Consumer<List<Bytes>> merge = answers -> result.accept(
         Stream.concat(Stream.of(answer(question)), answers.stream()).flatMap(TimeReports::entries)
-            .sorted(Comparator.comparingLong(it -> -it.entry.endedAtMillis())).limit(count).map(it -> details(it, user))
-            .toList()));
+            .sorted(Comparator.comparingLong(it -> -it.entry.endedAtMillis())).limit(count).toList());
     if (node.view().format() > Format.SECOND) {
       node.clients().polls().ask(PeerMessage.Subject.SLOW_LOG, question, node.shared(), vertx, merge);
     } else {

@@ -1,0 +1,147 @@
+package dev.torc.verticles.console;
+
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.topology.Balance;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.User;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.Warnings;
+import dev.torc.verticles.client.meter.HotKeys.HotKey;
+import dev.torc.verticles.client.reply.TopologyText;
+import dev.torc.verticles.client.server.TimeReports;
+import dev.torc.verticles.gossip.ClusterView;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** The cluster as the page gets it. With many nodes this takes milliseconds, so no event loop may call it. */
+final class ClusterJson {
+  private static final int MOST_HOT_KEYS = 10;
+
+  private ClusterJson() {}
+
+  private record HotName(int database, Bytes key, boolean isCut) {}
+
+  /** @param maySee whether the viewer may see the name of a key */
+  static JsonObject cluster(NodeState node, List<NodeFigures> reports, Predicate<HotKey> maySee) {
+    var view = node.view();
+    var figures = reports.stream().collect(Collectors.toMap(NodeFigures::node, it -> it, (first, again) -> first));
+    var nodes = view.ringMembers().stream().map(member -> member(member, view)
+        .put("figures", figures.containsKey(member.id()) ? figures(figures.get(member.id())) : null)).toList();
+    var change = TopologyText.of(view, Optional.empty(), node.config().topology().maxBytesPerSecond()).lines()
+        .filter(line -> !line.startsWith("advice: ")).toList();
+    return JsonObject.of("name", node.config().cluster().name(), "self", view.self().name(),
+        "replicas", view.isFormed() ? view.ring().replicas() : node.config().cluster().replicas(),
+        "ring", digest(view.ring()), "notices", new JsonArray(notices(node, view, reports)), "nodes",
+        new JsonArray(nodes),
+        "topology", new JsonArray(change), "slotsLeft", view.balance().slotsLeft(),
+        "hotKeys", new JsonArray(hotKeys(reports, maySee)));
+  }
+
+  private static String digest(Ring ring) {
+    return Long.toHexString(ring.digest());
+  }
+
+  private static JsonObject member(Member member, ClusterView view) {
+    var part = view.balance().of(member.id());
+    return JsonObject.of("id", member.id().toString(), "name", member.name(),
+        "address", member.host() + ":" + member.clientPort(),
+        "zone", view.ring().hasDataCenters() ? member.dataCenter() + "/" + member.zone() : member.zone(),
+        "state", state(member, view), "keys", member.load().keys(), "diskBytes", member.load().diskBytes(),
+        "slots", part.map(Balance.Part::held).orElse(null), "slotsComing", part.map(Balance.Part::coming).orElse(0));
+  }
+
+  private static String state(Member member, ClusterView view) {
+    var standing = view.standing(member.id());
+    if (standing != ClusterView.Standing.UP) {
+      return standing.name().toLowerCase(Locale.ROOT);
+    }
+    if (!view.isFormed()) {
+      return "founding";
+    }
+    if (view.isStopping(member.id())) {
+      return "stopping";
+    }
+    return view.balance().of(member.id()).filter(part -> !part.member().isIn()).isPresent() ? "leaving" : "up";
+  }
+
+  private static JsonObject figures(NodeFigures of) {
+    var durations = new JsonObject();
+    of.durations().forEach(bucket -> durations.put(bucket.getKey().toString(), bucket.getValue()));
+    return JsonObject.of("startedAtMillis", of.startedAtMillis(), "steadyMillis", of.steadyMillis(), "requests",
+        of.requests(), "errors", of.errors(), "repairs", of.repairs(), "hints", of.hints(), "clients", of.clients(),
+        "durations", durations);
+  }
+
+  /** The most urgent first. */
+  private static List<JsonObject> notices(NodeState node, ClusterView view, List<NodeFigures> reports) {
+    var notices = new ArrayList<JsonObject>();
+    if (!view.isFormed()) {
+      notices.add(notice("trouble", "the cluster has not formed yet"));
+    }
+    var down = view.ringMembers().stream().filter(member -> view.standing(member.id()) == ClusterView.Standing.DOWN)
+        .map(Member::name).toList();
+    if (!down.isEmpty()) {
+      notices.add(notice("trouble", String.join(", ", down) + (down.size() == 1 ? " is down" : " are down")
+          + ". Start a node that is down, or replace it with torc replace"));
+    }
+    node.shared().councilTrouble().ifPresent(trouble -> notices.add(notice("trouble", trouble)));
+    reports.forEach(
+        of -> of.troubles().forEach(trouble -> notices.add(notice("warning", view.name(of.node()) + " " + trouble))));
+    Warnings.of(node).forEach(warning -> notices.add(notice("warning", warning)));
+    view.advice().forEach(advice -> notices.add(notice("advice", advice.text())));
+    return notices;
+  }
+
+  private static JsonObject notice(String kind, String text) {
+    return JsonObject.of("kind", kind, "text", text);
+  }
+
+  private static List<JsonObject> hotKeys(List<NodeFigures> reports, Predicate<HotKey> maySee) {
+    var rates = new HashMap<HotName, Double>();
+    reports.stream().flatMap(of -> of.hotKeys().stream()).filter(maySee)
+        .forEach(key -> rates.merge(new HotName(key.database(), key.name(), key.isCut()), key.requestsPerSecond(),
+            Double::sum));
+    return rates.entrySet().stream().sorted(Map.Entry.comparingByValue(Comparator.reverseOrder())).limit(MOST_HOT_KEYS)
+        .map(hot -> JsonObject.of("key", ShownText.of(hot.getKey().key), "isCut", hot.getKey().isCut, "database",
+            hot.getKey().database, "requestsPerSecond", hot.getValue()))
+        .toList();
+  }
+
+  /**
+   * Each range is its first slot, its replicas, and the nodes to which it is moving. A node is named by its place in
+   * {@code nodes}.
+   */
+  static JsonObject ring(Ring ring) {
+    var places = new HashMap<NodeId, Integer>();
+    ring.members().forEach(member -> places.put(member.id(), places.size()));
+    var ranges = new JsonArray();
+    for (var range : ring.ranges()) {
+      var list = ring.preferenceList(range.from());
+      ranges.add(JsonArray.of(range.from(), new JsonArray(list.owned().nodes().stream().map(places::get).toList()),
+          new JsonArray(list.nodes().stream().skip(list.owners()).map(places::get).toList())));
+    }
+    return JsonObject.of("digest", digest(ring), "ranges", ranges,
+        "nodes", new JsonArray(ring.members().stream().map(member -> member.id().toString()).toList()));
+  }
+
+  static JsonObject slowCommands(List<TimeReports.AtNode> entries, User user) {
+    return JsonObject.of("entries", new JsonArray(entries.stream().map(at -> {
+      var times = at.entry().times();
+      return JsonObject.of("node", at.node(), "endedAtMillis", at.entry().endedAtMillis(),
+          "command", at.entry().command().wordsFor(user).stream().map(ShownText::of).collect(Collectors.joining(" ")),
+          "micros", JsonObject.of("queue", times.queueMicros(), "execution", times.executionMicros(), "replicas",
+              times.replicasMicros(), "disk", times.diskMicros(), "retries", times.retryMicros()));
+    }).toList()));
+  }
+}

@@ -1,0 +1,64 @@
+package dev.torc.verticles.console;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.loop.Requests;
+import dev.torc.verticles.time.SystemClock;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+
+/**
+ * Asks the replicas of a key what each of them holds, as KV.EXPLAIN does. It repairs nothing.
+ *
+ * @param loop the event loop of the requests
+ */
+public record KeyLookup(NodeState node, Context loop, Requests requests) {
+
+  /** From any thread. It fails with the error that a client would get. */
+  Future<JsonObject> of(Key key) {
+    var found = Promise.<JsonObject>promise();
+    var request = new Request.Explain(key, node.levels().strong(key.bytes()));
+    loop.runOnContext(nothing -> requests.request(request, outcome -> {
+      if (outcome instanceof Outcome.Explained explained) {
+        found.complete(JsonObject.of("slot", key.slot(), "replicas",
+            new JsonArray(explained.replicas().stream().map(this::copy).toList())));
+      } else {
+        found.fail(((RespValue.Error) OutcomeReplies.error(outcome)).text());
+      }
+    }));
+    return found.future();
+  }
+
+  /** Of a large record, a replica sends only the version. Its siblings are null then. */
+  private JsonObject copy(Outcome.Explained.Copy copy) {
+    return JsonObject.of("id", copy.node().toString(), "name", node.view().name(copy.node()), "error", copy.error(),
+        "isInSync", copy.inSync(), "siblings", copy.record()
+            .map(held -> new JsonArray(held.ranked().reversed().stream().map(KeyLookup::sibling).toList()))
+            .orElse(null));
+  }
+
+  private static JsonObject sibling(Sibling sibling) {
+    var content = sibling.content();
+    long now = SystemClock.wallMillis();
+    boolean isLive = content.isLive(now);
+    var type = content.isCount() ? "counter" : content.collection().type().word();
+    return JsonObject.of("type", isLive ? type : content.isExpired(now) ? "expired" : "deleted",
+        "value", isLive && !content.isCollection() ? value(content) : null,
+        "ttlMillis", isLive && content.expiresAtMillis() != Content.NEVER ? content.expiresAtMillis() - now : null,
+        "writtenAtMillis", Hlc.millis(sibling.dot().hlc()), "dot", sibling.dot().toString());
+  }
+
+  private static String value(Content content) {
+    return content.isCount() ? Long.toString(content.counter().number()) : ShownText.of(content.value());
+  }
+}

@@ -1,0 +1,76 @@
+package dev.torc.verticles.console;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.Bytes;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.meter.HotKeys.HotKey;
+import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * What one node reports to the node that serves the console. Counts are those since the start of the node. The page
+ * makes rates of them, so no node keeps a history.
+ *
+ * @param steadyMillis when they were taken, by a clock of that node
+ * @param repairs records that reads, hints, anti-entropy and catching up have brought to a replica
+ * @param hints records that the node holds for others
+ * @param durations how many commands took up to each time in microseconds, and longer than the time before it
+ * @param troubles what an operator should know about that node
+ */
+public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, long requests, long errors,
+    long repairs,
+    long hints, long clients, List<Map.Entry<Long, Long>> durations, List<HotKey> hotKeys, List<String> troubles) {
+
+  /** It reads only counters, so an event loop may call it. */
+  public static NodeFigures of(NodeState node) {
+    var meters = node.meters();
+    long repairs = Stream
+        .of(Effect.Event.REPAIRED_BEFORE_ANSWER, Effect.Event.REPAIRED_BEHIND, Effect.Event.HINT_REPLAYED)
+        .mapToLong(node.events()::of).sum() + node.rounds().repaired() + node.upkeep().catchUp().records();
+    return new NodeFigures(node.view().self().id(), node.startedAtMillis(), SystemClock.now().steadyMillis(),
+        meters.processed(), meters.errors(), repairs,
+        node.hints().tally().owners().stream().mapToLong(Owed::hints).sum(),
+        node.clients().open(), List.copyOf(meters.allDurations().entrySet()),
+        meters.hotKeys().hottest(SystemClock.wallMillis()), troubles(node));
+  }
+
+  private static List<String> troubles(NodeState node) {
+    var troubles = new ArrayList<String>();
+    node.engine().refusal().ifPresent(why -> troubles.add("refuses writes: " + why));
+    if (!node.view().trustsClock()) {
+      troubles.add("has a clock that is too far from those of its peers");
+    }
+    var catchUp = node.upkeep().catchUp();
+    if (catchUp.isWaiting()) {
+      troubles.add("cannot catch up: it reaches too few other replicas");
+    } else if (catchUp.pending() > 0) {
+      troubles.add("is catching up: " + catchUp.pending() + " of " + catchUp.slots() + " slots are left");
+    }
+    return troubles;
+  }
+
+  public Bytes encoded() {
+    return Bytes.of(new ByteWriter(256).i64(node.value()).i64(startedAtMillis).i64(steadyMillis).varint(requests)
+        .varint(errors).varint(repairs).varint(hints).varint(clients)
+        .all(durations, (bucket, out) -> out.varint(bucket.getKey()).varint(bucket.getValue()))
+        .all(hotKeys, (key, out) -> out.u8(key.database()).bytes(key.name()).bool(key.isCut())
+            .i64(Double.doubleToLongBits(key.requestsPerSecond())).i64(Double.doubleToLongBits(key.share())))
+        .all(troubles, (trouble, out) -> out.text(trouble)).toArray());
+  }
+
+  static NodeFigures decode(Bytes encoded) {
+    var in = new ByteReader(encoded.array());
+    return new NodeFigures(new NodeId(in.i64()), in.i64(), in.i64(), in.varint(), in.varint(), in.varint(), in.varint(),
+        in.varint(), in.all(bucket -> Map.entry(bucket.varint(), bucket.varint())),
+        in.all(key -> new HotKey(key.u8(), key.bytes(), key.bool(), Double.longBitsToDouble(key.i64()),
+            Double.longBitsToDouble(key.i64()))),
+        in.all(ByteReader::text));
+  }
+}
