@@ -16,8 +16,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
- * Reads the keys of a server while it serves. A small key is read at one moment, with DUMP. A large one is read by
- * the {@link PageReader}. A key that is added or removed meanwhile may be missing.
+ * Reads the keys of a server while it serves. A small key is read at one moment, with DUMP. A large one is read by the
+ * {@link PageReader}. A key that is added or removed meanwhile may be missing.
  */
 public final class KeyScanner {
   /** The cursor at which a scan begins and ends. */
