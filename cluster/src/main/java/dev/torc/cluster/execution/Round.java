@@ -158,10 +158,6 @@ public final class Round<J> {
     return jobs.subList(done.size(), jobs.size()).stream().map(Job::id).toList();
   }
 
-  public boolean beginsWith(J id) {
-    return jobs.getFirst().id.equals(id);
-  }
-
   public List<J> all() {
     return jobs.stream().map(Job::id).toList();
   }

@@ -98,7 +98,7 @@ final class Execution extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    ranBeforeMillis = executor.ranMillis(this, context);
+    ranBeforeMillis = executor.ranMillis(context);
     triedSinceMillis = context.now().steadyMillis();
     arrivedMillis = triedSinceMillis;
     queuedMillis = triedSinceMillis;
@@ -179,8 +179,8 @@ final class Execution extends CompositeCoordination {
   @Override
   public void onTimeout(EventContext context) {
     if (stage == Stage.UNDER_WAY && trouble == null && failures == 0
-        && executor.ranMillis(this, context) - ranBeforeMillis > request.leftMillis() / 2) {
-      onQueuedTooLong(context);
+        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2) {
+      onRanTooLong(context);
       return;
     }
     var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
@@ -189,12 +189,12 @@ final class Execution extends CompositeCoordination {
         : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within(context)), context);
   }
 
-  /** Slow commands before it have used up its time. Redis lets it wait, so it gets the longest time. */
-  private void onQueuedTooLong(EventContext context) {
+  /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
+  private void onRanTooLong(EventContext context) {
     if (mayTakeLonger()) {
       answer(new Outcome.LacksTime(ANY_BYTES), context);
     } else {
-      refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command waited behind slow ones" + within(context)),
+      refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),
           context);
     }
   }

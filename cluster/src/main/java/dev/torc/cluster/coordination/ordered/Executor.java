@@ -261,9 +261,9 @@ public final class Executor {
     return Optional.ofNullable(round);
   }
 
-  /** How long rounds have run so far, apart from a present one that begins with this request. */
-  long ranMillis(Execution apart, EventContext context) {
-    return ranMillis + (round == null || round.beginsWith(apart) ? 0 : context.now().steadyMillis() - roundBegunMillis);
+  /** How long rounds have run so far. */
+  long ranMillis(EventContext context) {
+    return ranMillis + (round == null ? 0 : context.now().steadyMillis() - roundBegunMillis);
   }
 
   /** A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. */

@@ -208,6 +208,19 @@ class CommitScheduleTest {
   }
 
   @Test
+  void aRequestThatIsSlowItselfGetsMoreTimeAndIsAppliedOnce() {
+    var slow = test.hold((node, effect) -> node.index() == executor && effect instanceof Effect.Execute);
+    var request = test.sendAlone(executor, "INCR k");
+    slow.awaitOne();
+    test.pass(test.config().timeoutMillis() + 1_000);
+
+    assertThat(request.isAnswered()).isFalse();
+    slow.release();
+    assertThat(request.reply()).isEqualTo(":1");
+    assertThat(test.get(third, "k").reply()).isEqualTo("1");
+  }
+
+  @Test
   void aLocalQuorumThatIsAMajorityWaitsForLocks() {
     var ends = test.hold(BatchStep.End.class, Schedule.ANY);
     test.hold(BatchStep.Recover.class, Schedule.ANY);
