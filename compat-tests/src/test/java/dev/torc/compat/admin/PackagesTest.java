@@ -184,11 +184,11 @@ class PackagesTest {
     int begin = readme.indexOf("Try it in another terminal:");
     var script = new StringBuilder("redis-cli() { command redis-cli --no-raw -e \"$@\"; }\n");
     int commands = 0;
-    for (var line : readme.subList(begin, readme.indexOf("## Kill a node"))) {
+    for (var line : readme.stream().skip(begin + 3).takeWhile(line -> !line.equals("```")).toList()) {
       if (line.startsWith("$ ")) {
         script.append("answer=$(").append(line.substring(2).replaceFirst(" +#.*", "")).append(")\n");
         commands++;
-      } else if (commands > 0 && !line.isEmpty() && !line.startsWith("```")) {
+      } else {
         script.append("test \"$answer\" = '").append(line).append("'\n");
       }
     }
