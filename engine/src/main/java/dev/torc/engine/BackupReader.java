@@ -53,6 +53,7 @@ public final class BackupReader implements AutoCloseable {
             EngineConfig.of(backup.directory(), memoryBytes / backups.size()), false);
         var slots = new SlotBook();
         reader.copies.add(new Copy(backup, tables, slots));
+        tables.verify();
         slots.load(tables, true);
         tables.journal().load();
       } catch (RocksDBException damaged) {

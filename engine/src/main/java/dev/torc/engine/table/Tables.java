@@ -342,6 +342,11 @@ public final class Tables implements AutoCloseable {
     }
   }
 
+  /** Checks each block of each table file, also those that no read needs. The error names the file. */
+  public void verify() throws RocksDBException {
+    db.verifyChecksum();
+  }
+
   /** Writes the memtables to table files. Then RocksDB can delete the log. */
   public void flush() throws RocksDBException {
     try (var options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
