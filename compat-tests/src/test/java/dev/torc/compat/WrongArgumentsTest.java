@@ -38,13 +38,14 @@ class WrongArgumentsTest {
   private static final Set<String> OF_ONE_SLOT = Set.of("msetnx", "rename", "renamenx", "copy");
   /**
    * Redis 7.0 lacks these commands, or their replies differ between servers and over time. Users belong to the cluster,
-   * so the commands on them would change what other tests may do.
+   * so the commands on them would change what other tests may do. Torc has no replicas of Redis.
    */
   private static final Set<String> NOT_COMPARED = Set.of("digest", "delex", "delifeq", "ttl", "pttl", "expiretime",
       "pexpiretime", "randomkey", "restore", "scan", "keys", "dbsize", "wait", "waitaof", "object|refcount",
       "object|idletime", "time", "lastsave", "info", "select", "swapdb", "hello", "quit", "reset", "client|id",
       "client|setinfo", "client|info", "client|no-touch", "client|reply", "client|tracking", "client|list",
-      "shutdown", "monitor", "save", "bgsave", "bgrewriteaof", "role", "lolwut", "memory|stats", "slowlog|get",
+      "sync", "replconf", "shutdown", "monitor", "save", "bgsave", "bgrewriteaof", "role", "lolwut", "memory|stats",
+      "slowlog|get",
       "slowlog|len", "latency|histogram", "command|getkeysandflags", "client|kill", "client|pause", "memory|usage",
       "command", "command|count", "command|docs", "command|info", "command|list", "command|getkeys", "config|get",
       "config|set", "config|rewrite", "latency|doctor", "acl|setuser", "acl|deluser", "acl|getuser", "acl|list",
