@@ -1,4 +1,4 @@
-"""RQ with 10,000 jobs: python3 rq_jobs.py PORT PORT
+"""RQ with a multiple of 500 jobs: python3 rq_jobs.py JOBS PORT PORT
 
 The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has
 workers in processes of their own. RQ keeps the results of a job in a stream.
@@ -13,7 +13,6 @@ from redis import Redis
 from rq import Queue, Retry, SimpleWorker, get_current_job
 
 PATIENCE = 480
-JOBS = 10_000
 WORKERS = 8
 BATCH = 100
 
@@ -59,22 +58,22 @@ def noted(runs):
 
 
 def main():
-    ports = [int(port) for port in sys.argv[1:]]
+    jobs, *ports = (int(word) for word in sys.argv[1:])
     workers = [multiprocessing.Process(target=work, args=(ports[i % 2],)) for i in range(WORKERS)]
     queue = Queue('notes', connection=Redis(port=ports[0]))
     with tempfile.NamedTemporaryFile('r') as runs:
         try:
             for worker in workers:
                 worker.start()
-            push(queue, runs, 0, JOBS // 5)
-            until(lambda: len(noted(runs)) >= JOBS // 5, workers)
+            push(queue, runs, 0, jobs // 5)
+            until(lambda: len(noted(runs)) >= jobs // 5, workers)
             print('half', flush=True)
             sys.stdin.readline()
-            push(queue, runs, JOBS // 5, JOBS // 5 + 200)
+            push(queue, runs, jobs // 5, jobs // 5 + 200)
             print('busy', flush=True)
-            last = push(queue, runs, JOBS // 5 + 200, JOBS)
+            last = push(queue, runs, jobs // 5 + 200, jobs)
             repeated = queue.enqueue('rq_jobs.second_attempt', retry=Retry(max=1))
-            until(lambda: len(set(noted(runs))) == JOBS and last.is_finished and repeated.is_finished, workers)
+            until(lambda: len(set(noted(runs))) == jobs and last.is_finished and repeated.is_finished, workers)
             print(json.dumps({'jobs': len(set(noted(runs))), 'runs': len(noted(runs)),
                               'results': [job.latest_result().return_value for job in (last, repeated)]}), flush=True)
         finally:

@@ -11,6 +11,7 @@ import dev.torc.compat.client.UsualJob;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Packages;
 import dev.torc.compat.process.Program;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,13 +27,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Queues of jobs and messages, from their packages. Each queue finishes 10,000 jobs with several workers, and a node is
- * killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is a
- * regular expression for the packages.
+ * Queues of jobs and messages, from their packages. Each queue but RQ finishes 10,000 jobs with several workers, and a
+ * node is killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is
+ * a regular expression for the packages.
  */
 @Tag("system")
 class QueuesTest {
   private static final Map<Package, JsonObject> RESULTS = new EnumMap<>(Package.class);
+
+  /** RQ sends its commands one after the other, so 10,000 jobs take minutes. {@code -Dqueues.rq=10000} runs those. */
+  private static final int RQ_JOBS = Integer.getInteger("queues.rq", 1_000);
 
   private enum Package {
     BULL("no Bull; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
@@ -80,7 +84,7 @@ class QueuesTest {
         case BULL -> JobProgram.start("node", "bull.js", IntStream.range(0, 3)
             .mapToObj(node -> "127.0.0.1:" + cluster.clusterPort(node)).collect(Collectors.joining(",")), up).asQueue();
         case BULLMQ -> JobProgram.start("node", "bullmq.js", other, up).asQueue();
-        case RQ -> JobProgram.start("/usr/bin/python3", "rq_jobs.py", other, up).asQueue();
+        case RQ -> JobProgram.start("/usr/bin/python3", "rq_jobs.py", Integer.toString(RQ_JOBS), other, up).asQueue();
         case SPRING -> new SpringStreamJob(cluster.port(1), cluster.port(2));
         case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", other, up).asQueue();
         case CHANNELS -> JobProgram.start("/usr/bin/python3", "channels_chat.py", other, up);
@@ -119,7 +123,8 @@ class QueuesTest {
   @Test
   void rqRunsEachJobOnceAndKeepsResults() {
     assertThat(result(Package.RQ))
-        .isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"results\": [9999, \"second\"]}"));
+        .isEqualTo(new JsonObject().put("jobs", RQ_JOBS).put("runs", RQ_JOBS).put("results",
+            JsonArray.of(RQ_JOBS - 1, "second")));
   }
 
   @Test
