@@ -177,7 +177,8 @@ public final class SimPrograms {
   }
 
   public static String text(List<ProgramResult> results) {
-    return results.stream().map(it -> it.reply().text()).collect(Collectors.joining()).replace("\r\n", " ").strip();
+    return results.stream().map(it -> it.reply().text()).collect(Collectors.joining()).replaceFirst("\r\n\\z", "")
+        .replace("\r\n", " ");
   }
 
   /** Time stands still, so no limit depends on the machine. */
