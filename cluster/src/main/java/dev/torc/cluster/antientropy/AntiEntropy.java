@@ -122,7 +122,7 @@ public final class AntiEntropy implements BackgroundTask {
     int replicas = round.counts.get(round.exchanges.size());
     var scope = new TreeStep.Scope(context.self(), context.ring().digest(), trees.partition(), replicas);
     round.exchanges.add(new TreeExchange(peer, scope, shared.with(peer, replicas), trees, pace,
-        config.timeoutMillis()));
+        config));
   }
 
   private void step(NodeId peer, Round round, TaskContext context) {

@@ -1,40 +1,137 @@
 package dev.torc.cluster.antientropy;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
+import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.RecordHash;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
-/** Collects the keys and hashes of one leaf, from this node and from the peer. */
+/**
+ * Finds the differing keys at the beginning of a part of a leaf. This node lists one page of its keys. If they are few,
+ * the peer lists its own. Otherwise the peer gets their sum, and divides the page if its own sum differs. Then it lists
+ * only the spans that differ. So the bytes for a large leaf follow its differences, and hardly its keys.
+ */
 final class LeafLook {
+  /** Approximate bytes of a key's digest without the key, and of a span. */
+  private static final int DIGEST_BYTES = 12;
+  private static final int SPAN_BYTES = 18;
+
   /** @param mine {@link RecordHash#NONE} if the key is not held */
   record Differing(Key key, long mine, long theirs) {}
 
-  private final TreeMap<Key, Long> mine = new TreeMap<>();
-  private final TreeMap<Key, Long> theirs = new TreeMap<>();
-  private int openSides = 2;
+  /** What a look needs of its exchange. */
+  interface Exchange {
+    void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then);
 
-  void add(boolean isMine, TreeAnswer.Digested page) {
-    page.keys().forEach(digest -> (isMine ? mine : theirs).put(digest.key(), digest.hash()));
-    openSides -= page.next().isEnd() ? 1 : 0;
+    void count(long bytes);
+
+    void onFailure(StoreAnswer answer);
+
+    void onDiffering(Differing key, TaskContext context);
+
+    /** This part needs a look of its own. */
+    void onLeft(TreeStep.Digests part);
   }
 
-  boolean isComplete() { return openSides == 0; }
+  private final TreeStep.Digests part;
+  private final NodeId peer;
+  private final int mostListed;
+  private final Exchange exchange;
+  private List<TreeAnswer.Digest> mine = List.of();
 
-  List<Differing> differing() {
-    var keys = new TreeSet<>(mine.keySet());
-    keys.addAll(theirs.keySet());
-    var differing = new ArrayList<Differing>();
-    for (var key : keys) {
-      long here = mine.getOrDefault(key, RecordHash.NONE);
-      long there = theirs.getOrDefault(key, RecordHash.NONE);
-      if (here != there) {
-        differing.add(new Differing(key, here, there));
+  /** @param mostListed the peer lists a page with up to so many keys of this node without a comparison of sums */
+  LeafLook(TreeStep.Digests part, NodeId peer, int mostListed, Exchange exchange) {
+    this.part = part;
+    this.peer = peer;
+    this.mostListed = mostListed;
+    this.exchange = exchange;
+  }
+
+  void begin(TaskContext context) {
+    exchange.ask(context.self(), part, context, (answer, later) -> {
+      if (answer instanceof TreeAnswer.Digested page) {
+        mine = page.keys();
+        onOwnPage(part.endOf(page), later);
+      } else {
+        exchange.onFailure(answer);
       }
+    });
+  }
+
+  /** A peer of the former format knows only pages that may reach to the end of their leaf. */
+  private void onOwnPage(ScanPoint end, TaskContext context) {
+    if (context.format() < Format.CURRENT) {
+      list(part, end, part.to(), context);
+    } else if (mine.size() <= mostListed) {
+      list(part.between(part.from(), end), end, part.to(), context);
+    } else {
+      var sum = new TreeStep.Divide(part.between(part.from(), end), TreeAnswer.Digest.sum(mine));
+      exchange.ask(peer, sum, context, this::onDivided);
     }
-    return differing;
+  }
+
+  private void onDivided(StoreAnswer answer, TaskContext context) {
+    if (!(answer instanceof TreeAnswer.Divided divided) || !divided.isWithin(part)) {
+      exchange.onFailure(answer);
+      return;
+    }
+    exchange.count((long) SPAN_BYTES * divided.spans().size());
+    var from = part.from();
+    var differsFrom = from;
+    for (var span : divided.spans()) {
+      if (span.sum() == TreeAnswer.Digest.sum(TreeAnswer.Digest.between(mine, from, span.to()))) {
+        listSpans(differsFrom, from, context);
+        differsFrom = span.to();
+      }
+      from = span.to();
+    }
+    listSpans(differsFrom, from, context);
+    leave(from, part.to());
+  }
+
+  private void listSpans(ScanPoint from, ScanPoint to, TaskContext context) {
+    if (from.compareTo(to) < 0) {
+      list(part.between(from, to), to, to, context);
+    }
+  }
+
+  /**
+   * @param known where the own page ends
+   * @param to what neither page reaches before this place is left to another look
+   */
+  private void list(TreeStep.Digests asked, ScanPoint known, ScanPoint to, TaskContext context) {
+    exchange.ask(peer, asked, context, (answer, later) -> {
+      if (!(answer instanceof TreeAnswer.Digested page)) {
+        exchange.onFailure(answer);
+        return;
+      }
+      page.keys().forEach(digest -> exchange.count(DIGEST_BYTES + digest.key().bytes().size()));
+      var end = asked.endOf(page).compareTo(known) < 0 ? asked.endOf(page) : known;
+      differing(TreeAnswer.Digest.between(mine, asked.from(), end),
+          TreeAnswer.Digest.between(page.keys(), asked.from(), end)).forEach(key -> exchange.onDiffering(key, later));
+      leave(end, to);
+    });
+  }
+
+  private void leave(ScanPoint from, ScanPoint to) {
+    if (from.compareTo(to) < 0) {
+      exchange.onLeft(part.between(from, to));
+    }
+  }
+
+  private static List<Differing> differing(List<TreeAnswer.Digest> here, List<TreeAnswer.Digest> there) {
+    var all = new TreeMap<Key, Differing>();
+    here.forEach(it -> all.put(it.key(), new Differing(it.key(), it.hash(), RecordHash.NONE)));
+    there.forEach(it -> all.merge(it.key(), new Differing(it.key(), RecordHash.NONE, it.hash()),
+        (own, other) -> new Differing(own.key, own.mine, other.theirs)));
+    return all.values().stream().filter(it -> it.mine != it.theirs).toList();
   }
 }

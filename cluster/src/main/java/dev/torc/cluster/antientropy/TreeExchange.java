@@ -22,14 +22,14 @@ import java.util.function.BiConsumer;
  * message each way.
  *
  * <p>
- * For a leaf, both nodes list their keys. A key that differs is read again a second later ({@link DifferenceRecheck}).
- * If it still differs, each node gets the other's record and merges it.
+ * A {@link LeafLook} finds the keys in which a leaf differs. Each is read again a second later
+ * ({@link DifferenceRecheck}). If it still differs, each node gets the other's record and merges it.
  *
  * <p>
  * The walk goes down before it goes sideways, and pauses while many keys wait for their second look. So it needs little
  * memory even if all keys differ. All requests are paced, and new ones start only in {@link #onTick}.
  */
-final class TreeExchange {
+final class TreeExchange implements LeafLook.Exchange {
   static final long SECOND_LOOK_MILLIS = 1_000;
   private static final int SHOWN = 32;
   private static final int WAITING_LEAVES = 256;
@@ -47,24 +47,25 @@ final class TreeExchange {
   private final SlotSet among;
   private final Trees trees;
   private final Pace pace;
-  private final long timeoutMillis;
+  private final AntiEntropyConfig config;
   private final ArrayDeque<Integer> nodes = new ArrayDeque<>();
-  private final ArrayDeque<Integer> leaves = new ArrayDeque<>();
+  private final ArrayDeque<TreeStep.Digests> leaves = new ArrayDeque<>();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
   private int underWay;
   private boolean incomplete;
+  private boolean isGivenUp;
   private long divergent;
   private long repaired;
   private long bytes;
 
   TreeExchange(NodeId peer, TreeStep.Scope scope, SlotSet among, Trees trees, Pace pace,
-      long timeoutMillis) {
+      AntiEntropyConfig config) {
     this.peer = peer;
     this.scope = scope;
     this.among = among;
     this.trees = trees;
     this.pace = pace;
-    this.timeoutMillis = timeoutMillis;
+    this.config = config;
     nodes.add(TreeNodes.ROOT);
   }
 
@@ -87,6 +88,7 @@ final class TreeExchange {
   /** Drops all work that has not started. */
   void giveUp() {
     incomplete = true;
+    isGivenUp = true;
     nodes.clear();
     leaves.clear();
     waiting.clear();
@@ -98,7 +100,7 @@ final class TreeExchange {
       if (!waiting.isEmpty() && now - waiting.peek().sinceMillis >= SECOND_LOOK_MILLIS) {
         lookAgain(new DifferenceRecheck(waiting.poll().first), context);
       } else if (!leaves.isEmpty() && waiting.size() < WAITING_KEYS) {
-        list(leaves.poll(), context);
+        new LeafLook(leaves.poll(), peer, config.mostListed(), this).begin(context);
       } else if (!nodes.isEmpty() && leaves.size() < WAITING_LEAVES) {
         compare(context);
       } else {
@@ -126,7 +128,7 @@ final class TreeExchange {
 
   private void descend(TreeAnswer.Differing differing) {
     if (TreeNodes.isLeaf(differing.node())) {
-      leaves.add(differing.node());
+      leaves.add(TreeStep.Digests.of(scope, differing.node()));
     }
     for (int i = 0; i < differing.children().size(); i++) {
       int child = TreeNodes.child(differing.node(), i);
@@ -140,27 +142,16 @@ final class TreeExchange {
     return trees.hash(scope.replicas(), node, among);
   }
 
-  private void list(int leaf, TaskContext context) {
-    var look = new LeafLook();
-    list(context.self(), TreeStep.Digests.of(scope, leaf), look, context);
-    list(peer, TreeStep.Digests.of(scope, leaf), look, context);
+  @Override
+  public void onDiffering(LeafLook.Differing key, TaskContext context) {
+    waiting.add(new Waiting(key, context.now().steadyMillis()));
   }
 
-  private void list(NodeId node, TreeStep.Digests page, LeafLook look, TaskContext context) {
-    ask(node, page, context, (answer, then) -> {
-      if (!(answer instanceof TreeAnswer.Digested digested)) {
-        onFailure(answer);
-        return;
-      }
-      boolean isMine = node.equals(then.self());
-      digested.keys().forEach(digest -> count(isMine ? 0 : NODE_BYTES + digest.key().bytes().size()));
-      look.add(isMine, digested);
-      if (!digested.next().isEnd()) {
-        list(node, new TreeStep.Digests(scope, page.leaf(), digested.next()), look, then);
-      } else if (look.isComplete()) {
-        look.differing().forEach(first -> waiting.add(new Waiting(first, then.now().steadyMillis())));
-      }
-    });
+  @Override
+  public void onLeft(TreeStep.Digests part) {
+    if (!isGivenUp) {
+      leaves.push(part);
+    }
   }
 
   private void lookAgain(DifferenceRecheck look, TaskContext context) {
@@ -209,19 +200,21 @@ final class TreeExchange {
     });
   }
 
-  private void onFailure(StoreAnswer answer) {
+  @Override
+  public void onFailure(StoreAnswer answer) {
     incomplete = true;
     if (!(answer instanceof StoreAnswer.Failed failed) || failed.cause() != StoreAnswer.Cause.DISK) {
       giveUp();
     }
   }
 
-  private void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then) {
+  @Override
+  public void ask(NodeId node, StoreStep step, TaskContext context, BiConsumer<StoreAnswer, TaskContext> then) {
     long asked = context.now().steadyMillis();
     underWay++;
     pace.onAsked();
     count(node.equals(peer) ? HEAD_BYTES : 0);
-    context.ask(node, step, timeoutMillis, (answer, later) -> {
+    context.ask(node, step, config.timeoutMillis(), (answer, later) -> {
       underWay--;
       long now = later.now().steadyMillis();
       boolean isLost = answer instanceof StoreAnswer.Failed failed && failed.cause() != StoreAnswer.Cause.DISK;
@@ -230,7 +223,8 @@ final class TreeExchange {
     });
   }
 
-  private void count(long more) {
+  @Override
+  public void count(long more) {
     bytes += more;
     pace.onBytes(more);
   }

@@ -3,6 +3,7 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
+import dev.torc.cluster.version.RecordHash;
 import java.util.List;
 
 /** The answers to a {@link TreeStep}. */
@@ -26,6 +27,36 @@ public sealed interface TreeAnswer extends StoreAnswer {
   /** The keys of a leaf in order, and where the next page starts; {@link ScanPoint#END} after the last one. */
   record Digested(List<Digest> keys, ScanPoint next) implements TreeAnswer {}
 
-  /** @param hash a {@link dev.torc.cluster.version.RecordHash} */
-  record Digest(Key key, long hash) {}
+  /** @param hash a {@link RecordHash} */
+  record Digest(Key key, long hash) {
+    public static long sum(List<Digest> digests) {
+      return digests.stream().mapToLong(Digest::hash).reduce(RecordHash.NONE, (one, other) -> one ^ other);
+    }
+
+    public static List<Digest> between(List<Digest> digests, ScanPoint from, ScanPoint to) {
+      return digests.stream().filter(it -> !from.isBehind(it.key) && to.isBehind(it.key)).toList();
+    }
+
+    ScanPoint point() {
+      return new ScanPoint(key.slot(), key.position());
+    }
+  }
+
+  /** Neighbouring spans of a leaf. They may end before the part that was asked for. */
+  record Divided(List<Span> spans) implements TreeAnswer {
+    /** Whether there are spans, none is empty, and all are in this part. */
+    public boolean isWithin(TreeStep.Digests part) {
+      var from = part.from();
+      for (var span : spans) {
+        if (span.to.compareTo(from) <= 0) {
+          return false;
+        }
+        from = span.to;
+      }
+      return !spans.isEmpty() && from.compareTo(part.to()) <= 0;
+    }
+  }
+
+  /** @param sum of the hashes of the records from the end of the span before up to {@code to} */
+  record Span(ScanPoint to, long sum) {}
 }

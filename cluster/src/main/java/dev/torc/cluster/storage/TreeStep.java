@@ -109,25 +109,70 @@ public sealed interface TreeStep extends StoreStep {
   }
 
   /**
-   * Lists the keys of a leaf and the hashes of their records. A page may end early. Keys with the same position are
-   * always on one page.
+   * Lists the keys of a part of a leaf and the hashes of their records. A page may end early. Keys with the same
+   * position are always on one page.
    *
    * @param from a place within the leaf
+   * @param to the first place that is left out. Before format 3, it is the end of the leaf
    */
-  record Digests(Scope scope, int leaf, ScanPoint from) implements TreeStep {
+  record Digests(Scope scope, int leaf, ScanPoint from, ScanPoint to) implements TreeStep {
     /** A page ends after so many keys, or so many bytes of keys. */
     public static final int MAX_KEYS = 1_000;
     public static final int MAX_BYTES = 64 << 10;
 
     public Digests {
       if (!TreeNodes.isNode(leaf) || !TreeNodes.isLeaf(leaf) || from.compareTo(TreeNodes.from(leaf)) < 0
-          || from.compareTo(TreeNodes.to(leaf)) >= 0) {
-        throw new IllegalArgumentException(from + " is not in the leaf " + leaf);
+          || from.compareTo(to) >= 0 || to.compareTo(TreeNodes.to(leaf)) > 0) {
+        throw new IllegalArgumentException(from + " to " + to + " is not in the leaf " + leaf);
       }
+    }
+
+    public Digests(Scope scope, int leaf, ScanPoint from) {
+      this(scope, leaf, from, TreeNodes.to(leaf));
     }
 
     public static Digests of(Scope scope, int leaf) {
       return new Digests(scope, leaf, TreeNodes.from(leaf));
+    }
+
+    /** Another part of the same leaf. */
+    public Digests between(ScanPoint first, ScanPoint end) {
+      return new Digests(scope, leaf, first, end);
+    }
+
+    /** The first place that the answer leaves out. */
+    public ScanPoint endOf(TreeAnswer.Digested page) {
+      return page.next().compareTo(to) < 0 ? page.next() : to;
+    }
+  }
+
+  /**
+   * Compares the first page of a part of a leaf by its sum. The answer is {@link TreeAnswer.Divided}: one span if the
+   * sum is equal, and otherwise up to {@link TreeNodes#FAN_OUT} with about as many keys each. From format 3 on.
+   */
+  record Divide(Digests part, long sum) implements TreeStep {
+    @Override
+    public Scope scope() {
+      return part.scope();
+    }
+
+    /** @param listed the store's answer to {@link #part} */
+    public StoreAnswer apply(StoreAnswer listed) {
+      if (!(listed instanceof TreeAnswer.Digested page)) {
+        return listed;
+      }
+      var keys = page.keys();
+      int each = TreeAnswer.Digest.sum(keys) == sum ? keys.size() : Math.ceilDiv(keys.size(), TreeNodes.FAN_OUT);
+      var spans = new ArrayList<TreeAnswer.Span>();
+      int first = 0;
+      for (int i = each; i < keys.size(); i++) {
+        if (i - first >= each && !keys.get(i).point().equals(keys.get(i - 1).point())) {
+          spans.add(new TreeAnswer.Span(keys.get(i).point(), TreeAnswer.Digest.sum(keys.subList(first, i))));
+          first = i;
+        }
+      }
+      spans.add(new TreeAnswer.Span(part.endOf(page), TreeAnswer.Digest.sum(keys.subList(first, keys.size()))));
+      return new TreeAnswer.Divided(spans);
     }
   }
 }

@@ -18,9 +18,14 @@ import java.util.ArrayList;
 final class TreeCodec {
   private static final int COMPARE = 1;
   private static final int DIGESTS = 2;
+  /** From format 3 on. */
+  private static final int DIGESTS_OF_PART = 3;
+  private static final int DIVIDE = 4;
 
   private static final int COMPARED = 1;
   private static final int DIGESTED = 2;
+  /** From format 3 on. */
+  private static final int DIVIDED = 3;
 
   private TreeCodec() {}
 
@@ -31,11 +36,16 @@ final class TreeCodec {
         out.varint(compare.nodes().size());
         compare.nodes().forEach(shown -> out.varint(shown.node()).i64(shown.hash()));
       }
-      case TreeStep.Digests digests -> {
-        writeScope(digests.scope(), out.u8(DIGESTS));
-        out.varint(digests.leaf()).i64(digests.from().position());
-      }
+      case TreeStep.Digests rest when rest.to().equals(TreeNodes.to(rest.leaf())) -> writeBegin(rest, out.u8(DIGESTS));
+      case TreeStep.Digests part -> StepCodec.writePoint(part.to(), writeBegin(part, out.u8(DIGESTS_OF_PART)));
+      case TreeStep.Divide it ->
+        StepCodec.writePoint(it.part().to(), writeBegin(it.part(), out.u8(DIVIDE))).i64(it.sum());
     }
+  }
+
+  private static ByteWriter writeBegin(TreeStep.Digests part, ByteWriter out) {
+    writeScope(part.scope(), out);
+    return out.varint(part.leaf()).i64(part.from().position());
   }
 
   /** A comparison comes without its slots. */
@@ -44,12 +54,21 @@ final class TreeCodec {
     var scope = new TreeStep.Scope(new NodeId(in.i64()), in.i64(), in.i64(), in.u8());
     return switch (kind) {
       case COMPARE -> readCompare(scope, in);
-      case DIGESTS -> {
-        int leaf = in.intVarint();
-        yield new TreeStep.Digests(scope, leaf, new ScanPoint(slot(leaf), in.i64()));
-      }
+      case DIGESTS -> readRest(scope, in);
+      case DIGESTS_OF_PART -> readPart(scope, in);
+      case DIVIDE -> new TreeStep.Divide(readPart(scope, in), in.i64());
       default -> throw new MalformedException("a step on trees of kind " + kind);
     };
+  }
+
+  private static TreeStep.Digests readRest(TreeStep.Scope scope, ByteReader in) {
+    int leaf = in.intVarint();
+    return new TreeStep.Digests(scope, leaf, new ScanPoint(slot(leaf), in.i64()));
+  }
+
+  private static TreeStep.Digests readPart(TreeStep.Scope scope, ByteReader in) {
+    var rest = readRest(scope, in);
+    return rest.between(rest.from(), StepCodec.readPoint(in));
   }
 
   private static int slot(int leaf) {
@@ -75,6 +94,10 @@ final class TreeCodec {
         digested.keys().forEach(digest -> out.key(digest.key()).i64(digest.hash()));
         StepCodec.writePoint(digested.next(), out);
       }
+      case TreeAnswer.Divided divided -> {
+        out.u8(DIVIDED).varint(divided.spans().size());
+        divided.spans().forEach(span -> StepCodec.writePoint(span.to(), out).i64(span.sum()));
+      }
     }
   }
 
@@ -86,6 +109,8 @@ final class TreeCodec {
         var keys = in.all(9, each -> new TreeAnswer.Digest(each.key(), each.i64()));
         yield new TreeAnswer.Digested(keys, StepCodec.readPoint(in));
       }
+      case DIVIDED ->
+        new TreeAnswer.Divided(in.all(18, each -> new TreeAnswer.Span(StepCodec.readPoint(each), each.i64())));
       default -> throw new MalformedException("an answer on trees of kind " + kind);
     };
   }

@@ -53,6 +53,10 @@ final class TwoReplicas {
     takesIn = newTakesIn;
   }
 
+  void onFormat(int format) {
+    upkeep.onFormat(format);
+  }
+
   List<PairRound> rounds() {
     return rounds;
   }

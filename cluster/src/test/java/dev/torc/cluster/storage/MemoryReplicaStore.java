@@ -187,6 +187,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
                 ? compare.marked(compare.apply(trees), slots::wholeness)
                 : compare.apply(trees);
             case TreeStep.Digests digests -> trees.digested(digests, records);
+            case TreeStep.Divide divide -> divide.apply(trees.digested(divide.part(), records));
             case StoreStep.Scan scan -> {
               var page = page(scan);
               yield slots.marked(page, scan.ranges(), scan.from().slot(), page.next().slot());

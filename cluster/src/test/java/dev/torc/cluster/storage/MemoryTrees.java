@@ -125,7 +125,7 @@ public final class MemoryTrees implements Trees {
       return refusal.get();
     }
     var keys = new ArrayList<TreeAnswer.Digest>();
-    var end = TreeNodes.to(digests.leaf());
+    var end = digests.to();
     var start = new Key(Bytes.EMPTY, digests.from().slot(), digests.from().position(), 0);
     Key last = null;
     int looks = 0;

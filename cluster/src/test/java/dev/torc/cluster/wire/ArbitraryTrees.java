@@ -31,10 +31,16 @@ final class ArbitraryTrees {
     }
     int leaf = TreeNodes.leafNode(random.nextInt(1 << 20));
     var from = TreeNodes.from(leaf);
-    return new TreeStep.Digests(scope, leaf, new ScanPoint(from.slot(), from.position() + random.nextInt(1 << 20)));
+    var rest = new TreeStep.Digests(scope, leaf, new ScanPoint(from.slot(), from.position() + random.nextInt(1 << 20)));
+    var part = rest.between(from, new ScanPoint(from.slot(), rest.from().position() + 1));
+    return List.of(rest, part, new TreeStep.Divide(part, random.nextLong())).get(random.nextInt(3));
   }
 
   TreeAnswer answer() {
+    if (random.nextInt(3) == 0) {
+      return new TreeAnswer.Divided(
+          list(() -> new TreeAnswer.Span(new ScanPoint(random.nextInt(16_384), 7), random.nextLong())));
+    }
     return random.nextBoolean()
         ? new TreeAnswer.Compared(list(this::differing))
         : new TreeAnswer.Digested(

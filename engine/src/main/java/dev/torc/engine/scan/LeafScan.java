@@ -4,7 +4,6 @@ import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.Table;
@@ -17,12 +16,11 @@ final class LeafScan {
   private LeafScan() {}
 
   static TreeAnswer.Digested page(Digests digests, ReplicaCounts counts, Tables tables) throws RocksDBException {
-    var end = TreeNodes.to(digests.leaf());
     var keys = new ArrayList<TreeAnswer.Digest>();
     int looks = 0;
     long bytes = 0;
     ScanPoint last = null;
-    try (var records = tables.keys(Table.RECORDS, end)) {
+    try (var records = tables.keys(Table.RECORDS, digests.to())) {
       for (records.seek(digests.from()); records.isValid(); records.next()) {
         var key = records.key();
         var here = records.point();

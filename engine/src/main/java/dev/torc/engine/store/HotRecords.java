@@ -56,6 +56,10 @@ public final class HotRecords implements RecordCache {
     return found == null ? null : RecordCodec.read(found);
   }
 
+  boolean has(Key key) {
+    return log.find(RECORD, key) != null;
+  }
+
   /** Prepares for the next steps, so that {@link #record} finds their records sooner. Returns where they end. */
   int load(List<StoreStep> steps, int from) {
     int end = Math.min(steps.size(), from + HotLog.LOADED_KEYS);

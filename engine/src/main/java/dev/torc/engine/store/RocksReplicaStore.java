@@ -17,6 +17,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.Count;
 import dev.torc.cluster.storage.StoreStep.OnKey;
 import dev.torc.cluster.storage.StoreStep.Scan;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.TreeStep.Compare;
 import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -178,6 +179,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     run.records().onlyPasses(false);
     sync.defer(false);
     return answers;
+  }
+
+  /** Whether a read of the record would probably find it in the cache. */
+  public boolean isCached(Key key) {
+    return hot.has(key);
   }
 
   /** Whether the caller must sync before it sends the answers of the last {@link #performBackground}. */
@@ -371,6 +377,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case Count count -> answers.add(listings.counted(count));
         case Compare compare -> answers.add(listings.compared(compare));
         case Digests digests -> answers.add(listings.digests(digests, tables));
+        case TreeStep.Divide divide -> answers.add(divide.apply(listings.digests(divide.part(), tables)));
         case SlotStep.Records listing -> answers.add(listings.slots(listing, tables));
         case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
         case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));

@@ -16,6 +16,7 @@ import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -226,7 +227,10 @@ class TreeModelTest {
     for (int i = 0; i < 10; i++) {
       var scope = new TreeStep.Scope(new NodeId(1), 0, MIXED.digest(), random.nextBoolean() ? 0 : 5);
       int leaf = TreeNodes.leaf(key(random.nextInt(KEYS)));
-      steps.add(TreeStep.Digests.of(scope, leaf));
+      var whole = TreeStep.Digests.of(scope, leaf);
+      steps.add(whole);
+      var middle = new ScanPoint(whole.from().slot(), whole.from().position() + (1L << 41));
+      steps.add(new TreeStep.Divide(whole.between(whole.from(), middle), 0));
       steps.add(new TreeStep.Compare(scope, SlotSet.ALL,
           List.of(new TreeStep.Shown(TreeNodes.ROOT, random.nextLong()), new TreeStep.Shown(leaf, 0))));
     }

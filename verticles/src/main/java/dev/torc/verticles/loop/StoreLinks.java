@@ -70,6 +70,7 @@ final class StoreLinks {
       case ReapStep step -> step.key().slot();
       case TreeStep.Compare compare -> 0;
       case TreeStep.Digests digests -> digests.from().slot();
+      case TreeStep.Divide divide -> divide.part().from().slot();
       case SlotStep.Records listing -> listing.from().slot();
       case SlotStep.OnSlot step -> step.slot();
       case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");

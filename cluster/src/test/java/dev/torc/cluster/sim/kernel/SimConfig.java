@@ -45,7 +45,7 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
   public static final long WORST_OFFSET_MILLIS = 20_000;
   public static final int LARGE_BYTES = 64;
   private static final long NEVER_MILLIS = 1_000_000_000;
-  public static final AntiEntropyConfig ANTI_ENTROPY = new AntiEntropyConfig(3_000, 1_000, 1 << 20);
+  public static final AntiEntropyConfig ANTI_ENTROPY = new AntiEntropyConfig(3_000, 1_000, 1 << 20, 1);
   public static final int MAX_OPEN = 100;
   /** The limit of open operations at a node: those of clients, and those that they start in turn. */
   public static final int MOST_OPEN = 2 * MAX_OPEN;
