@@ -212,6 +212,7 @@ public final class Coordinator {
       letEarlierWritesStart(write, event);
       event.open(write, new ReplyTarget.Writer(request, write));
     } else if (asked instanceof Request.Read read) {
+      stalenessBounds.copies().onRead(read, event.now.steadyMillis());
       var reader = new ReplyTarget.Reader(request, read);
       if (!reads.isJoined(read, reader, event)) {
         event.open(read, reader);

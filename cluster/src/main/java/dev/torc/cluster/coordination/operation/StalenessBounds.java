@@ -24,12 +24,17 @@ import java.util.LinkedHashMap;
  */
 public final class StalenessBounds {
   public static final int MAX_KEYS = 10_000;
-  private static final int MAX_KEY_BYTES = 1_024;
+  static final int MAX_KEY_BYTES = 1_024;
 
   /** @param startedAt when the quorum read began, in steady milliseconds */
   private record Entry(long startedAt, VersionVector version) {}
 
   private final LinkedHashMap<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+  private final HotCopies copies = new HotCopies();
+
+  public HotCopies copies() {
+    return copies;
+  }
 
   /** A quorum read that began at this time found this version. */
   public void onQuorum(Key key, long startedAt, VersionVector version) {

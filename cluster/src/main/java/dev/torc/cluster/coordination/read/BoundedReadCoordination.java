@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination.read;
 
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.HotCopies;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
@@ -12,7 +13,8 @@ import dev.torc.protocol.command.option.Level;
 /**
  * A read with a bound on the age of its answer. An answer of a quorum has the age 0, and {@link StalenessBounds} keeps
  * its version. A lower level is asked first if such a version is young enough. Its answer is within the bound if it
- * covers that version. Otherwise a quorum is asked.
+ * covers that version. Otherwise a quorum is asked. For a hot key, an earlier answer that is within the bound takes the
+ * place of the lower level ({@link HotCopies}).
  *
  * <p>
  * A level of one data centre always asks its own replicas, because a quorum of all replicas need not contain them. If a
@@ -33,8 +35,18 @@ public final class BoundedReadCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
+    var bounds = context.stalenessBounds();
+    long now = context.now().steadyMillis();
+    var copy = bounds.copies().find(read)
+        .map(it -> new Outcome.Found(it.record(), it.replicas(),
+            bounds.staleMillis(read.key(), now, it.record().version())))
+        .filter(this::isWithinBound);
+    if (copy.isPresent() && isBelowQuorum(context)) {
+      finish(copy.get(), context);
+      return;
+    }
     boolean canDo = read.level().isLocal() || !isBelowQuorum(context)
-        || context.stalenessBounds().isWithin(read.key(), context.now().steadyMillis(), maxStaleMillis);
+        || bounds.isWithin(read.key(), now, maxStaleMillis);
     ask(canDo ? read.level() : Level.QUORUM, context);
   }
 
@@ -44,15 +56,20 @@ public final class BoundedReadCoordination extends CompositeCoordination {
       finish(outcome, context);
       return;
     }
+    context.stalenessBounds().copies().onFound(read, found);
     if (found.staleMillis() == 0) {
       context.stalenessBounds().onQuorum(read.key(), startedAt, found.record().version());
     }
-    if (found.staleMillis() != Outcome.Found.UNKNOWN_AGE && found.staleMillis() <= maxStaleMillis) {
+    if (isWithinBound(found)) {
       finish(new Outcome.Found(with(found.record()), found.replicas(), found.staleMillis()), context);
     } else {
       held = found.record();
       ask(Level.QUORUM, context);
     }
+  }
+
+  private boolean isWithinBound(Outcome.Found found) {
+    return found.staleMillis() != Outcome.Found.UNKNOWN_AGE && found.staleMillis() <= maxStaleMillis;
   }
 
   /** False for a level that cannot be reached at all: the read itself refuses it. */
