@@ -1,7 +1,6 @@
 package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.storage.SlotAnswer;
-import dev.torc.cluster.upkeep.Pace;
 import java.util.function.IntSupplier;
 
 /**
@@ -35,7 +34,7 @@ final class PageSize {
     for (var kept : page.records()) {
       int bytes = RECORD_BYTES + kept.key().bytes().size() + kept.record().size();
       recordBytes += WEIGHT * (bytes - recordBytes);
-      counted += Math.max(Pace.LEAST_RECORD_BYTES, bytes);
+      counted += bytes;
     }
     countedBytes += WEIGHT * (counted - countedBytes);
     return counted;
@@ -48,7 +47,7 @@ final class PageSize {
 
   int bytes(double bytesPerSecond) {
     double counted = bytesPerSecond * ROUND_SECONDS / Math.max(1, stretches.getAsInt());
-    double records = Math.min(MOST_RECORDS, counted / Math.max(Pace.LEAST_RECORD_BYTES, recordBytes));
+    double records = Math.min(MOST_RECORDS, counted / Math.max(RECORD_BYTES, recordBytes));
     return Math.clamp((long) (records * recordBytes), config.pageBytes(), config.largestPageBytes());
   }
 }

@@ -176,7 +176,7 @@ public final class Move implements TopologyChange {
       for (int slot : rest.reordered) {
         owners.put(slot, target.of(slot));
       }
-      int most = Math.min(MOST_SLOTS, progress.slotsAtOnce());
+      int most = progress.slotsAtOnce();
       int end = 0;
       boolean mayBegin = false;
       for (int i = 0; i < rest.apart.length && open < most; i++) {

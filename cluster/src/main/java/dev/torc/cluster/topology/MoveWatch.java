@@ -31,6 +31,9 @@ public final class MoveWatch implements BackgroundTask {
   /** A batch of slots that takes less time is followed by a larger one. */
   private static final long QUICK_MILLIS = 4_000;
   private static final long SLOW_MILLIS = 10_000;
+  /** Slots that move in less time are almost empty. The time goes to their epoch, so many more share the next one. */
+  private static final long EMPTY_MILLIS = 1_000;
+  static final int MOST_EMPTY_SLOTS = 4_096;
 
   private final Supplier<List<Integer>> counts;
   private final long noticeMillis;
@@ -78,10 +81,7 @@ public final class MoveWatch implements BackgroundTask {
     var topology = context.ring().topology().get();
     long now = context.now().steadyMillis();
     if (!moving.isEmpty()) {
-      long took = now - begunMillis;
-      slotsAtOnce = took < QUICK_MILLIS
-          ? Math.min(Move.MOST_SLOTS, 2 * slotsAtOnce)
-          : took > SLOW_MILLIS ? Math.max(1, slotsAtOnce / 2) : slotsAtOnce;
+      slotsAtOnce = slotsAfter(slotsAtOnce, now - begunMillis);
     }
     begunMillis = now;
     moving.entrySet().removeIf(it -> topology.moving().of(it.getKey()).isNone()
@@ -91,6 +91,16 @@ public final class MoveWatch implements BackgroundTask {
     }
     empty.clear();
     nextLookMillis = 0;
+  }
+
+  static int slotsAfter(int slots, long tookMillis) {
+    if (tookMillis < EMPTY_MILLIS) {
+      return Math.min(MOST_EMPTY_SLOTS, 4 * slots);
+    }
+    if (tookMillis < QUICK_MILLIS) {
+      return Math.max(slots, Math.min(Move.MOST_SLOTS, 2 * slots));
+    }
+    return tookMillis > SLOW_MILLIS || slots > Move.MOST_SLOTS ? Math.clamp(slots / 2, 1, Move.MOST_SLOTS) : slots;
   }
 
   @Override
@@ -104,9 +114,10 @@ public final class MoveWatch implements BackgroundTask {
     nextLookMillis = now + (isFirst ? LOOK_MILLIS : SELDOM_MILLIS);
     var topology = context.ring().topology().get();
     var factors = counts.get();
-    moving.forEach((slot, watched) -> factors.stream().flatMap(
-        count -> Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).stream()).distinct()
-        .filter(node -> !watched.ready.contains(node)).forEach(node -> ask(node, slot, watched, context)));
+    int unready = 0;
+    for (var slot : moving.keySet()) {
+      unready += unready < Move.MOST_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
+    }
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))
         .forEach(node -> askIfEmpty(node, topology, context));
@@ -118,8 +129,21 @@ public final class MoveWatch implements BackgroundTask {
     upSince.remove(peer);
   }
 
+  /**
+   * Returns whether a live node is not ready yet. Nodes copy their slots in order, so a look asks only about the first
+   * such slots.
+   */
+  private boolean askAbout(int slot, List<Integer> factors, Topology topology, TaskContext context) {
+    var watched = moving.get(slot);
+    var nodes = factors.stream()
+        .flatMap(count -> Move.mustBeReady(topology.owners().of(slot), topology.moving().of(slot), count).stream())
+        .distinct().filter(node -> !watched.ready.contains(node) && context.isLive(node)).toList();
+    nodes.forEach(node -> ask(node, slot, watched, context));
+    return !nodes.isEmpty();
+  }
+
   private void ask(NodeId node, int slot, Watched watched, TaskContext context) {
-    if (!context.isLive(node) || !watched.asked.add(node)) {
+    if (!watched.asked.add(node)) {
       return;
     }
     context.ask(node, new SlotStep.IsReady(slot, watched.since), TIMEOUT_MILLIS, (answer, later) -> {

@@ -148,7 +148,7 @@ final class Release {
     } catch (MalformedException broken) {
       return false;
     }
-    records.records().forEach(kept -> pace.onBytes(Math.max(Pace.LEAST_RECORD_BYTES, kept.record().size())));
+    records.records().forEach(kept -> pace.onBytes(kept.key().bytes().size() + kept.record().size()));
     page.keySet().removeIf(key -> replicasOf.applyAsInt(key) != replicas);
     next = records.next();
     distrustChangedParts();

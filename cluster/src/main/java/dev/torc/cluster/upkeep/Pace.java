@@ -5,11 +5,9 @@ package dev.torc.cluster.upkeep;
  * number of bytes a second. After a slow or lost answer the task also pauses.
  */
 public final class Pace {
-  /**
-   * A smaller record counts as so many bytes. To read, send and store it takes about the same processor time, which
-   * requests would lack.
-   */
-  public static final int LEAST_RECORD_BYTES = 1_000;
+  /** As the limit of bytes: none but the {@link SpareRate}. */
+  public static final long SPARE = Long.MAX_VALUE;
+
   static final int FIRST = 8;
   private static final long SLACK_MILLIS = 10;
   /** Unused bytes of a longer time would leave at once, and requests would wait behind them. */
@@ -28,6 +26,7 @@ public final class Pace {
   private final long configured;
   private long maxBytesPerSecond;
   private final DelayWindow window = new DelayWindow(FIRST, SLACK_MILLIS);
+  private final SpareRate spare = new SpareRate();
   private int open;
   private double room;
   private long filledAtMillis;
@@ -39,7 +38,7 @@ public final class Pace {
   public Pace(long maxBytesPerSecond) {
     this.configured = maxBytesPerSecond;
     this.maxBytesPerSecond = maxBytesPerSecond;
-    this.room = maxBytesPerSecond * START_PART * SAVED_SECONDS;
+    this.room = limit() * START_PART * SAVED_SECONDS;
   }
 
   /** @param bytesPerSecond the new limit; 0 for the one of the constructor */
@@ -50,6 +49,9 @@ public final class Pace {
   public boolean mayAsk(long nowMillis) {
     if (open == 0 && nowMillis - answeredMillis >= IDLE_MILLIS) {
       startedMillis = nowMillis;
+    }
+    if (room <= 0 && isCalm(nowMillis)) {
+      spare.onLimiting(nowMillis - filledAtMillis);
     }
     double rate = bytesPerSecond(nowMillis);
     room = Math.min(room + (nowMillis - filledAtMillis) * rate / 1e3, rate * SAVED_SECONDS);
@@ -64,7 +66,11 @@ public final class Pace {
 
   /** The present byte limit. It is lower than the configured one after a start. */
   public double bytesPerSecond(long nowMillis) {
-    return maxBytesPerSecond * Math.min(1, START_PART + (nowMillis - startedMillis) / (double) START_MILLIS);
+    return limit() * Math.min(1, START_PART + (nowMillis - startedMillis) / (double) START_MILLIS);
+  }
+
+  private double limit() {
+    return maxBytesPerSecond == SPARE ? spare.bytesPerSecond() : (double) maxBytesPerSecond;
   }
 
   public void onAsked() {
@@ -76,6 +82,7 @@ public final class Pace {
     open--;
     answeredMillis = nowMillis;
     if (!window.onAnswered(tookMillis, isLost, 1 / window.size())) {
+      spare.onSlowAnswer(nowMillis);
       restUntilMillis = nowMillis + Math.min(1_000, 2 * tookMillis);
     }
   }

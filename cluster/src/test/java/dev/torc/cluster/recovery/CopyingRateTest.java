@@ -21,6 +21,7 @@ import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Move;
+import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
@@ -75,13 +76,20 @@ class CopyingRateTest {
 
   @Test
   void pagesComeEvenly() {
-    recordsPerSecond(100);
+    recordsPerSecond(950);
     assertThat(mostInATick).as("of 210 on average").isLessThan(800);
   }
 
   @Test
-  void smallRecordsComeSlowerBecauseEachCostsTime() {
-    assertThat(recordsPerSecond(100)).isBetween(15_000.0, 22_000.0);
+  void smallRecordsCountWithTheirBytes() {
+    assertThat(recordsPerSecond(100)).as("with key and version, 170 bytes").isBetween(100_000.0, 140_000.0);
+  }
+
+  @Test
+  void withoutALimitTheRateRisesWhileAllAnswersAreQuick() {
+    maxBytesPerSecond = Pace.SPARE;
+
+    assertThat(recordsPerSecond(4_000) * 4_000).isGreaterThan(10.0 * MAX_BYTES_PER_SECOND);
   }
 
   private double recordsPerSecond(int bytes) {

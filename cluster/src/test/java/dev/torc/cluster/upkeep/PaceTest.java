@@ -68,6 +68,21 @@ class PaceTest {
     assertThat(bytesInAMinute(pace, 120_000)).isLessThan(61_000L);
   }
 
+  @Test
+  void theSpareRateFallsWithSlowAnswersAndAnOperatorsLimitReplacesIt() {
+    var pace = new Pace(Pace.SPARE);
+    burst(pace, 0, 1);
+    for (long now = 10_000; now < 20_000; now += 100) {
+      burst(pace, now, 1);
+      pace.onAsked();
+      pace.onAnswered(50, false, now);
+    }
+
+    assertThat(pace.bytesPerSecond(20_000)).isEqualTo(SpareRate.LEAST);
+    pace.limitTo(100 << 20);
+    assertThat(pace.bytesPerSecond(20_000)).isEqualTo(100 << 20);
+  }
+
   private static long bytesInAMinute(Pace pace, long from) {
     long bytes = 0;
     for (long now = from; now < from + 60_000; now += 10) {

@@ -3,6 +3,7 @@ package dev.torc.verticles.client.reply;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.topology.Balance;
+import dev.torc.cluster.upkeep.Pace;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.Locale;
 import java.util.Optional;
@@ -46,15 +47,18 @@ public final class TopologyText {
         .append('\n').toString();
   }
 
-  /** How much is to be copied, and how long that takes at the full pace. Empty if the nodes hold next to nothing. */
+  /** How much is to be copied, and how long that takes at a fixed pace. Empty if the nodes hold next to nothing. */
   private static String rest(ClusterView view, long bytesPerSecond) {
     var parts = view.balance().parts();
     double held = parts.stream().mapToInt(Balance.Part::held).sum();
     double ofSlot = view.members().stream().mapToLong(member -> member.load().diskBytes()).sum() / Math.max(1, held);
     long all = Math.round(ofSlot * parts.stream().mapToInt(Balance.Part::coming).sum());
     long most = Math.round(ofSlot * parts.stream().mapToInt(Balance.Part::coming).max().orElse(0));
-    return all < SMALL_BYTES
-        ? ""
+    if (all < SMALL_BYTES) {
+      return "";
+    }
+    return bytesPerSecond == Pace.SPARE
+        ? String.format(Locale.ROOT, ": %.1f GB", all / 1e9)
         : String.format(Locale.ROOT, ": %.1f GB, about %d min at full pace", all / 1e9,
             most / bytesPerSecond / 60 + 1);
   }
