@@ -12,6 +12,9 @@ import java.util.function.Supplier;
  * For a second after each request, the sweep pauses three times as long as it worked, also while the shard is idle.
  * Otherwise nearly every request would find it at work. It then takes one value for each step that the shard has
  * performed meanwhile, within limits. It also waits while the node announces expired keys more slowly than they expire.
+ *
+ * <p>
+ * Each written record earns the sweep two values, for which it does not pause. So it keeps up with any rate of writes.
  */
 final class ExpirySweep {
   static final long EVERY_MILLIS = 100;
@@ -19,6 +22,7 @@ final class ExpirySweep {
   private static final int FEWEST_LOOKS = 16;
   private static final long QUIET_MILLIS = 1_000;
   private static final int REST = 3;
+  private static final int LOOKS_FOR_A_WRITE = 2;
 
   private final ReplicaStore store;
   private final Supplier<Moment> time;
@@ -27,6 +31,10 @@ final class ExpirySweep {
   private long quietFromMillis;
   /** Since the last turn with a sweep. */
   private long steps;
+  /** The values that writes have earned since the sweep was last complete. */
+  private long earned;
+  /** Those of them since the last turn. A larger part would delay the next requests more than the last ones did. */
+  private int justEarned;
 
   ExpirySweep(ReplicaStore store, Supplier<Moment> time, ExpiredKeys expired) {
     this.expired = expired;
@@ -40,18 +48,27 @@ final class ExpirySweep {
     quietFromMillis = now.steadyMillis() + QUIET_MILLIS;
   }
 
+  /** Requests have written so many records. */
+  void onWrites(int records) {
+    earned += (long) LOOKS_FOR_A_WRITE * records;
+    justEarned += LOOKS_FOR_A_WRITE * records;
+  }
+
   /** Sweeps if that is due. Returns the time until the next turn; 0 if more work is due at once. */
   long onTurn() {
     var now = time.get();
+    int most = Math.max(LOOKS, justEarned);
+    justEarned = 0;
     if (now.steadyMillis() < dueAtMillis) {
       return dueAtMillis - now.steadyMillis();
     }
     boolean isQuiet = now.steadyMillis() >= quietFromMillis;
-    int looks = Math.min(isQuiet ? LOOKS : Math.clamp(steps, FEWEST_LOOKS, LOOKS), expired.room());
+    int looks = Math.min(isQuiet ? LOOKS : Math.clamp(Math.max(steps, earned), FEWEST_LOOKS, most), expired.room());
     steps = 0;
     boolean more = looks > 0 && store.sweepExpired(looks, now, expired) == looks;
     long ended = time.get().steadyMillis();
-    long rest = !more ? EVERY_MILLIS : isQuiet ? 0 : REST * Math.max(1, ended - now.steadyMillis());
+    earned = more ? Math.max(0, earned - looks) : 0;
+    long rest = !more ? EVERY_MILLIS : isQuiet || earned >= LOOKS ? 0 : REST * Math.max(1, ended - now.steadyMillis());
     dueAtMillis = ended + rest;
     return rest;
   }

@@ -1,16 +1,22 @@
 package dev.torc.engine;
 
 import dev.torc.engine.database.Database;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Answers background batches after their writes are on disk. The sync has its own thread, so the shard continues, and
  * no request waits for a sync that it does not need.
  */
 final class LateAnswers {
+  private record Waiting(int opening, Consumer<Boolean> callback) {}
+
+  private final ConcurrentLinkedQueue<Waiting> waiting = new ConcurrentLinkedQueue<>();
   private final Database database;
   private final ExecutorService syncing = Executors.newSingleThreadExecutor(work -> new Thread(work, "torc-sync"));
 
@@ -23,8 +29,15 @@ final class LateAnswers {
    *   database was opened again meanwhile, because earlier writes may be lost then
    */
   void whenOnDisk(Consumer<Boolean> callback) {
-    int opening = database.opening();
-    syncing.execute(() -> callback.accept(database.sync() && database.opening() == opening));
+    waiting.add(new Waiting(database.opening(), callback));
+    syncing.execute(this::syncOnce);
+  }
+
+  /** Under load there are always new writes, so a sync for each batch would limit their rate. */
+  private void syncOnce() {
+    var covered = Stream.generate(waiting::poll).takeWhile(Objects::nonNull).toList();
+    boolean isOnDisk = !covered.isEmpty() && database.sync();
+    covered.forEach(it -> it.callback.accept(isOnDisk && database.opening() == it.opening));
   }
 
   /** Waits until all callbacks have run. */

@@ -45,8 +45,9 @@ public final class RocksEngine implements AutoCloseable {
 
   private final DirectoryLock lock;
   private final Database database;
-  private final StoreMeters meters = new StoreMeters();
+  private final StoreMeters meters;
   private final LateAnswers late;
+  private final DiskReaders readers;
   private final ExpiredKeys expired = new ExpiredKeys();
   private final List<StorageShard> shards;
   private final LedgerWorker ledger;
@@ -57,12 +58,14 @@ public final class RocksEngine implements AutoCloseable {
     this.lock = lock;
     this.database = database;
     this.late = new LateAnswers(database);
+    this.meters = new StoreMeters(host.nanos());
+    this.readers = DiskReaders.of(database, meters.reads);
     var config = database.config();
     var locks = new KeyLocks(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     var opened = new ArrayList<StorageShard>();
     for (int number = 0; number < config.shards(); number++) {
       var store = new RocksReplicaStore(database, number, host.actorIds(), meters);
-      opened.add(new StorageShard(number, store, locks, late, expired, host, config));
+      opened.add(new StorageShard(number, store, locks, late, readers, expired, host, config));
     }
     this.shards = List.copyOf(opened);
     this.ledger = new LedgerWorker(database, shards, locks, host);
@@ -326,6 +329,7 @@ public final class RocksEngine implements AutoCloseable {
       stopping.countDown();
       upkeep.join();
       ledger.stop();
+      readers.close();
       for (var shard : shards) {
         shard.stop();
       }

@@ -1,6 +1,8 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ledger.KeyLocks;
+import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
@@ -17,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +31,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>
  * While the thread is idle, an event loop reads cached records itself. To wake a thread and to be woken by it costs
- * more than such reads.
+ * more than such reads. While the disk is slow, {@link DiskReaders} wait for it in place of this thread.
  *
  * <p>
  * Background batches have their own queue. The thread takes one of them when there are no requests. So a request waits
@@ -41,9 +44,12 @@ public final class StorageShard {
   private static final Logger LOG = LoggerFactory.getLogger(StorageShard.class);
   private static final int MAX_STEPS = 4_096;
   private static final long MAX_BYTES = 16 << 20;
-  /** Under constant load, {@link #OVERDUE_BATCHES} are performed in each interval of this length. */
+  /** Under constant load, at least {@link #OVERDUE_BATCHES} are performed in each interval of this length. */
   private static final long BACKGROUND_EVERY_MILLIS = 10;
   private static final int OVERDUE_BATCHES = 8;
+  private static final int MOST_OVERDUE_BATCHES = 64;
+  /** The reaper needs three steps for a tombstone. With one more, it catches up. */
+  private static final int STEPS_FOR_A_WRITE = 4;
 
   private static final StoreAnswer NOT_TAKEN = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the disk has taken no write for more than " + HeldWrites.PATIENCE_MILLIS + " ms; it is full or overloaded");
@@ -51,6 +57,7 @@ public final class StorageShard {
   private final RocksReplicaStore store;
   private final KeyLocks locks;
   private final LateAnswers late;
+  private final DiskReaders readers;
   private final EngineHost host;
   private final int maxQueuedSteps;
   private final long maxQueuedBytes;
@@ -59,6 +66,7 @@ public final class StorageShard {
   private final Thread worker;
   private final ConcurrentLinkedQueue<StepBatch> queue = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<StepBatch> background = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<ReadBatch> unsorted = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
@@ -73,15 +81,17 @@ public final class StorageShard {
   /** Whether the taken batches begin with writes that were held. */
   private boolean isRetry;
   private long backgroundDueMillis;
+  /** The records that requests have written while background batches have waited. */
+  private long written;
   private volatile boolean stopping;
   private volatile boolean broken;
 
-  StorageShard(int number, RocksReplicaStore store, KeyLocks locks, LateAnswers late, ExpiredKeys expired,
-      EngineHost host,
-      EngineConfig limits) {
+  StorageShard(int number, RocksReplicaStore store, KeyLocks locks, LateAnswers late, DiskReaders readers,
+      ExpiredKeys expired, EngineHost host, EngineConfig limits) {
     this.store = store;
     this.locks = locks;
     this.late = late;
+    this.readers = readers;
     this.host = host;
     this.maxQueuedSteps = limits.maxQueuedSteps();
     this.maxQueuedBytes = limits.maxQueuedBytes();
@@ -107,6 +117,33 @@ public final class StorageShard {
     }
     batch.onAnswers().accept(first);
     return true;
+  }
+
+  /** Whether reads should come as a {@link ReadBatch}, because many of them wait for the disk. */
+  public boolean readsSlowly() {
+    return readers.areNeeded();
+  }
+
+  /** Called by any thread. Steps that cannot be accepted are answered as busy. */
+  public void submit(ReadBatch batch) {
+    unsorted.add(batch);
+    if (stopping) {
+      spreadReads(key -> true);
+    } else {
+      wake();
+    }
+  }
+
+  private void spreadReads(Predicate<Key> isCached) {
+    for (var batch = unsorted.poll(); batch != null; batch = unsorted.poll()) {
+      readers.spread(batch, isCached, this::enqueue);
+    }
+  }
+
+  private void wake() {
+    if (parked.get() && parked.compareAndSet(true, false)) {
+      LockSupport.unpark(worker);
+    }
   }
 
   /** The answers to the first steps that the calling thread can perform. No step passes one that waits. */
@@ -139,10 +176,23 @@ public final class StorageShard {
       }
       var now = host.time().get();
       sweep.onRequests(steps.size(), now);
+      countWrites(steps);
       return store.performInAnyEpoch(steps, now);
     } finally {
       inUse.unlock();
     }
+  }
+
+  /** Each written record may have to be swept and reaped one day. So background work gets a share that follows them. */
+  private void countWrites(List<StoreStep> steps) {
+    int records = 0;
+    for (int i = 0; i < steps.size(); i++) {
+      if (EpochStep.within(steps.get(i)) instanceof StoreStep.OnKey step && !step.isReadOnly()) {
+        records += 1 + step.elements().size();
+      }
+    }
+    sweep.onWrites(records);
+    written += records;
   }
 
   /** Called before the store is released, so no batch has ended since the steps were performed. */
@@ -167,9 +217,7 @@ public final class StorageShard {
       return false;
     }
     (batch.isBackground() ? background : queue).add(batch);
-    if (parked.get() && parked.compareAndSet(true, false)) {
-      LockSupport.unpark(worker);
-    }
+    wake();
     if (broken) {
       refuseWaiting("the store has stopped");
     }
@@ -226,6 +274,7 @@ public final class StorageShard {
     inUse.lock();
     try {
       while (!stopping || queuedSteps.get() > 0) {
+        spreadReads(store::isCached);
         boolean busy = takeBatches();
         if (busy) {
           performTaken();
@@ -242,6 +291,7 @@ public final class StorageShard {
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
     } finally {
+      spreadReads(key -> true);
       inUse.unlock();
     }
   }
@@ -275,9 +325,12 @@ public final class StorageShard {
     long now = host.time().get().steadyMillis();
     if (background.isEmpty() || besideRequests && now < backgroundDueMillis) {
       backgroundDueMillis = background.isEmpty() ? now + BACKGROUND_EVERY_MILLIS : backgroundDueMillis;
+      written = background.isEmpty() ? 0 : written;
       return false;
     }
-    for (int left = besideRequests ? OVERDUE_BATCHES : 1; left > 0 && !background.isEmpty(); left--) {
+    int overdue = Math.clamp(STEPS_FOR_A_WRITE * written / BACKGROUND_STEPS, OVERDUE_BATCHES, MOST_OVERDUE_BATCHES);
+    written = 0;
+    for (int left = besideRequests ? overdue : 1; left > 0 && !background.isEmpty(); left--) {
       taken.add(background.poll());
       performWithoutSync(taken.getFirst());
     }
@@ -313,6 +366,7 @@ public final class StorageShard {
     var steps = alone ? taken.getFirst().steps() : allSteps();
     var answers = withLocks(steps, store.performUntilStalled(steps, now), now);
     sweep.onRequests(answers.size(), now);
+    countWrites(steps);
     if (isRetry && !answers.isEmpty()) {
       held.onTaken();
     }
@@ -365,7 +419,7 @@ public final class StorageShard {
   private void park(long restMillis) {
     parked.set(true);
     long from = host.time().get().steadyMillis();
-    if (queue.isEmpty() && background.isEmpty() && !stopping) {
+    if (queue.isEmpty() && unsorted.isEmpty() && background.isEmpty() && !stopping) {
       long millis = held.isEmpty() ? restMillis : Math.min(restMillis, HeldWrites.RETRY_MILLIS);
       inUse.unlock();
       LockSupport.parkNanos(this, millis * 1_000_000);

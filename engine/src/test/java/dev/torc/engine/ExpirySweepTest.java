@@ -78,6 +78,18 @@ class ExpirySweepTest {
   }
 
   @Test
+  void itKeepsUpWithWritesHoweverLargeTheirBatchesAre() {
+    for (int batch = 0; batch < 1_000; batch++) {
+      left += 4_000;
+      sweep.onRequests(4_000, new Moment(millis, millis));
+      sweep.onWrites(4_000);
+      sweep.onTurn();
+      millis += 10;
+      assertThat(left).isLessThan(50_000);
+    }
+  }
+
+  @Test
   void aSecondAfterTheLastRequestItNeedsNoPause() {
     left = 1_000;
     sweep.onRequests(1, new Moment(millis, millis));

@@ -46,11 +46,9 @@ final class NodeTasks {
   /** A busy store drops some ten million deleted elements in this time. */
   private static final long DROP_MILLIS = 10 * 60_000;
   private static final int REAPED_AT_ONCE = 256;
-  /**
-   * So many entries take 16 MiB. At two minutes or more between two passes, that allows some thousands of deletions a
-   * second.
-   */
-  private static final int MOST_FIRST_LOOKS = 1_500_000;
+  /** First looks at deletions may take a sixteenth of the heap, or 32 MB if that is more. */
+  private static final int HEAP_BYTES_FOR_A_LOOK = 16 * 22;
+  private static final int FEWEST_FIRST_LOOKS = 1_500_000;
 
   private NodeTasks() {}
 
@@ -99,7 +97,8 @@ final class NodeTasks {
     // A node that holds the old value may send it until its own deadline. The message may then take as long again.
     long lateMillis = 2 * longestMillis(node) + 2 * node.config().maxClockSkewMillis();
     return new ReapingConfig(reaping.graceMillis(), lateMillis, reaping.intervalMillis(),
-        node.config().request().timeoutMillis(), REAPED_AT_ONCE, MOST_FIRST_LOOKS);
+        node.config().request().timeoutMillis(), REAPED_AT_ONCE,
+        Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_FOR_A_LOOK, FEWEST_FIRST_LOOKS, Integer.MAX_VALUE));
   }
 
   static ToIntFunction<Key> replicasOf(NodeState node) {

@@ -188,7 +188,7 @@ public final class TorcNode {
       cause.refusal().ifPresentOrElse(former::comeBackRefused, former::comeBack);
       boolean isCertain = new OlderCopy(config, inquiry).setAside(cause.laterLife());
       new Removal(config).refuseStart(inquiry.latest());
-      var host = EngineHost.ofThisMachine(SystemClock::now, random, TorcNode::onBroken);
+      var host = EngineHost.ofThisMachine(SystemClock::now, random, TorcNode::onBroken).withNanos(SystemClock::nanos);
       var engine = RocksEngine.open(NodeSettings.engine(config),
           host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
       engine.doubt(!isCertain);

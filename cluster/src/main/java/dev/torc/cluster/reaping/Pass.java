@@ -16,11 +16,14 @@ import java.util.function.ToIntFunction;
  * The second pass removes those that still are.
  *
  * <p>
- * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. After each
- * page there is a pause as long as the page took. So a store spends at most half of its time on this, and less when it
- * is busy, because requests go first.
+ * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. At first
+ * there is a pause after each page, as long as the page took. So a few deletions disturb no request. A pass that is not
+ * done after a tenth of the interval has many: it stops pausing, and works on several pages at once.
  */
 final class Pass {
+  static final int PAGES_AT_ONCE = 8;
+  private static final int PART_WITH_PAUSES = 10;
+
   interface Ended {
     /** @param isDone false if a page could not be listed */
     void on(boolean isDone, TaskContext context);
@@ -38,7 +41,9 @@ final class Pass {
   private int atWork;
   private long beganMillis;
   private long restUntilMillis;
-  private boolean isResting;
+  private long hurryFromMillis;
+  private boolean isListing;
+  private boolean hasFailed;
 
   /**
    * @param looks filled by the first pass and read by the second
@@ -58,17 +63,22 @@ final class Pass {
   void begin(TaskContext context) {
     ranges = context.ring().firstReplicaRanges(context.self());
     next = looks.from();
+    hurryFromMillis = context.now().steadyMillis() + config.intervalMillis() / PART_WITH_PAUSES;
     list(context);
   }
 
   void onTick(TaskContext context) {
-    if (isResting && context.now().steadyMillis() >= restUntilMillis) {
+    long now = context.now().steadyMillis();
+    boolean hasRoom = now >= hurryFromMillis
+        ? atWork <= (PAGES_AT_ONCE - 1) * config.pageKeys()
+        : atWork == 0 && now >= restUntilMillis;
+    if (hasRoom && !isListing && !isAtEnd()) {
       list(context);
     }
   }
 
   private void list(TaskContext context) {
-    isResting = false;
+    isListing = true;
     beganMillis = context.now().steadyMillis();
     context.ask(context.self(), new StoreStep.Leftovers(ranges, next, beforeHlc, config.pageKeys()),
         config.timeoutMillis(), this::onPage);
@@ -78,22 +88,17 @@ final class Pass {
     if (isOver.getAsBoolean()) {
       return;
     }
+    isListing = false;
     if (answer instanceof StoreAnswer.Page page) {
       next = page.next();
-      look(page.keys(), context);
+      atWork += page.keys().size();
+      for (var key : page.keys()) {
+        new KeyReaping(key, config, replicasOf, found -> isLongSo(key, found), isOver, this::onDone).begin(context);
+      }
     } else {
-      ended.on(false, context);
+      hasFailed = true;
     }
-  }
-
-  private void look(List<Key> keys, TaskContext context) {
-    atWork = keys.size();
-    if (keys.isEmpty()) {
-      onLooked(context);
-    }
-    for (var key : keys) {
-      new KeyReaping(key, config, replicasOf, found -> isLongSo(key, found), isOver, this::onDone).begin(context);
-    }
+    goOn(context);
   }
 
   private boolean isLongSo(Key key, Inspected found) {
@@ -107,26 +112,27 @@ final class Pass {
   }
 
   private void onDone(TaskContext context) {
-    if (--atWork == 0 && !isOver.getAsBoolean()) {
-      onLooked(context);
+    atWork--;
+    if (!isOver.getAsBoolean()) {
+      goOn(context);
     }
   }
 
-  private void onLooked(TaskContext context) {
+  private void goOn(TaskContext context) {
     long now = context.now().steadyMillis();
-    if (!isSecond) {
-      looks.reach(next, now);
+    if (atWork == 0 && !isListing && isAtEnd()) {
+      if (!isSecond) {
+        looks.reach(next, now);
+      }
+      ended.on(!hasFailed, context);
+    } else {
+      restUntilMillis = now + now - beganMillis;
+      onTick(context);
     }
-    if (isAtEnd()) {
-      ended.on(true, context);
-      return;
-    }
-    isResting = true;
-    restUntilMillis = now + now - beganMillis;
-    onTick(context);
   }
 
   private boolean isAtEnd() {
-    return isSecond ? next.compareTo(looks.to()) >= 0 : next.isEnd() || looks.size() >= config.mostLooks();
+    return hasFailed
+        || (isSecond ? next.compareTo(looks.to()) >= 0 : next.isEnd() || looks.size() >= config.mostLooks());
   }
 }

@@ -10,7 +10,7 @@ package dev.torc.cluster.reaping;
  * @param intervalMillis between two rounds
  * @param timeoutMillis for each request to a replica
  * @param pageKeys how many keys are listed and looked at together
- * @param mostLooks how many deletions may wait for their second look, except for the last page
+ * @param mostLooks how many deletions may wait for their second look, except for the last pages
  */
 public record ReapingConfig(long graceMillis, long lateMillis, long intervalMillis, long timeoutMillis, int pageKeys,
     int mostLooks) {

@@ -5,6 +5,7 @@ import dev.torc.cluster.time.Moment;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
@@ -16,9 +17,16 @@ import java.util.random.RandomGenerator;
  * @param onBroken called on a shard's thread when an invariant is broken; the node must stop then
  * @param replicaCounts finds the N of each key in what {@code RocksEngine.save} stored under a name; called once, when
  *   the engine opens
+ * @param nanos steady time, by which reads from the disk are measured
  */
 public record EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken,
-    Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts) {
+    Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts, LongSupplier nanos) {
+  /** For a host without a finer clock than {@code time}. No read counts as slow there. */
+  public EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken,
+      Function<Function<String, Optional<byte[]>>, ReplicaCounts> replicaCounts) {
+    this(time, actorIds, boot, onBroken, replicaCounts, () -> 0);
+  }
+
   /** For a node whose keys all have the same N. */
   public EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot boot, Consumer<Throwable> onBroken) {
     this(time, actorIds, boot, onBroken, saved -> ReplicaCounts.UNIFORM);
@@ -30,6 +38,10 @@ public record EngineHost(Supplier<Moment> time, RandomGenerator actorIds, Boot b
   }
 
   public EngineHost with(Function<Function<String, Optional<byte[]>>, ReplicaCounts> counts) {
-    return new EngineHost(time, actorIds, boot, onBroken, counts);
+    return new EngineHost(time, actorIds, boot, onBroken, counts, nanos);
+  }
+
+  public EngineHost withNanos(LongSupplier steady) {
+    return new EngineHost(time, actorIds, boot, onBroken, replicaCounts, steady);
   }
 }

@@ -11,7 +11,6 @@ import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
-import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.HintKey;
 import dev.torc.engine.table.Tables;
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ final class WorkingSets {
     @Override
     public byte[] read(Tables tables, Key id) throws RocksDBException {
       meters.hotMisses.increment();
-      var found = tables.record(DiskKey.of(id));
+      var found = meters.reads.record(tables, id);
       // The cache also holds that an element is absent, because the write of a new one follows its read.
       return found == null && id.isElement() ? RecordCache.ABSENT.array() : found;
     }

@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.engine.ReadBatch;
 import dev.torc.engine.StepBatch;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.SystemClock;
@@ -12,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -126,12 +128,32 @@ final class ShardLink {
     long batchBytes = bytes;
     bytes = 0;
     if (shard.holdsWrites()) {
-      submit(batch, batchTickets, true, 0);
-      submit(batch, batchTickets, false, batchBytes);
+      submit(batch, batchTickets, StepBatch::isReadOnly, true, 0);
+      submit(batch, batchTickets, StepBatch::isReadOnly, false, batchBytes);
     } else if (isBackground) {
       submitInParts(batch, batchTickets);
+    } else if (shard.readsSlowly()) {
+      submit(batch, batchTickets, ReadBatch::admits, false, batchBytes);
+      submitReads(batch, batchTickets);
     } else {
       submit(batch, batchTickets, batchBytes);
+    }
+  }
+
+  /** Each read is answered when its record is there, so it delays no other step. */
+  private void submitReads(List<StoreStep> batch, long[] batchTickets) {
+    var reads = new ArrayList<StoreStep>(batch.size());
+    var readTickets = new long[batch.size()];
+    for (int i = 0; i < batch.size(); i++) {
+      if (ReadBatch.admits(batch.get(i))) {
+        readTickets[reads.size()] = batchTickets[i];
+        reads.add(batch.get(i));
+      }
+    }
+    if (!reads.isEmpty()) {
+      shard.submit(new ReadBatch(reads,
+          (places, done) -> answer(Arrays.stream(places).mapToLong(place -> readTickets[place]).toArray(), done,
+              answers)));
     }
   }
 
@@ -146,11 +168,12 @@ final class ShardLink {
   /**
    * Submits only the reads of the batch, or only its writes. So reads do not wait for writes that wait for the disk.
    */
-  private void submit(List<StoreStep> batch, long[] batchTickets, boolean reads, long partBytes) {
+  private void submit(List<StoreStep> batch, long[] batchTickets, Predicate<StoreStep> isRead, boolean reads,
+      long partBytes) {
     var part = new ArrayList<StoreStep>(batch.size());
     var partTickets = new long[batch.size()];
     for (int i = 0; i < batch.size(); i++) {
-      if (StepBatch.isReadOnly(batch.get(i)) == reads) {
+      if (isRead.test(batch.get(i)) == reads) {
         partTickets[part.size()] = batchTickets[i];
         part.add(batch.get(i));
       }
