@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim;
 
+import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -181,7 +182,7 @@ public final class QuietEnd {
   }
 
   private static boolean isBusy(SimNode node) {
-    return node.coordinator().openCalls() + node.upkeep().open() + node.disk().queued() > 0;
+    return openCalls(node) + node.disk().queued() > 0;
   }
 
   /** No client has read these keys since the faults ended, so anti-entropy must have repaired them. */
@@ -209,11 +210,15 @@ public final class QuietEnd {
     }
     cluster.clients().checkAllAnswered();
     for (var node : cluster.nodes()) {
-      int operations = node.coordinator().open();
-      int calls = node.coordinator().openCalls() + node.upkeep().open();
+      int operations = node.coordinators().stream().mapToInt(Coordinator::open).sum();
+      int calls = openCalls(node);
       cluster.violations().check(operations == 0 && calls == 0 && node.disk().queued() == 0,
           Invariant.NOTHING_STAYS_OPEN,
           () -> "node " + node.index() + " has " + operations + " operations and " + calls + " calls open");
     }
+  }
+
+  private static int openCalls(SimNode node) {
+    return node.coordinators().stream().mapToInt(Coordinator::openCalls).sum() + node.upkeep().open();
   }
 }

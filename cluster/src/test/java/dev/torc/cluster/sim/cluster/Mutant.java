@@ -37,6 +37,15 @@ public class Mutant {
     return SimConfig.COORDINATOR;
   }
 
+  /** How many event loops a node has. With several, it also has threads that read from its disk. */
+  public int loops() {
+    return 1;
+  }
+
+  public int shards() {
+    return 1;
+  }
+
   public Request asked(SimNode node, long id, Request request) {
     return request;
   }

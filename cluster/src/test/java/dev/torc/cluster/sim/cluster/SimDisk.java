@@ -13,6 +13,7 @@ import dev.torc.cluster.storage.MemoryHints;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
@@ -44,11 +45,10 @@ public final class SimDisk {
   private final List<Unsynced> unsynced = new ArrayList<>();
   /** The places of the first unsynced write of each step. */
   private final TreeSet<Integer> stepsFrom = new TreeSet<>();
-  private List<Effect.Store> queue = new ArrayList<>();
+  private List<Shard> shards;
   private MemoryReplicaStore store;
   private final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
   private final SimLedger ledger;
-  private boolean busy;
   private boolean failing;
   /** If true, half of the steps succeed while the disk fails. Otherwise only some reads do. */
   private boolean flaky;
@@ -62,7 +62,18 @@ public final class SimDisk {
   SimDisk(SimCluster cluster, SimNode node) {
     this.cluster = cluster;
     this.node = node;
+    this.shards = newShards();
     this.ledger = new SimLedger(cluster, node, this);
+  }
+
+  /** The steps of a part of the slots. */
+  private static final class Shard {
+    private List<Effect.Store> queue = new ArrayList<>();
+    private boolean busy;
+  }
+
+  private List<Shard> newShards() {
+    return Stream.generate(Shard::new).limit(cluster.mutant().shards()).toList();
   }
 
   public SimLedger ledger() {
@@ -83,7 +94,7 @@ public final class SimDisk {
   }
 
   public int queued() {
-    return queue.size();
+    return shards.stream().mapToInt(shard -> shard.queue.size()).sum();
   }
 
   /** A process starts with the data that is on the disk. */
@@ -165,8 +176,7 @@ public final class SimDisk {
   void close() {
     life++;
     ledger.close();
-    queue = new ArrayList<>();
-    busy = false;
+    shards = newShards();
   }
 
   void onStore(Effect.Store asked) {
@@ -174,10 +184,43 @@ public final class SimDisk {
       ledger.add(asked, step);
       return;
     }
-    queue.add(asked);
-    if (!busy) {
-      batch();
+    if (cluster.mutant().loops() > 1 && EpochStep.within(asked.step()) instanceof StoreStep.Fetch fetch
+        && fetch.elements().isEmpty() && cluster.kernel().happens(0.3)) {
+      afterReader(asked);
+    } else {
+      enqueue(asked);
     }
+  }
+
+  /** The read waits for the disk on another thread, and later steps pass it. */
+  private void afterReader(Effect.Store read) {
+    long startedIn = life;
+    cluster.kernel().after(latency(), () -> {
+      if (startedIn == life) {
+        enqueue(read);
+      }
+    });
+  }
+
+  private void enqueue(Effect.Store asked) {
+    var shard = shards.get(slotOf(EpochStep.within(asked.step())) % shards.size());
+    shard.queue.add(asked);
+    if (!shard.busy) {
+      batch(shard);
+    }
+  }
+
+  private static int slotOf(StoreStep step) {
+    return switch (step) {
+      case StoreStep.OnKey it -> it.key().slot();
+      case StoreStep.FetchPage it -> it.key().slot();
+      case StoreStep.FetchRange it -> it.key().slot();
+      case StoreStep.Look it -> it.key().slot();
+      case ReapStep it -> it.key().slot();
+      case HintStep it -> it.slot();
+      case SlotStep.OnSlot it -> it.slot();
+      default -> 0;
+    };
   }
 
   void sweep() {
@@ -249,10 +292,10 @@ public final class SimDisk {
     ledger.reopen();
   }
 
-  private void batch() {
-    busy = true;
-    var batch = queue;
-    queue = new ArrayList<>();
+  private void batch(Shard shard) {
+    shard.busy = true;
+    var batch = shard.queue;
+    shard.queue = new ArrayList<>();
     var answers = new ArrayList<StoreAnswer>();
     for (var asked : batch) {
       answers.add(cluster.mutant().beside(ledger.locks(), asked.step(), performInEpoch(asked.step()), node.moment()));
@@ -266,7 +309,7 @@ public final class SimDisk {
         if (synced || cluster.config().sync() == SimConfig.Sync.ALWAYS && !early) {
           sync();
         }
-        busy = false;
+        shard.busy = false;
         for (int i = 0; i < batch.size(); i++) {
           boolean lost = cluster.mutant().isSynced(batch.get(i).step()) && losses != lossesBefore;
           answers.set(i, lost ? LOST : answers.get(i));
@@ -275,8 +318,8 @@ public final class SimDisk {
             .boxed().toList();
         node.onStored(owed.stream().mapToLong(i -> batch.get(i).ticket()).toArray(),
             owed.stream().map(answers::get).toList());
-        if (!busy && !queue.isEmpty()) {
-          batch();
+        if (!shard.busy && !shard.queue.isEmpty()) {
+          batch(shard);
         }
       }
     });

@@ -11,6 +11,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.sim.cluster.SimLoops.Loop;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
@@ -26,7 +27,9 @@ import dev.torc.cluster.upkeep.Upkeep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * A machine with its own clock and disk. While it is up, it runs one process: the real coordinator, surrounded by
@@ -60,9 +63,8 @@ public final class SimNode {
   private boolean isGivenUp;
   private boolean isJoining;
   private boolean paused;
-  private HybridClock coordinatorClock;
   private HybridClock storeClock;
-  private Coordinator coordinator;
+  private SimLoops loops;
   private Upkeep upkeep;
   private final SimTopology topology;
 
@@ -91,8 +93,13 @@ public final class SimNode {
     return disk;
   }
 
+  /** That of the first event loop. */
   public Coordinator coordinator() {
-    return coordinator;
+    return loops.first().coordinator();
+  }
+
+  public List<Coordinator> coordinators() {
+    return loops.all().stream().map(Loop::coordinator).toList();
   }
 
   public Upkeep upkeep() {
@@ -127,7 +134,7 @@ public final class SimNode {
     ring = cluster.ringOf(latest);
     disk.store().onOwners(ring, id);
     cluster.mutant().onOwners(this);
-    turn(() -> coordinator.onRing(cluster.mutant().coordinating(ring), moment()));
+    turnAll(coordinator -> coordinator.onRing(cluster.mutant().coordinating(ring), moment()));
     turn(() -> upkeep.onRing(ring, moment()));
   }
 
@@ -174,20 +181,27 @@ public final class SimNode {
     startedAt = cluster.kernel().now();
     ring = cluster.moves() ? cluster.ringOf(topology.start()) : cluster.ring();
     note();
-    coordinatorClock = new HybridClock(ceiling, cluster.mutant().clockSkewMillis());
+    long floor = ceiling;
     storeClock = new HybridClock(ceiling, cluster.mutant().clockSkewMillis());
     lease();
     disk.open(storeClock);
     disk.store().onOwners(ring, id);
-    coordinator = new Coordinator(id, cluster.mutant().config(), coordinatorClock, cluster.mutant().coordinating(ring),
+    loops = new SimLoops(cluster.mutant().loops(), number -> newLoop(number, floor),
+        cluster.kernel().stream("loops", starts * 100 + index));
+    upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
+        SimTasks.of(cluster, disk, ceiling, topology::onProgress));
+    disk.store().trees().setComplete(cluster.compares());
+    perform(loops.first(), upkeep.onRing(ring, moment()));
+    cluster.links().forget(index);
+  }
+
+  private Loop newLoop(int number, long floor) {
+    var clock = new HybridClock(floor, cluster.mutant().clockSkewMillis());
+    var coordinator = new Coordinator(id, cluster.mutant().config(), clock, cluster.mutant().coordinating(ring),
         cluster.mutant().ids(cluster.kernel().split()));
     coordinator.onSlots(disk.store()::isCatchingUp);
     coordinator.onFormat(Format.CURRENT);
-    upkeep = new Upkeep(id, coordinatorClock, cluster.kernel().stream("upkeep", starts++ * 100 + index),
-        SimTasks.of(cluster, disk, ceiling, topology::onProgress));
-    disk.store().trees().setComplete(cluster.compares());
-    perform(upkeep.onRing(ring, moment()));
-    cluster.links().forget(index);
+    return new Loop(number, coordinator, clock);
   }
 
   /** The process ends. If the power fails too, the disk loses some of the writes that were not synced. */
@@ -214,12 +228,13 @@ public final class SimNode {
   }
 
   public void onRequest(long request, Request asked) {
-    whenAwake(() -> turn(() -> coordinator.onRequest(request, cluster.mutant().asked(this, request, asked), moment())));
+    whenAwake(() -> turn(loops.takeFor(asked),
+        coordinator -> coordinator.onRequest(request, cluster.mutant().asked(this, request, asked), moment())));
   }
 
   /** The requests of one command. */
   void onRequests(long[] requests, List<Request> asked) {
-    whenAwake(() -> turn(() -> {
+    whenAwake(() -> turn(loops.takeFor(asked.getFirst()), coordinator -> {
       var wanted = new ArrayList<Request>();
       for (int i = 0; i < requests.length; i++) {
         wanted.add(cluster.mutant().asked(this, requests[i], asked.get(i)));
@@ -230,7 +245,7 @@ public final class SimNode {
 
   /** A client sends the latest clock reading that it has seen. */
   public void onSeen(long hlc) {
-    whenAwake(() -> coordinator.onSeen(hlc, moment()));
+    whenAwake(() -> loops.ofNextClient().coordinator().onSeen(hlc, moment()));
   }
 
   /** A message that the network did not carry. */
@@ -262,21 +277,25 @@ public final class SimNode {
 
   void onUndelivered(long message) {
     whenAwake(() -> {
-      turn(() -> coordinator.onUndelivered(message, moment()));
+      turn(loops.asker(message), coordinator -> coordinator.onUndelivered(message, moment()));
       turn(() -> upkeep.onUndelivered(message, moment()));
     });
   }
 
   public void onStored(long[] tickets, List<StoreAnswer> answers) {
     whenAwake(() -> {
-      turn(() -> coordinator.onStored(tickets, answers, moment()));
+      for (var loop : loops.all()) {
+        var own = IntStream.range(0, tickets.length).filter(i -> loops.asker(tickets[i]) == loop).boxed().toList();
+        turn(loop, coordinator -> coordinator.onStored(own.stream().mapToLong(i -> tickets[i]).toArray(),
+            own.stream().map(answers::get).toList(), moment()));
+      }
       turn(() -> upkeep.onStored(tickets, answers, moment()));
     });
   }
 
   void onPeerUp(int peer) {
     cluster.kernel().trace(() -> index + " peer up " + peer);
-    coordinator.onPeerUp(cluster.node(peer).id);
+    coordinators().forEach(coordinator -> coordinator.onPeerUp(cluster.node(peer).id));
     if (cluster.moves()) {
       topology.onPeerUp(peer);
     }
@@ -285,30 +304,31 @@ public final class SimNode {
 
   void onPeerDown(int peer) {
     cluster.kernel().trace(() -> index + " peer down " + peer);
-    perform(cluster.mutant().onPeerDown(this, peer));
+    perform(loops.first(), cluster.mutant().onPeerDown(this, peer));
     if (cluster.moves()) {
       topology.onPeerDown(peer);
     }
-    turn(() -> coordinator.onPeerDown(cluster.node(peer).id, moment()));
+    turnAll(coordinator -> coordinator.onPeerDown(cluster.node(peer).id, moment()));
     turn(() -> upkeep.onPeerDown(cluster.node(peer).id, moment()));
   }
 
   public void tick() {
     if (isAwake()) {
-      turn(() -> coordinator.onTick(moment()));
+      turnAll(coordinator -> coordinator.onTick(moment()));
       turn(() -> upkeep.onTick(moment()));
       disk.ledger().performWaiting();
       if (cluster.moves()) {
         topology.onTick();
       }
-      checkQueues();
+      coordinators().forEach(this::checkQueues);
     }
   }
 
-  private void checkQueues() {
+  private void checkQueues(Coordinator coordinator) {
     int open = coordinator.open();
     int calls = coordinator.openCalls() + upkeep.open();
-    cluster.violations().check(open <= SimConfig.MOST_OPEN && calls + disk.queued() <= SimConfig.MOST_CALLS,
+    cluster.violations().check(
+        open <= SimConfig.MOST_OPEN && calls + disk.queued() / loops.all().size() <= SimConfig.MOST_CALLS,
         Invariant.QUEUES_ARE_BOUNDED, () -> "node " + index + " has " + open + " operations and " + calls
             + " calls open and " + disk.queued() + " steps queued");
   }
@@ -348,20 +368,24 @@ public final class SimNode {
     if (parts.isEmpty()) {
       return;
     }
-    var message = parts.size() == 1 ? parts.getFirst() : new PeerMessage.Together(parts);
+    var message = together(parts);
     cluster.kernel().trace(() -> index + " <- " + envelope.from() + " " + message);
-    turn(() -> {
-      var effects = coordinator.onPeerMessage(envelope.from(), message, moment());
+    loops.receivers(parts).forEach((number, own) -> turn(loops.all().get(number), coordinator -> {
+      var effects = coordinator.onPeerMessage(envelope.from(), together(own), moment());
       boolean done = SimNetwork.isAsk(message) && effects.stream().anyMatch(e -> e instanceof Effect.Store);
       cluster.violations().check(!done || !late, Invariant.LATE_IS_REFUSED, () -> "after " + age + " ms: " + message);
       return effects;
-    });
+    }));
     turn(() -> upkeep.onPeerMessage(message, moment()));
     parts.forEach(part -> {
       if (part instanceof PeerMessage.OfTopology it) {
         topology.onMessage(it);
       }
     });
+  }
+
+  private static PeerMessage together(List<PeerMessage.Single> parts) {
+    return parts.size() == 1 ? parts.getFirst() : new PeerMessage.Together(parts);
   }
 
   private static long timeoutMillis(PeerMessage message) {
@@ -374,16 +398,26 @@ public final class SimNode {
     return isOfLedgerWatch ? LEDGER_WATCH_MILLIS : SimConfig.COORDINATOR.timeoutMillis();
   }
 
+  /** An event of the background tasks. */
   private void turn(Supplier<List<Effect>> event) {
+    turn(loops.first(), coordinator -> event.get());
+  }
+
+  private void turnAll(Function<Coordinator, List<Effect>> event) {
+    loops.all().forEach(loop -> turn(loop, event));
+  }
+
+  private void turn(Loop loop, Function<Coordinator, List<Effect>> event) {
     List<Effect> effects = List.of();
     try {
-      effects = event.get();
+      effects = event.apply(loop.coordinator());
     } catch (RuntimeException thrown) {
       onThrown(thrown);
     }
-    perform(effects);
-    if (up && coordinator.wantsRound()) {
-      turn(() -> coordinator.onRoundDue(moment()));
+    loops.onEffects(loop, effects);
+    perform(loop, effects);
+    if (up && loop.coordinator().wantsRound()) {
+      turn(loop, coordinator -> coordinator.onRoundDue(moment()));
     }
   }
 
@@ -397,11 +431,11 @@ public final class SimNode {
     return thrown + " " + List.of(thrown.getStackTrace()).subList(0, Math.min(8, thrown.getStackTrace().length));
   }
 
-  private void perform(List<Effect> effects) {
+  private void perform(Loop loop, List<Effect> effects) {
     if (!effects.isEmpty()) {
       var single = Bundles.apart(effects);
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
-      Bundles.of(cluster.mutant().effects(this, single)).forEach(this::perform);
+      Bundles.of(cluster.mutant().effects(this, single)).forEach(effect -> perform(loop, effect));
     }
     checkClocks();
   }
@@ -418,9 +452,17 @@ public final class SimNode {
 
   /** Also performs effects that a mutant delayed. */
   public void perform(Effect effect) {
+    perform(loops.first(), effect);
+  }
+
+  private void perform(Loop loop, Effect effect) {
     cluster.kernel().trace(() -> index + " "
         + (effect instanceof Effect.Execute it ? "Execute[requests=" + it.round().all().size() + "]" : effect));
     switch (effect) {
+      case Effect.Send send when send.to().equals(id) ->
+        SimNetwork.parts(send.message()).forEach(part -> relay(loop, part));
+      case Effect.Answer answer when answer.origin() < 0 ->
+        deliver(loops.all().get((int) (-1 - answer.origin())), answer.origin(), answer.message());
       case Effect.Send send -> cluster.network().send(this, send.to(), send.message());
       case Effect.Answer answer ->
         cluster.network().send(this, cluster.node((int) answer.origin()).id(), answer.message());
@@ -428,11 +470,22 @@ public final class SimNode {
       case Effect.Reply reply -> cluster.clients().onReply(reply.request(), reply.outcome());
       case Effect.Announce announce -> cluster.count(announce.event());
       case Effect.Begin begin -> onRequest(Clients.NO_CLIENT, begin.request());
-      case Effect.Execute execute -> onOtherThread(() -> run(execute.round()));
+      case Effect.Execute execute -> onOtherThread(() -> run(loop, execute.round()));
     }
   }
 
-  private void run(Round<?> round) {
+  /** As in a real node, a message between two loops has a negative origin. */
+  private void relay(Loop from, PeerMessage.Single message) {
+    if (message instanceof PeerMessage.Forward forward && forward.request() instanceof Request.Execute request) {
+      deliver(loops.all().get(request.anchor() % loops.all().size()), -1 - from.number(), message);
+    }
+  }
+
+  private void deliver(Loop to, long origin, PeerMessage message) {
+    onOtherThread(() -> turn(to, coordinator -> coordinator.onPeerMessage(origin, message, moment())));
+  }
+
+  private void run(Loop loop, Round<?> round) {
     disk.ledger().performWaiting();
     String fault = null;
     try {
@@ -443,15 +496,15 @@ public final class SimNode {
       fault = thrown.toString();
     }
     var result = Optional.ofNullable(fault);
-    onOtherThread(() -> turn(() -> coordinator.onRound(result, moment())));
+    onOtherThread(() -> turn(loop, coordinator -> coordinator.onRound(result, moment())));
   }
 
   /** It happens a little later, unless the process has ended by then. */
   private void onOtherThread(Runnable what) {
-    var process = coordinator;
+    var process = loops;
     var kernel = cluster.kernel();
     kernel.after(kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1), () -> whenAwake(() -> {
-      if (process == coordinator) {
+      if (process == loops) {
         what.run();
       }
     }));
@@ -472,7 +525,7 @@ public final class SimNode {
   private void checkClocks() {
     note();
     long bound = Math.max(Hlc.atMillis(greatestWallMillis + SimConfig.SKEW_MILLIS + 1), ceiling);
-    violations(coordinatorClock, bound);
+    loops.all().forEach(loop -> violations(loop.clock(), bound));
     violations(storeClock, bound);
   }
 

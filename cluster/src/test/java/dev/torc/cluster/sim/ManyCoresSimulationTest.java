@@ -1,0 +1,75 @@
+package dev.torc.cluster.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.sim.cluster.Mutant;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.kernel.Invariant;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The simulations of strings and of commands, on nodes with several event loops, executors and shards.
+ * {@code -Dsim.seeds=N} runs N seeds of each.
+ */
+@Tag("system")
+class ManyCoresSimulationTest {
+  private static final int SEEDS = Integer.getInteger("sim.seeds", 30);
+
+  private static final class ManyCores extends Mutant {
+    private final int loops;
+    private final int shards;
+    private int relayed;
+
+    private ManyCores(long seed) {
+      var random = new SplittableRandom(~seed);
+      loops = 2 + random.nextInt(3);
+      shards = 1 << random.nextInt(3);
+    }
+
+    @Override
+    public int loops() {
+      return loops;
+    }
+
+    @Override
+    public int shards() {
+      return shards;
+    }
+
+    @Override
+    public List<Effect> effects(SimNode node, List<Effect> effects) {
+      relayed += effects.stream().anyMatch(it -> it instanceof Effect.Send send && send.to().equals(node.id())) ? 1 : 0;
+      return effects;
+    }
+  }
+
+  @Test
+  void nothingThatWasPromisedOfStringsIsBroken() {
+    check((seed, cores) -> Simulation.run(seed, cores, false, seed % 4 == 0).broken());
+  }
+
+  @Test
+  void commandsAreSerializable() {
+    check((seed, cores) -> CollectionSimulation.runCommands(seed, cores, null));
+  }
+
+  private static void check(BiFunction<Long, ManyCores, Map<Invariant, String>> run) {
+    var failures = new TreeMap<Long, Map<Invariant, String>>();
+    int relayed = 0;
+    for (long seed = 1; seed <= SEEDS; seed++) {
+      var cores = new ManyCores(seed);
+      failures.put(seed, run.apply(seed, cores));
+      relayed += cores.relayed;
+    }
+    failures.values().removeIf(Map::isEmpty);
+    assertThat(failures).isEmpty();
+    assertThat(relayed).as("requests that went to the executor of another loop").isPositive();
+  }
+}

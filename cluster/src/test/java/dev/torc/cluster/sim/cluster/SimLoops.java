@@ -1,0 +1,85 @@
+package dev.torc.cluster.sim.cluster;
+
+import dev.torc.cluster.coordination.Coordinator;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.time.HybridClock;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * The event loops of one process. Each has a coordinator with its own clock and executor. Requests of clients and peers
+ * arrive at any loop, and an answer returns to the loop that has asked. The first loop also runs the background tasks.
+ */
+final class SimLoops {
+  private static final long FETCHED_BYTES = 64 << 20;
+
+  record Loop(int number, Coordinator coordinator, HybridClock clock) {}
+
+  private final List<Loop> all;
+  private final RandomGenerator random;
+  /** By the ids of messages and steps. Those of the first loop are left out. */
+  private final TreeMap<Long, Loop> askers = new TreeMap<>();
+  private Loop ofClient;
+
+  SimLoops(int count, IntFunction<Loop> loop, RandomGenerator random) {
+    this.all = IntStream.range(0, count).mapToObj(loop).toList();
+    this.random = random;
+    this.ofClient = first();
+    all.forEach(it -> it.coordinator.executor().share(it.number, count, FETCHED_BYTES));
+  }
+
+  List<Loop> all() {
+    return all;
+  }
+
+  Loop first() {
+    return all.getFirst();
+  }
+
+  /** The loop of the next request, which also gets what its client has seen. */
+  Loop ofNextClient() {
+    return ofClient;
+  }
+
+  /** The writes of one connection stay on one loop. */
+  Loop takeFor(Request request) {
+    var taken = request instanceof Request.Write write && write.line() != Request.Write.NO_LINE
+        ? all.get(Math.floorMod(write.line(), all.size()))
+        : ofClient;
+    ofClient = any();
+    return taken;
+  }
+
+  private Loop any() {
+    return all.get(random.nextInt(all.size()));
+  }
+
+  void onEffects(Loop of, List<Effect> effects) {
+    for (var effect : of == first() ? List.<Effect>of() : effects) {
+      if (effect instanceof Effect.Store store) {
+        askers.put(store.ticket(), of);
+      } else if (effect instanceof Effect.Send send) {
+        SimNetwork.parts(send.message()).forEach(part -> askers.put(part.id(), of));
+      }
+    }
+  }
+
+  Loop asker(long id) {
+    return askers.getOrDefault(id, first());
+  }
+
+  /** The parts of a peer's message, by the number of the loop that gets them. */
+  Map<Integer, List<PeerMessage.Single>> receivers(List<PeerMessage.Single> parts) {
+    var asked = any();
+    return parts.stream().collect(Collectors.groupingBy(
+        part -> (part instanceof PeerMessage.Ask ? asked : asker(part.id())).number, TreeMap::new,
+        Collectors.toList()));
+  }
+}
