@@ -158,7 +158,7 @@ class Changes {
     const phases = new Phases(options);
     const found = async (name, size, count) => {
       const cluster = await PinnedCluster.found(name, options,
-        ['--set', `topology.max-bytes-per-second=${options.pace}MiB`]);
+        ['--set', `topology.max-bytes-per-second=${options.pace ? `${options.pace}MiB` : 'auto'}`]);
       await fill(cluster, size.keys, size.bytes);
       await phases.addLoad({ cluster: name }, cluster.ports.slice(0, count), size, cluster.onRest);
       return cluster;
@@ -277,8 +277,7 @@ async function loseDisk(server, { keys, bytes, pace }) {
   await server.up();
   const begin = nowSeconds();
   await untilCaughtUp(server.ports[2]);
-  // For the pace, a record counts as at least 1,000 bytes.
-  return { s: nowSeconds() - begin, 'at the pace s': keys * Math.max(1000, bytes + 80) / pace / MIB };
+  return { s: nowSeconds() - begin, 'at the pace s': keys * (bytes + 80) / pace / MIB };
 }
 
 async function recovery(options) {
@@ -291,7 +290,7 @@ async function recovery(options) {
 }
 
 const steady = { rate: 300, seconds: 30, samples: '' };
-const changing = { ...steady, pace: 20, 'control-keys': 100_000, 'new-core': 'last' };
+const changing = { ...steady, pace: 0, 'control-keys': 100_000, 'new-core': 'last' };
 
 module.exports = {
   latency: {

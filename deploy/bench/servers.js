@@ -183,5 +183,5 @@ class PinnedCluster {
 }
 
 module.exports = {
-  PATIENT, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, metric, printHeading, start, startAll,
+  PATIENT, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, freePorts, metric, printHeading, start, startAll,
 };

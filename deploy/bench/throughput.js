@@ -238,6 +238,27 @@ async function hotKeys(options) {
   table.print();
 }
 
+/** Each of five nodes has a client that reads the same key. */
+async function hotReads(options) {
+  await printHeading(options);
+  const server = await start('torc5', options, { torc: PATIENT });
+  await ask(server.ports[0], 'SET', 'hot', VALUE);
+  const steps = async () => sum(await Promise.all(server.ports.map(port => metric(port, 'torc_storage_steps_total'))));
+  const requests = Math.ceil(options.requests / server.ports.length);
+  (await inRounds(new Table(), options, async results => {
+    for (const words of ['LEVEL QUORUM', 'LEVEL ONE', 'LEVEL ONE MAXSTALE 100']) {
+      const before = await steps();
+      const figures = await withCpu(server, () => options.requests, async () => {
+        await Promise.all(server.ports.map(port =>
+          redisBenchmark({ port, requests, connections: 1, keys: 1 }, ['KV.GET', 'hot', ...words.split(' ')])));
+        return {};
+      });
+      results.add({ 'KV.GET': words },
+        { ...figures, 'steps of the stores for 1,000': 1000 * (await steps() - before) / options.requests });
+    }
+  })).print();
+}
+
 // large-data
 
 async function secondsUntilFirstAnswer(server) {
@@ -351,6 +372,11 @@ module.exports = {
     about: 'load on one key of three nodes, beside the same load on many keys',
     run: hotKeys,
     options: { percent: 90, rounds: 5, 'warm-ups': 2, requests: 100_000, keys: 100_000, bytes: 100, connections: 50 },
+  },
+  'hot-reads': {
+    about: 'the storage steps for reads of one key through five nodes, with and without a bound on the age',
+    run: hotReads,
+    options: { rounds: 1, 'warm-ups': 1, requests: 30_000 },
   },
   'large-data': {
     about: 'GETs, memory, disk and the start of one node with few and with many keys',
