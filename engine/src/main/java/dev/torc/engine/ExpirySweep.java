@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 final class ExpirySweep {
   static final long EVERY_MILLIS = 100;
   private static final int LOOKS = 128;
+  private static final int MOST_LOOKS = 8_192;
   private static final int FEWEST_LOOKS = 16;
   private static final long QUIET_MILLIS = 1_000;
   private static final int REST = 3;
@@ -34,7 +35,7 @@ final class ExpirySweep {
   /** The values that writes have earned since the sweep was last complete. */
   private long earned;
   /** Those of them since the last turn. A larger part would delay the next requests more than the last ones did. */
-  private int justEarned;
+  private long justEarned;
 
   ExpirySweep(ReplicaStore store, Supplier<Moment> time, ExpiredKeys expired) {
     this.expired = expired;
@@ -51,13 +52,13 @@ final class ExpirySweep {
   /** Requests have written so many records. */
   void onWrites(int records) {
     earned += (long) LOOKS_FOR_A_WRITE * records;
-    justEarned += LOOKS_FOR_A_WRITE * records;
+    justEarned += (long) LOOKS_FOR_A_WRITE * records;
   }
 
   /** Sweeps if that is due. Returns the time until the next turn; 0 if more work is due at once. */
   long onTurn() {
     var now = time.get();
-    int most = Math.max(LOOKS, justEarned);
+    int most = Math.clamp(justEarned, LOOKS, MOST_LOOKS);
     justEarned = 0;
     if (now.steadyMillis() < dueAtMillis) {
       return dueAtMillis - now.steadyMillis();

@@ -47,7 +47,7 @@ final class LeafLook {
   private final Exchange exchange;
   private List<TreeAnswer.Digest> mine = List.of();
 
-  /** @param mostListed the peer lists a page with up to so many keys of this node without a comparison of sums */
+  /** @param mostListed a page with more keys is compared by its sum first */
   LeafLook(TreeStep.Digests part, NodeId peer, int mostListed, Exchange exchange) {
     this.part = part;
     this.peer = peer;

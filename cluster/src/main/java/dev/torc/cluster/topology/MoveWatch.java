@@ -31,9 +31,9 @@ public final class MoveWatch implements BackgroundTask {
   /** A batch of slots that takes less time is followed by a larger one. */
   private static final long QUICK_MILLIS = 4_000;
   private static final long SLOW_MILLIS = 10_000;
-  /** Slots that move in less time are almost empty. The time goes to their epoch, so many more share the next one. */
-  private static final long EMPTY_MILLIS = 1_000;
-  static final int MOST_EMPTY_SLOTS = 4_096;
+  /** If many slots move in less time, they are almost empty. Four times as many then share the next epoch. */
+  private static final long EMPTY_MILLIS = 2_000;
+  private static final int MOST_EMPTY_SLOTS = 4_096;
 
   private final Supplier<List<Integer>> counts;
   private final long noticeMillis;
@@ -80,12 +80,13 @@ public final class MoveWatch implements BackgroundTask {
     }
     var topology = context.ring().topology().get();
     long now = context.now().steadyMillis();
-    if (!moving.isEmpty()) {
-      slotsAtOnce = slotsAfter(slotsAtOnce, now - begunMillis);
-    }
-    begunMillis = now;
+    int before = moving.size();
     moving.entrySet().removeIf(it -> topology.moving().of(it.getKey()).isNone()
         || topology.since().of(it.getKey()) != it.getValue().since);
+    if (before > 0) {
+      slotsAtOnce = slotsAfter(slotsAtOnce, before - moving.size(), now - begunMillis);
+    }
+    begunMillis = now;
     for (int slot = topology.moving().next(0); slot < Slot.COUNT; slot = topology.moving().next(slot + 1)) {
       moving.putIfAbsent(slot, new Watched(topology.since().of(slot), now));
     }
@@ -93,14 +94,11 @@ public final class MoveWatch implements BackgroundTask {
     nextLookMillis = 0;
   }
 
-  static int slotsAfter(int slots, long tookMillis) {
-    if (tookMillis < EMPTY_MILLIS) {
-      return Math.min(MOST_EMPTY_SLOTS, 4 * slots);
-    }
-    if (tookMillis < QUICK_MILLIS) {
-      return Math.max(slots, Math.min(Move.MOST_SLOTS, 2 * slots));
-    }
-    return tookMillis > SLOW_MILLIS || slots > Move.MOST_SLOTS ? Math.clamp(slots / 2, 1, Move.MOST_SLOTS) : slots;
+  /** @param ended how many slots have ended their move in the last epoch, which took so long */
+  static int slotsAfter(int slots, int ended, long tookMillis) {
+    int usual = tookMillis < QUICK_MILLIS ? 2 * slots : tookMillis > SLOW_MILLIS ? slots / 2 : slots;
+    int empty = tookMillis < EMPTY_MILLIS ? Math.min(MOST_EMPTY_SLOTS, 4 * ended) : 0;
+    return Math.max(Math.clamp(usual, 1, Move.MOST_SLOTS), empty);
   }
 
   @Override

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 class GivenSlotsTest {
   private static final int SLOTS = 1_000;
   private static final StoredRecord RECORD = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1),
-      Content.of(Bytes.of("v")));
+      Content.of(Bytes.of("v".repeat(1_000))));
 
   /** What the node still holds, by slot. */
   private final TreeMap<Integer, Key> held = new TreeMap<>();
@@ -65,7 +65,7 @@ class GivenSlotsTest {
     assertThat(context.taken().stream().map(StepLog.Asked::step).distinct()).as("comparisons").hasSize(4);
   }
 
-  /** Each record counts as 1,000 bytes. */
+  /** Each record has about 1,000 bytes. */
   @Test
   void recordsAreDroppedAtTheConfiguredRate() {
     task = new GivenSlots(new HeldTrees(), key -> 0, 10_000);

@@ -47,7 +47,7 @@ public final class TopologyText {
         .append('\n').toString();
   }
 
-  /** How much is to be copied, and how long that takes at a fixed pace. Empty if the nodes hold next to nothing. */
+  /** The bytes to copy, and their time at a fixed pace. Empty if the nodes hold next to nothing. */
   private static String rest(ClusterView view, long bytesPerSecond) {
     var parts = view.balance().parts();
     double held = parts.stream().mapToInt(Balance.Part::held).sum();
