@@ -83,7 +83,8 @@ function startNode(number, [port, peerPort], cacheMib) {
     commitlog_sync_period: '1000ms', file_cache_enabled: true, file_cache_size: `${cacheMib}MiB`,
     read_request_timeout: '30s', write_request_timeout: '30s', native_transport_timeout: '30s',
     seed_provider: [{
-      class_name: 'org.apache.cassandra.locator.SimpleSeedProvider', parameters: [{ seeds: `127.0.0.1:${peerPort}` }],
+      class_name: 'org.apache.cassandra.locator.SimpleSeedProvider',
+      parameters: [{ seeds: [1, 2, 3].map(each => `127.0.0.${each}:${peerPort}`).join() }],
     }],
   }));
   const agent = fs.readdirSync(work('jars')).find(name => name.startsWith('jamm'));
