@@ -126,7 +126,7 @@ class MoveWatchTest {
     begin(JOINING);
     assertThat(progress.slotsAtOnce()).isEqualTo(MoveWatch.FIRST_SLOTS);
     var latest = JOINING;
-    context.pass(1_000);
+    context.pass(3_000);
     latest = moved(latest);
     begin(latest);
     assertThat(progress.slotsAtOnce()).isEqualTo(2 * MoveWatch.FIRST_SLOTS);
