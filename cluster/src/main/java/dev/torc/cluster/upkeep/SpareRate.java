@@ -5,15 +5,14 @@ package dev.torc.cluster.upkeep;
  * holds the work back. It is halved when an answer is slow, because then a store or a link has other work.
  */
 final class SpareRate {
-  /** So a change of the nodes ends even if the stores are always busy. */
-  static final double LEAST = 2 << 20;
-  private static final double FIRST = 16 << 20;
+  /** Below this rate, only the window and the pauses of the {@link Pace} hold the work back. */
+  static final double LEAST = 20 << 20;
   private static final double MOST = 2L << 30;
   private static final long DOUBLING_MILLIS = 1_000;
   /** The answers to requests that were open together are slow together, and count once. */
   private static final long TOGETHER_MILLIS = 500;
 
-  private double bytesPerSecond = FIRST;
+  private double bytesPerSecond = LEAST;
   private long halvedMillis = -TOGETHER_MILLIS;
 
   double bytesPerSecond() {
