@@ -76,13 +76,13 @@ class PaceTest {
       pace.onBytes((long) pace.bytesPerSecond(now) / 50);
     }
     assertThat(pace.bytesPerSecond(10_000)).isGreaterThan(4 * SpareRate.LEAST);
-    for (long now = 10_000; now < 20_000; now += 100) {
+    for (long now = 10_000; now <= 20_000; now += 100) {
       burst(pace, now, 1);
       pace.onAsked();
       pace.onAnswered(50, false, now);
     }
 
-    assertThat(pace.bytesPerSecond(20_000)).isBetween(SpareRate.LEAST, 2 * SpareRate.LEAST);
+    assertThat(pace.bytesPerSecond(20_000)).isEqualTo(SpareRate.LEAST);
     pace.limitTo(100 << 20);
     assertThat(pace.bytesPerSecond(20_000)).isEqualTo(100 << 20);
   }
