@@ -13,6 +13,7 @@ import dev.torc.cluster.migration.Migration;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
@@ -337,6 +338,7 @@ class MigrationTest {
   }
 
   private boolean isReapable(Key key) {
-    return ((ReapAnswer.Inspected) at(0, new ReapStep.Inspect(key, 0))).isGone();
+    return ((ReapAnswer.Inspected) at(0,
+        new ReapStep.Inspect(key, 0, ((ReapAnswer.Reported) at(0, new HintStep.Report())).watermark()))).isGone();
   }
 }

@@ -52,7 +52,7 @@ final class ReapCost {
   private final ArrayDeque<Runnable> queue = new ArrayDeque<>();
   private final Upkeep upkeep;
   private final Reaper reaper = new Reaper(
-      new ReapingConfig(GRACE_MILLIS, LATE_MILLIS, 1, 60_000, 256, Integer.MAX_VALUE), key -> 0);
+      new ReapingConfig(GRACE_MILLIS, LATE_MILLIS, 1, 60_000, 256), key -> 0);
   private final Ring ring;
   private long laterMillis;
   private long reaped;

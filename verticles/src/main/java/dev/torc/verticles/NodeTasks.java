@@ -46,9 +46,6 @@ final class NodeTasks {
   /** A busy store drops some ten million deleted elements in this time. */
   private static final long DROP_MILLIS = 10 * 60_000;
   private static final int REAPED_AT_ONCE = 256;
-  /** First looks at deletions may take a sixteenth of the heap, or 32 MB if that is more. */
-  private static final int HEAP_BYTES_FOR_A_LOOK = 16 * 22;
-  private static final int FEWEST_FIRST_LOOKS = 1_500_000;
 
   private NodeTasks() {}
 
@@ -97,8 +94,7 @@ final class NodeTasks {
     // A node that holds the old value may send it until its own deadline. The message may then take as long again.
     long lateMillis = 2 * longestMillis(node) + 2 * node.config().maxClockSkewMillis();
     return new ReapingConfig(reaping.graceMillis(), lateMillis, reaping.intervalMillis(),
-        node.config().request().timeoutMillis(), REAPED_AT_ONCE,
-        Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_FOR_A_LOOK, FEWEST_FIRST_LOOKS, Integer.MAX_VALUE));
+        node.config().request().timeoutMillis(), REAPED_AT_ONCE);
   }
 
   static ToIntFunction<Key> replicasOf(NodeState node) {

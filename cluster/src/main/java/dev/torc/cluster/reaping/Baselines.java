@@ -20,7 +20,6 @@ import dev.torc.cluster.wire.record.RecordCodec;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 
@@ -79,7 +78,7 @@ public final class Baselines implements BackgroundTask {
     long now = context.now().steadyMillis();
     if (round != null) {
       round.onTick(context);
-    } else if (roundsLeft > 0 && now >= notBeforeMillis && KeptCopies.canAsk(context)) {
+    } else if (roundsLeft > 0 && now >= notBeforeMillis && Census.canAskAll(context)) {
       notBeforeMillis = now + config.intervalMillis();
       round = new Round(context.ring().firstReplicaRanges(context.self()));
       round.begin(context);
@@ -106,18 +105,18 @@ public final class Baselines implements BackgroundTask {
     private boolean isOver() { return round != this; }
 
     private void begin(TaskContext context) {
-      new KeptCopies(config, this::onKept).ask(context);
+      Census.take(config, context, this::onCensus);
     }
 
-    private void onKept(OptionalLong beforeHlc, TaskContext context) {
+    private void onCensus(Census census, TaskContext context) {
       if (isOver()) {
         return;
       }
-      if (beforeHlc.isEmpty()) {
+      if (census.horizon() == Census.NOTHING) {
         round = null;
         return;
       }
-      hlc = beforeHlc.getAsLong();
+      hlc = census.horizon();
       enter(0, context);
     }
 

@@ -2,76 +2,66 @@ package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.PreferenceList;
-import dev.torc.cluster.storage.ReapAnswer.Inspected;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.TaskContext;
-import java.util.ArrayList;
+import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.ToIntFunction;
 
 /**
- * Removes what is left of one deleted key. All replicas are asked what they hold of it. If that is identical, and was
- * so long enough before, they drop exactly that.
+ * Removes what is left of one deleted key. All replicas are asked what they have held of it since their watermark. If
+ * that is identical, they drop exactly that.
  */
 final class KeyReaping {
   private final Key key;
+  private final int replicas;
   private final ReapingConfig config;
-  private final ToIntFunction<Key> replicasOf;
-  private final Predicate<Inspected> isSecondLook;
+  private final Window window;
   private final BooleanSupplier isOver;
   private final Consumer<TaskContext> done;
-  private final List<Inspected> inspected = new ArrayList<>();
-  private PreferenceList replicas;
-  private boolean failed;
+  private List<NodeId> nodes;
+  /** Null before the first answer. */
+  private StoredRecord left;
+  private boolean stays;
 
   /**
-   * @param replicasOf N of a key by the policy of its prefix; 0: the ring's
-   * @param isSecondLook whether all replicas held exactly this long enough ago; called once they hold it alike
+   * @param replicas N of the key; 0 is the ring's
    * @param done called once, whether the key was removed or not
    */
-  KeyReaping(Key key, ReapingConfig config, ToIntFunction<Key> replicasOf, Predicate<Inspected> isSecondLook,
-      BooleanSupplier isOver, Consumer<TaskContext> done) {
+  KeyReaping(Key key, int replicas, ReapingConfig config, Window window, BooleanSupplier isOver,
+      Consumer<TaskContext> done) {
     this.key = key;
+    this.replicas = replicas;
     this.config = config;
-    this.replicasOf = replicasOf;
-    this.isSecondLook = isSecondLook;
+    this.window = window;
     this.isOver = isOver;
     this.done = done;
   }
 
   void begin(TaskContext context) {
-    replicas = context.ring().preferenceList(key.slot(), replicasOf.applyAsInt(key));
-    askAll(new ReapStep.Inspect(key, config.graceMillis()), context, this::onInspected, this::judge);
+    nodes = context.ring().preferenceList(key.slot(), replicas).nodes();
+    context.askEach(nodes, node -> new ReapStep.Inspect(key, config.graceMillis(), window.watermark(node)),
+        config.timeoutMillis(), (node, answer) -> onInspected(answer), this::judge);
   }
 
-  /** @param isWell handles the answer of one replica, and returns false if the key must stay */
-  private void askAll(StoreStep step, TaskContext context, Predicate<StoreAnswer> isWell, Consumer<TaskContext> then) {
-    context.askAll(replicas.nodes(), step, config.timeoutMillis(), answer -> failed |= !isWell.test(answer),
-        later -> (failed || isOver.getAsBoolean() ? done : then).accept(later));
-  }
-
-  private boolean onInspected(StoreAnswer answer) {
-    return answer instanceof Inspected it && it.isGone() && inspected.add(it);
-  }
-
-  private void judge(TaskContext context) {
-    var first = inspected.getFirst();
-    if (inspected.stream().allMatch(first::equals) && isSecondLook.test(first)) {
-      reap(context);
+  private void onInspected(StoreAnswer answer) {
+    if (answer instanceof ReapAnswer.Inspected it && it.isGone() && (left == null || left.equals(it.record()))) {
+      left = it.record();
     } else {
-      done.accept(context);
+      stays = true;
     }
   }
 
-  private void reap(TaskContext context) {
-    var left = inspected.getFirst();
-    askAll(new ReapStep.Reap(key, left.record()), context, answer -> true, later -> {
+  private void judge(TaskContext context) {
+    if (stays || isOver.getAsBoolean() || !window.allows(key, replicas, left)) {
+      done.accept(context);
+      return;
+    }
+    context.askAll(nodes, new ReapStep.Reap(key, left), config.timeoutMillis(), answer -> {}, later -> {
       later.announce(Effect.Event.REAPED);
       done.accept(later);
     });

@@ -1,19 +1,16 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.ReapAnswer.Inspected;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.upkeep.TaskContext;
-import java.util.List;
+import java.util.ArrayDeque;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 
 /**
- * One pass over the deletions, slot by slot and page by page. The first pass notes those that all replicas hold alike.
- * The second pass removes those that still are.
+ * One pass over the deletions, slot by slot and page by page.
  *
  * <p>
  * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. At first
@@ -25,46 +22,36 @@ final class Pass {
   private static final int PART_WITH_PAUSES = 10;
 
   interface Ended {
-    /** @param isDone false if a page could not be listed */
-    void on(boolean isDone, TaskContext context);
+    void on();
   }
 
   private final ReapingConfig config;
   private final ToIntFunction<Key> replicasOf;
-  private final FirstLooks looks;
-  private final boolean isSecond;
-  private final long beforeHlc;
+  private final Window window;
   private final BooleanSupplier isOver;
   private final Ended ended;
-  private List<SlotRange> ranges;
-  private ScanPoint next;
+  /** The slots that are not listed to their end yet. */
+  private final ArrayDeque<Window.Part> parts = new ArrayDeque<>();
+  private ScanPoint next = ScanPoint.START;
   private int atWork;
   private long beganMillis;
   private long restUntilMillis;
   private long hurryFromMillis;
   private boolean isListing;
-  private boolean hasFailed;
 
-  /**
-   * @param looks filled by the first pass and read by the second
-   * @param beforeHlc later deletions stay, and so do those that {@code looks} leaves out
-   */
-  Pass(ReapingConfig config, ToIntFunction<Key> replicasOf, FirstLooks looks, boolean isSecond, long beforeHlc,
-      BooleanSupplier isOver, Ended ended) {
+  Pass(ReapingConfig config, ToIntFunction<Key> replicasOf, Window window, BooleanSupplier isOver, Ended ended) {
     this.config = config;
     this.replicasOf = replicasOf;
-    this.looks = looks;
-    this.isSecond = isSecond;
-    this.beforeHlc = Math.min(beforeHlc, looks.beforeHlc());
+    this.window = window;
     this.isOver = isOver;
     this.ended = ended;
   }
 
   void begin(TaskContext context) {
-    ranges = context.ring().firstReplicaRanges(context.self());
-    next = looks.from();
-    hurryFromMillis = context.now().steadyMillis() + config.intervalMillis() / PART_WITH_PAUSES;
-    list(context);
+    parts.addAll(window.parts(context.ring().firstReplicaRanges(context.self()), context.ring()));
+    beganMillis = context.now().steadyMillis();
+    hurryFromMillis = beganMillis + config.intervalMillis() / PART_WITH_PAUSES;
+    goOn(context);
   }
 
   void onTick(TaskContext context) {
@@ -72,16 +59,13 @@ final class Pass {
     boolean hasRoom = now >= hurryFromMillis
         ? atWork <= (PAGES_AT_ONCE - 1) * config.pageKeys()
         : atWork == 0 && now >= restUntilMillis;
-    if (hasRoom && !isListing && !isAtEnd()) {
-      list(context);
+    if (hasRoom && !isListing && !parts.isEmpty()) {
+      isListing = true;
+      beganMillis = now;
+      var part = parts.getFirst();
+      context.ask(context.self(), new StoreStep.Leftovers(part.ranges(), next, part.horizon(), config.pageKeys()),
+          config.timeoutMillis(), this::onPage);
     }
-  }
-
-  private void list(TaskContext context) {
-    isListing = true;
-    beganMillis = context.now().steadyMillis();
-    context.ask(context.self(), new StoreStep.Leftovers(ranges, next, beforeHlc, config.pageKeys()),
-        config.timeoutMillis(), this::onPage);
   }
 
   private void onPage(StoreAnswer answer, TaskContext context) {
@@ -90,25 +74,18 @@ final class Pass {
     }
     isListing = false;
     if (answer instanceof StoreAnswer.Page page) {
-      next = page.next();
+      next = page.next().isEnd() ? ScanPoint.START : page.next();
+      if (page.next().isEnd()) {
+        parts.removeFirst();
+      }
       atWork += page.keys().size();
       for (var key : page.keys()) {
-        new KeyReaping(key, config, replicasOf, found -> isLongSo(key, found), isOver, this::onDone).begin(context);
+        new KeyReaping(key, replicasOf.applyAsInt(key), config, window, isOver, this::onDone).begin(context);
       }
     } else {
-      hasFailed = true;
+      parts.clear();
     }
     goOn(context);
-  }
-
-  private boolean isLongSo(Key key, Inspected found) {
-    if (isSecond) {
-      return looks.contains(key, found);
-    }
-    if (config.lateMillis() > 0) {
-      looks.note(key, found);
-    }
-    return config.lateMillis() == 0;
   }
 
   private void onDone(TaskContext context) {
@@ -119,20 +96,12 @@ final class Pass {
   }
 
   private void goOn(TaskContext context) {
-    long now = context.now().steadyMillis();
-    if (atWork == 0 && !isListing && isAtEnd()) {
-      if (!isSecond) {
-        looks.reach(next, now);
-      }
-      ended.on(!hasFailed, context);
+    if (atWork == 0 && !isListing && parts.isEmpty()) {
+      ended.on();
     } else {
+      long now = context.now().steadyMillis();
       restUntilMillis = now + now - beganMillis;
       onTick(context);
     }
-  }
-
-  private boolean isAtEnd() {
-    return hasFailed
-        || (isSecond ? next.compareTo(looks.to()) >= 0 : next.isEnd() || looks.size() >= config.mostLooks());
   }
 }

@@ -1,11 +1,16 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
-import java.util.OptionalLong;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 
 /**
@@ -13,27 +18,27 @@ import java.util.function.ToIntFunction;
  * only when no such copy exists, and not for its age alone.
  *
  * <p>
- * Each node does this for the slots whose first replica it is. A round starts only while every member of the ring can
- * be reached. The node asks each member for the age of its oldest hint. Then it looks at deletions that are older than
- * all hints and older than a grace period, key by key ({@link KeyReaping}). If all replicas held the identical record
- * for longer than any message lives, each drops exactly that record. The grace period covers messages on their way,
- * which are refused after their deadline, and hints that a slow write leaves.
+ * Each node does this for the slots whose first replica it is. A round begins with a {@link Census}: each member
+ * reports its oldest hint, and a <em>watermark</em> that stands for all tombstones that it holds now. Then one
+ * {@link Pass} looks at the deletions that are older than the hints and older than a grace period. If all replicas have
+ * held the identical record since a watermark that is older than any message, each drops exactly that record. The grace
+ * period covers messages on their way, which are refused after their deadline, and hints that a slow write leaves.
  *
  * <p>
- * A round has two passes. The first looks again at the deletions that the last round found equal on all replicas
- * ({@link FirstLooks}), and removes those that still are. The second notes the deletions that have become old enough.
- * It continues where the last one ran out of room, so every slot gets its turn.
- *
- * <p>
- * A change of the ring or the loss of a member ends the round. A member that never returns must be removed before
- * tombstones can be dropped again. In doubt a tombstone stays. If a replica fails to drop one, anti-entropy copies it
- * back to the others, and a later round removes it. That costs a little space; a deleted value that comes back would be
- * an error.
+ * A member that does not answer stops the slots of which it is a {@link Ring#keepers keeper}. It stops all slots while
+ * nodes join or leave, and if this node has not seen it without hints under the present ring. A change of the ring or
+ * the loss of another replica ends the round. In doubt a tombstone stays. If a replica fails to drop one, anti-entropy
+ * copies it back to the others, and a later round removes it. That costs a little space; a deleted value that comes
+ * back would be an error.
  */
 public final class Reaper implements BackgroundTask {
   private final ReapingConfig config;
   private final ToIntFunction<Key> replicasOf;
-  private FirstLooks looks = new FirstLooks(ScanPoint.START, 0);
+  /** The latest census that is old enough to begin a window, and all later ones. */
+  private final List<Census> taken = new ArrayList<>();
+  private final Set<NodeId> clear = new TreeSet<>();
+  /** Whether some members keep only some slots. Empty until that is needed for the present ring. */
+  private Optional<Boolean> isDivided = Optional.empty();
   private long nextRoundMillis = Long.MIN_VALUE;
   private Round round;
 
@@ -50,11 +55,11 @@ public final class Reaper implements BackgroundTask {
       return;
     }
     long now = context.now().steadyMillis();
-    if (now >= nextRoundMillis && isTimeForSecondLooks(now) && !context.ring().isEmpty()) {
+    if (now >= nextRoundMillis && !context.ring().firstReplicaRanges(context.self()).isEmpty()) {
       nextRoundMillis = now + config.intervalMillis();
-      if (KeptCopies.canAsk(context)) {
-        round = new Round();
-        new KeptCopies(config, round::onKept).ask(context);
+      if (Census.canAskAll(context) || context.format() >= Format.CURRENT && isDivided(context.ring())) {
+        round = new Round(now);
+        Census.take(config, context, round::onCensus);
       }
     }
   }
@@ -62,33 +67,40 @@ public final class Reaper implements BackgroundTask {
   @Override
   public void onRing(TaskContext context) {
     forget();
+    clear.clear();
+    isDivided = Optional.empty();
   }
 
   @Override
   public void onPeerDown(NodeId peer, TaskContext context) {
-    forget();
+    if (context.ring().partners(context.self(), 0).contains(peer)) {
+      forget();
+    }
   }
 
   /** Whether a round is open. */
   public boolean isBusy() { return round != null; }
 
-  /**
-   * A late copy may become a hint until the round starts, when the members are asked for their hints. So the time
-   * counts up to that start.
-   */
-  private boolean isTimeForSecondLooks(long nowMillis) {
-    return looks.isEmpty() || nowMillis - looks.lastMillis() >= config.lateMillis();
+  private boolean isDivided(Ring ring) {
+    if (isDivided.isEmpty()) {
+      isDivided = Optional.of(!ring.isKeptByAll(0) && ring.isAtRest());
+    }
+    return isDivided.get();
   }
 
   private void forget() {
     round = null;
-    looks = new FirstLooks(looks.from(), 0);
+    taken.clear();
   }
 
   /** One round. Answers that arrive after its end are ignored. */
   private final class Round {
-    private long beforeHlc;
+    private final long beganMillis;
     private Pass pass;
+
+    private Round(long beganMillis) {
+      this.beganMillis = beganMillis;
+    }
 
     private boolean isOver() { return round != this; }
 
@@ -98,30 +110,28 @@ public final class Reaper implements BackgroundTask {
       }
     }
 
-    private void onKept(OptionalLong before, TaskContext context) {
+    private void onCensus(Census census, TaskContext context) {
       if (isOver()) {
         return;
       }
-      if (before.isEmpty()) {
-        round = null;
-        return;
+      if (isDivided(context.ring())) {
+        census.narrow(clear);
       }
-      beforeHlc = before.getAsLong();
-      begin(!looks.isEmpty(), context);
+      taken.add(census);
+      while (taken.size() > 1 && isOldEnough(taken.get(1))) {
+        taken.removeFirst();
+      }
+      if (isOldEnough(taken.getFirst())) {
+        pass = new Pass(config, replicasOf, new Window(taken.getFirst(), census), this::isOver, () -> round = null);
+        pass.begin(context);
+      } else {
+        round = null;
+      }
     }
 
-    private void begin(boolean isSecond, TaskContext context) {
-      if (!isSecond) {
-        looks = new FirstLooks(looks.next(), beforeHlc);
-      }
-      pass = new Pass(config, replicasOf, looks, isSecond, beforeHlc, this::isOver, (isDone, later) -> {
-        if (isSecond && isDone) {
-          begin(false, later);
-        } else {
-          round = null;
-        }
-      });
-      pass.begin(context);
+    /** A late copy may become a hint until the members are asked for their hints. So the time counts up to that. */
+    private boolean isOldEnough(Census earlier) {
+      return config.lateMillis() == 0 || beganMillis - earlier.endMillis() >= config.lateMillis();
     }
   }
 }

@@ -10,17 +10,14 @@ package dev.torc.cluster.reaping;
  * @param intervalMillis between two rounds
  * @param timeoutMillis for each request to a replica
  * @param pageKeys how many keys are listed and looked at together
- * @param mostLooks how many deletions may wait for their second look, except for the last pages
  */
-public record ReapingConfig(long graceMillis, long lateMillis, long intervalMillis, long timeoutMillis, int pageKeys,
-    int mostLooks) {
+public record ReapingConfig(long graceMillis, long lateMillis, long intervalMillis, long timeoutMillis, int pageKeys) {
   public ReapingConfig {
-    if (graceMillis < 3 * timeoutMillis || lateMillis < 0 || intervalMillis < 1 || timeoutMillis < 1 || pageKeys < 1
-        || mostLooks < 1) {
+    if (graceMillis < 3 * timeoutMillis || lateMillis < 0 || intervalMillis < 1 || timeoutMillis < 1 || pageKeys < 1) {
       throw new IllegalArgumentException(
           "a setting of reaping is too low: grace " + graceMillis + " ms, late " + lateMillis + " ms, interval "
               + intervalMillis + " ms, timeout "
-              + timeoutMillis + " ms, " + pageKeys + " keys, " + mostLooks + " looks");
+              + timeoutMillis + " ms, " + pageKeys + " keys");
     }
   }
 }

@@ -22,6 +22,8 @@ import java.util.TreeSet;
  * {@link #table()}.
  */
 public final class Ring {
+  /** So many fallbacks of a slot are among its {@link #keepers}. */
+  private static final int NEAR_FALLBACKS = 2;
   private static final Ring EMPTY = of(List.of(), 1);
 
   private final List<RingMember> members;
@@ -70,9 +72,10 @@ public final class Ring {
 
   /** The first slot behind this one that may have other nodes, for any N. Use it if single slots would be too many. */
   public int endOfRun(int slot) {
-    if (topology.isPresent()) {
-      return topology.get().endOfRun(slot);
-    }
+    return topology.isPresent() ? topology.get().endOfRun(slot) : endOfWalk(slot);
+  }
+
+  private int endOfWalk(int slot) {
     int end = slot + 1;
     while (end < Slot.COUNT && walk.start(end) == walk.start(slot)) {
       end++;
@@ -211,10 +214,51 @@ public final class Ring {
 
   /** @param replicas N of the key; 0 is the ring's */
   public List<NodeId> fallbacks(int slot, int replicas) {
-    var rest = new ArrayList<NodeId>(walk.from(walk.start(slot), members.size()));
-    rest.removeAll(preferenceList(slot, replicas).nodes());
-    topology.ifPresent(it -> rest.removeAll(it.leaving()));
-    return List.copyOf(rest);
+    return fallbacks(slot, replicas, members.size());
+  }
+
+  private List<NodeId> fallbacks(int slot, int replicas, int most) {
+    var excluded = new ArrayList<>(preferenceList(slot, replicas).nodes());
+    topology.ifPresent(it -> excluded.addAll(it.leaving()));
+    return walk.from(walk.start(slot), Math.min(members.size(), excluded.size() + most)).stream()
+        .filter(node -> !excluded.contains(node)).limit(most).toList();
+  }
+
+  /**
+   * The nodes that may hold any hint of such a key: its replicas and its nearest fallbacks. A key with fewer replicas
+   * than the ring's has the ring's keepers.
+   *
+   * @param replicas N of the key; 0 is the ring's
+   */
+  public List<NodeId> keepers(int slot, int replicas) {
+    if (isKeptByAll(replicas)) {
+      return members.stream().map(RingMember::id).toList();
+    }
+    int count = replicas > lists[slot].owned().size() ? replicas : 0;
+    var keepers = new ArrayList<>(preferenceList(slot, count).nodes());
+    keepers.addAll(fallbacks(slot, count, NEAR_FALLBACKS));
+    return keepers;
+  }
+
+  /** @param replicas N of the key; 0 is the ring's */
+  public boolean isKeeper(NodeId node, int slot, int replicas) {
+    return isKeptByAll(replicas) || keepers(slot, replicas).contains(node);
+  }
+
+  /** Whether there are so few members that each is a keeper of every key with this N. 0 is the ring's N. */
+  public boolean isKeptByAll(int replicas) {
+    return members.size() <= Math.max(replicas, this.replicas) + NEAR_FALLBACKS;
+  }
+
+  /** The first slot behind this one that may have other {@link #keepers}. */
+  public int endOfKeepers(int slot) {
+    return Math.min(endOfRun(slot), endOfWalk(slot));
+  }
+
+  /** Whether each slot is on the nodes that are to hold it. This takes milliseconds. */
+  public boolean isAtRest() {
+    return topology.isEmpty() || topology.get().leaving().isEmpty() && topology.get().slotsMoving() == 0
+        && topology.get().owners().equals(topology.get().target(table).holders());
   }
 
   /**

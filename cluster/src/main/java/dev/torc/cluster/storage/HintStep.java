@@ -72,6 +72,9 @@ public sealed interface HintStep extends StoreStep {
 
     @Override
     public Applied apply(List<Hint> current, StepContext at) {
+      if (!at.isKeeper(key) && !FarWrites.isAllOf(incoming)) {
+        return new Applied(current, notKept(key));
+      }
       at.clock().fold(incoming.version().greatestHlc(), at.now());
       var hint = current.getFirst();
       return new Applied(hint.with(incoming, at),
@@ -118,9 +121,13 @@ public sealed interface HintStep extends StoreStep {
     public Applied apply(List<Hint> current, StepContext at) {
       var own = current.getFirst();
       long actor = own.stamper(at);
-      var applied = put.applyAs(actor, merged(current).merge(known), at);
+      boolean isKeeper = at.isKeeper(key());
+      var applied = (isKeeper ? put : put.far()).applyAs(actor, merged(current).merge(known), at);
       if (!(applied.answer() instanceof StoreAnswer.Stored)) {
         return new Applied(current, applied.answer());
+      }
+      if (!isKeeper && !FarWrites.isAllOf(applied.record())) {
+        return new Applied(current, notKept(key()));
       }
       var hints = new ArrayList<>(current);
       hints.set(0, own.stamped(applied.record(), actor, at));
@@ -213,6 +220,14 @@ public sealed interface HintStep extends StoreStep {
 
   /** Counts the hints. Answered with {@link HintAnswer.Tally}. */
   record CountKept() implements HintStep {}
+
+  /** Counts the hints for a reaper, and takes a watermark. Answered with {@link ReapAnswer.Reported}. */
+  record Report() implements HintStep {}
+
+  private static StoreAnswer notKept(Key key) {
+    return new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+        "no replica of slot " + key.slot() + " and none of its nearest fallbacks can be reached");
+  }
 
   private static StoredRecord merged(List<Hint> hints) {
     var merged = StoredRecord.EMPTY;

@@ -21,4 +21,16 @@ public sealed interface ReapAnswer extends StoreAnswer {
 
   /** @param isDone false if the replica has seen something else by now */
   record Settled(boolean isDone) implements ReapAnswer {}
+
+  /**
+   * The answer to {@link HintStep.Report}.
+   *
+   * @param epoch of the ring by which the store refuses hints of other nodes' slots; {@link #NO_EPOCH} if it does not,
+   *   or if it has hints that the tally does not name
+   * @param watermark stands for the tombstones that the store holds now; {@link #NO_WATERMARK} during a migration
+   */
+  record Reported(HintAnswer.Tally tally, long epoch, long watermark) implements ReapAnswer {
+    public static final long NO_EPOCH = 0;
+    public static final long NO_WATERMARK = 0;
+  }
 }

@@ -25,13 +25,15 @@ public sealed interface ReapStep extends StoreStep {
    *
    * @param graceMillis how old the deletion must be by this replica's own clock; so one clock that is ahead removes
    *   nothing too early
+   * @param watermark of this replica ({@link ReapAnswer.Reported}); a record that has changed since then is not gone
    */
-  record Inspect(Key key, long graceMillis) implements ReapStep {
+  record Inspect(Key key, long graceMillis, long watermark) implements ReapStep {
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
       boolean gone = isDeleted(current)
           && isComplete(key, context) && !isNeeded(key, current, context)
-          && current.version().greatestHlc() < Hlc.atMillis(context.now().wallMillis() - graceMillis);
+          && current.version().greatestHlc() < Hlc.atMillis(context.now().wallMillis() - graceMillis)
+          && (current.isEmpty() || context.hasHeldSince(key, current, watermark));
       var left = gone ? current : StoredRecord.EMPTY;
       return new Applied(current,
           new ReapAnswer.Inspected(gone, left));

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 
 /** What a step can ask the store that performs it. */
@@ -63,6 +64,17 @@ public interface StepContext {
   default boolean hasFormerStates() {
     return false;
   }
+
+  /** Whether this node is among the {@link dev.torc.cluster.ring.Ring#keepers} of the key. */
+  default boolean isKeeper(Key key) {
+    return true;
+  }
+
+  /**
+   * Whether the store has held exactly these tombstones since it reported the watermark, and has dropped no value of an
+   * element of the key since. False for a watermark from before a restart.
+   */
+  boolean hasHeldSince(Key key, StoredRecord deleted, long watermark);
 
   HybridClock clock();
 

@@ -172,16 +172,17 @@ public sealed interface StoreStep
    * @param limits a write is refused if it adds a sibling beyond them; a write that adds none is always taken
    * @param hidden the first dot of this write, if it is made again
    * @param writes to elements of the key's collection, sorted by id. The content then is the collection
+   * @param isFar whether it is stamped as one of the {@link FarWrites}
    */
   record Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
-      Optional<Hidden> hidden, List<ElementWrite> writes) implements OnKey {
+      Optional<Hidden> hidden, List<ElementWrite> writes, boolean isFar) implements OnKey {
     public Put {
       writes = ElementWrite.checked(writes);
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
         List<ElementWrite> writes) {
-      this(key, content, causality, seenHlc, limits, Optional.empty(), writes);
+      this(key, content, causality, seenHlc, limits, Optional.empty(), writes, false);
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits) {
@@ -217,7 +218,11 @@ public sealed interface StoreStep
     public Put above(Hidden hidden) {
       var own = new Context(VersionVector.EMPTY, Optional.of(hidden.dot()));
       return new Put(key, content, new Causality(Optional.of(own), Context.NOTHING, causality.latestOnly()), seenHlc,
-          limits, Optional.of(hidden), writes);
+          limits, Optional.of(hidden), writes, isFar);
+    }
+
+    public Put far() {
+      return new Put(key, content, causality, seenHlc, limits, hidden, writes, true);
     }
 
     /**
@@ -346,7 +351,8 @@ public sealed interface StoreStep
     }
 
     private Dot newDot(long actor, StoredRecord current, StepContext at) {
-      return new Dot(actor == Hint.NO_ACTOR ? at.actor(key.slot()) : actor, event(current, at));
+      long usual = actor == Hint.NO_ACTOR ? at.actor(key.slot()) : actor;
+      return new Dot(isFar ? FarWrites.actor(usual) : usual, event(current, at));
     }
 
     private boolean addsTooMany(StoredRecord current, StoredRecord record) {

@@ -12,6 +12,7 @@ import dev.torc.cluster.time.Moment;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /** What a task sees and does while one event is handled. It must not be kept longer. */
@@ -52,10 +53,16 @@ public interface TaskContext {
    */
   default void askAll(List<NodeId> nodes, StoreStep step, long timeoutMillis, Consumer<StoreAnswer> each,
       Consumer<TaskContext> then) {
+    askEach(nodes, node -> step, timeoutMillis, (node, answer) -> each.accept(answer), then);
+  }
+
+  /** As {@link #askAll}, with a step of its own for each node. */
+  default void askEach(List<NodeId> nodes, Function<NodeId, StoreStep> step, long timeoutMillis,
+      BiConsumer<NodeId, StoreAnswer> each, Consumer<TaskContext> then) {
     var open = new int[] {nodes.size()};
     for (var node : nodes) {
-      ask(node, step, timeoutMillis, (answer, later) -> {
-        each.accept(answer);
+      ask(node, step.apply(node), timeoutMillis, (answer, later) -> {
+        each.accept(node, answer);
         if (--open[0] == 0) {
           then.accept(later);
         }

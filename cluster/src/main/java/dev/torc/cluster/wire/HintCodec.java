@@ -23,6 +23,7 @@ public final class HintCodec {
   private static final int COUNT = 3;
   private static final int REPORT_MISSED = 4;
   private static final int FETCH_ELEMENTS = 5;
+  private static final int REPORT = 6;
 
   private static final int OWNER_BYTES = 8;
   private static final int OWED_BYTES = 10;
@@ -66,6 +67,7 @@ public final class HintCodec {
         }
       }
       case HintStep.CountKept count -> out.u8(COUNT);
+      case HintStep.Report report -> out.u8(REPORT);
       case HintStep.ReportMissed report -> out.u8(REPORT_MISSED);
       default -> throw ownStores();
     }
@@ -85,6 +87,7 @@ public final class HintCodec {
         yield new HintStep.FetchKept(key, owners, limit, kind == FETCH ? List.of() : StepCodec.readIds(in));
       }
       case COUNT -> new HintStep.CountKept();
+      case REPORT -> new HintStep.Report();
       case REPORT_MISSED -> new HintStep.ReportMissed();
       default -> throw new MalformedException("a hint's step of kind " + kind);
     };
@@ -103,7 +106,7 @@ public final class HintCodec {
     }
   }
 
-  static HintAnswer readAnswer(ByteReader in) {
+  static HintAnswer.Tally readAnswer(ByteReader in) {
     long oldest = in.i64();
     var owners = in.all(OWED_BYTES, each -> new HintAnswer.Owed(new NodeId(each.i64()), each.varint(), each.varint()));
     var missed = in.all(MISSED_BYTES, each -> new HintAnswer.Missed(new NodeId(each.i64()), each.i64()));

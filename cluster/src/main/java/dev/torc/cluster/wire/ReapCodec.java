@@ -18,12 +18,14 @@ final class ReapCodec {
   private static final int REAPED = 2;
   private static final int REVIEWED = 3;
   private static final int SETTLED = 4;
+  private static final int REPORTED = 5;
 
   private ReapCodec() {}
 
   static void write(ReapStep step, ByteWriter out) {
     switch (step) {
-      case ReapStep.Inspect inspect -> out.u8(INSPECT).key(inspect.key()).i64(inspect.graceMillis());
+      case ReapStep.Inspect inspect ->
+        out.u8(INSPECT).key(inspect.key()).i64(inspect.graceMillis()).i64(inspect.watermark());
       case ReapStep.Reap reap -> RecordCodec.write(reap.record(), out.u8(REAP).key(reap.key()));
       case ReapStep.Review it -> out.u8(REVIEW).key(it.key()).i64(it.hlc()).i64(it.graceMillis());
       case ReapStep.Settle it -> RecordCodec.write(it.past(), out.u8(SETTLE).key(it.key()).i64(it.hlc()));
@@ -35,7 +37,7 @@ final class ReapCodec {
     int kind = in.u8();
     var key = in.key();
     return switch (kind) {
-      case INSPECT -> new ReapStep.Inspect(key, in.i64());
+      case INSPECT -> new ReapStep.Inspect(key, in.i64(), in.i64());
       case REAP -> new ReapStep.Reap(key, RecordCodec.read(in));
       case REVIEW -> new ReapStep.Review(key, in.i64(), in.i64());
       case SETTLE -> new ReapStep.Settle(key, in.i64(), RecordCodec.readPast(in));
@@ -49,6 +51,10 @@ final class ReapCodec {
       case ReapAnswer.Reaped reaped -> out.u8(REAPED).bool(reaped.isReaped());
       case ReapAnswer.Reviewed it -> RecordCodec.write(it.past(), out.u8(REVIEWED).bool(it.isSettled()));
       case ReapAnswer.Settled it -> out.u8(SETTLED).bool(it.isDone());
+      case ReapAnswer.Reported it -> {
+        HintCodec.write(it.tally(), out.u8(REPORTED));
+        out.i64(it.epoch()).i64(it.watermark());
+      }
     }
   }
 
@@ -59,6 +65,7 @@ final class ReapCodec {
       case REAPED -> new ReapAnswer.Reaped(in.bool());
       case REVIEWED -> new ReapAnswer.Reviewed(in.bool(), RecordCodec.readPast(in));
       case SETTLED -> new ReapAnswer.Settled(in.bool());
+      case REPORTED -> new ReapAnswer.Reported(HintCodec.readAnswer(in), in.i64(), in.i64());
       default -> throw new MalformedException("an answer to a reaping step of kind " + kind);
     };
   }

@@ -21,7 +21,7 @@ class BaselinesTest {
   private static final long HOUR = 3_600_000;
   private static final long TICK = 1_000;
   private static final int MOST = 4;
-  private static final ReapingConfig CONFIG = new ReapingConfig(HOUR, 0, TICK, 500, 10, 100);
+  private static final ReapingConfig CONFIG = new ReapingConfig(HOUR, 0, TICK, 500, 10);
 
   private final ReapingNet net = new ReapingNet(() -> new Baselines(CONFIG, key -> 0, MOST, 1 << 20));
 

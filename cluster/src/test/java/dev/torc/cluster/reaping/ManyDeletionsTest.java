@@ -3,6 +3,8 @@ package dev.torc.cluster.reaping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
@@ -10,9 +12,10 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Reaping keeps up with many deletions, such as the expired keys of a cache, and every slot gets its turn. */
+/** Reaping keeps up with many deletions, such as the expired keys of a cache. */
 class ManyDeletionsTest {
   private static final long HOUR = 3_600_000;
   private static final long ROUND = 60_000;
@@ -20,13 +23,10 @@ class ManyDeletionsTest {
   private static final int MANY = 100_000;
   private static final int NODES = 3;
   private static final int PAGE = 256;
-  private static final int FIRST_HALF = 8_192;
-
-  private int deleted;
 
   @Test
-  void aHundredThousandDeletionsAreRemovedAfterTwoLooks() {
-    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, PAGE, MANY));
+  void aHundredThousandDeletionsAreRemovedInOnePass() {
+    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, PAGE));
     for (int i = 0; i < MANY; i++) {
       delete(net, Key.of(Bytes.of("k" + i)));
     }
@@ -37,40 +37,34 @@ class ManyDeletionsTest {
   }
 
   @Test
-  void whereThereIsRoomForFewTheOthersWait() {
-    int room = 10;
-    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, 2, room));
+  void eachReplicaPerformsTwoStepsForADeletion() {
+    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, PAGE));
     for (int i = 0; i < 1_000; i++) {
       delete(net, Key.of(Bytes.of("k" + i)));
     }
     net.pass(HOUR + ROUND);
     net.pass(LATE + ROUND);
-    assertThat(net.stores).allSatisfy(store -> assertThat(store.records()).hasSize(1_000 - NODES * room));
+    assertThat(net.stores).allSatisfy(store -> assertThat(store.records()).isEmpty());
+    assertThat(net.performed).filteredOn(ReapStep.class::isInstance).hasSize(2 * NODES * 1_000);
   }
 
   @Test
-  void theLastSlotsHaveTheirTurnThoughMoreIsDeletedInTheFirstThanThereIsRoomFor() {
-    int room = 20;
-    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, 2, room));
-    var last = Key.of(Bytes.of("last slots"));
-    assertThat(last.slot()).isGreaterThan(FIRST_HALF);
-    delete(net, last);
-    for (int rounds = 0; rounds < 60; rounds++) {
-      for (int i = 0; i < 2 * NODES * room; i++) {
-        delete(net, inTheFirstHalf());
-      }
-      net.pass(rounds == 0 ? HOUR + ROUND : LATE + ROUND);
+  void aPassWithManyDeletionsWorksOnSeveralPagesAtOnceButNotOnAll() {
+    var net = new ReapingNet(new ReapingConfig(HOUR, LATE, 1, 1_000, 2));
+    for (int i = 0; i < 1_000; i++) {
+      delete(net, Key.of(Bytes.of("k" + i)));
     }
-    assertThat(net.stores).allSatisfy(store -> assertThat(store.records()).isNotEmpty().doesNotContainKey(last));
-  }
-
-  private Key inTheFirstHalf() {
-    while (true) {
-      var key = Key.of(Bytes.of("first" + deleted++));
-      if (key.slot() < FIRST_HALF) {
-        return key;
+    net.pass(HOUR + ROUND);
+    net.before = step -> {
+      if (step instanceof ReapStep.Inspect) {
+        net.silent.add(2);
       }
-    }
+    };
+    net.pass(LATE + ROUND);
+    var listed = net.performed.stream().filter(StoreStep.Leftovers.class::isInstance)
+        .collect(Collectors.groupingBy(step -> ((StoreStep.Leftovers) step).ranges(), Collectors.counting()));
+    assertThat(listed.get(net.ring.firstReplicaRanges(new NodeId(1)))).isBetween((long) Pass.PAGES_AT_ONCE,
+        Pass.PAGES_AT_ONCE + 1L);
   }
 
   /** The deletions are old enough on all replicas. */

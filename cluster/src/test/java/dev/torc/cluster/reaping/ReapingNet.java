@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.HybridClock;
@@ -27,7 +28,7 @@ import java.util.function.Supplier;
 /** Three nodes that hold every key. Their reapers use a network without errors, in which a test can intervene. */
 final class ReapingNet {
   static final long NOON = 1_700_000_000_000L;
-  static final ReapingConfig CONFIG = new ReapingConfig(3_600_000, 0, 60_000, 1_000, 2, 1_000_000);
+  static final ReapingConfig CONFIG = new ReapingConfig(3_600_000, 0, 60_000, 1_000, 2);
 
   final List<MemoryReplicaStore> stores = new ArrayList<>();
   final List<Upkeep> upkeeps = new ArrayList<>();
@@ -121,8 +122,8 @@ final class ReapingNet {
   }
 
   private StoreAnswer answer(int node, StoreStep step) {
-    if (EpochStep.within(step) instanceof HintStep.CountKept) {
-      return new HintAnswer.Tally(List.of(), oldestHint[node]);
+    if (EpochStep.within(step) instanceof HintStep.Report && at(node, step) instanceof ReapAnswer.Reported own) {
+      return new ReapAnswer.Reported(new HintAnswer.Tally(List.of(), oldestHint[node]), own.epoch(), own.watermark());
     }
     before.accept(step);
     performed.add(step);

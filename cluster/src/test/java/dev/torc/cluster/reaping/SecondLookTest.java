@@ -18,7 +18,7 @@ class SecondLookTest {
   private static final long LATE = 100_000;
   private static final Key KEY = Key.of(Bytes.of("k"));
 
-  private final ReapingNet net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, 2, 1_000_000));
+  private final ReapingNet net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, 2));
 
   @Test
   void aDeletionIsRemovedWhenAllHeldItForLongerThanAMessageLives() {

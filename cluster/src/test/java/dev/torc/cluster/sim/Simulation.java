@@ -68,6 +68,11 @@ public final class Simulation {
     return run(seed, cluster, moves, List.of());
   }
 
+  /** A run with clients of strings only, on nodes that stay. */
+  static Result run(long seed, SimConfig config) {
+    return run(seed, new SimCluster(new SimKernel(seed, false), config, Mutant.NONE), false, List.of());
+  }
+
   private static Result run(long seed, SimCluster cluster, boolean moves, List<JudgedWorkload> judged) {
     var kernel = cluster.kernel();
     kernel.trace(() -> cluster.config().toString());

@@ -111,6 +111,17 @@ public abstract class LookContract extends RangeContract {
   }
 
   @Test
+  void aDeletedCollectionCountsAsChangedWhenItsLastValuesAreDropped() {
+    var store = store();
+    commit(store, value(Content.NEVER), IntStream.range(0, 100).mapToObj(i -> "old" + i).toArray(String[]::new));
+    one(store, new StoreStep.Put(HASH, Content.TOMBSTONE, Causality.BLIND, 0));
+    long withElements = watermark(store);
+    store.sweepExpired(1_000, NOW.plus(5_000));
+    assertThat(isGoneSince(store, HASH.bytes().text(), withElements)).isFalse();
+    assertThat(isGoneSince(store, HASH.bytes().text(), watermark(store))).isTrue();
+  }
+
+  @Test
   void fieldsThatExpireAreListedByTheirExpiry() {
     var store = store();
     commit(store, value(SOON + 1), "a");

@@ -38,6 +38,7 @@ public final class MemoryHints {
       case HintStep.ListKept list -> list(list);
       case HintStep.ListOldest list -> list(list);
       case HintStep.CountKept count -> tally(0);
+      case HintStep.Report other -> throw new IllegalArgumentException("not about hints alone: " + other);
       case HintStep.ReportMissed other -> throw new IllegalArgumentException("not about hints kept here: " + other);
     };
   }
@@ -106,7 +107,7 @@ public final class MemoryHints {
   }
 
   /** @param strays of how many slots the node holds records without owning them */
-  StoreAnswer tally(int strays) {
+  HintAnswer.Tally tally(int strays) {
     var owners = new TreeMap<NodeId, HintAnswer.Owed>();
     long oldest = HintAnswer.Tally.NONE;
     for (var entry : hints.entrySet()) {

@@ -45,6 +45,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private final MemoryTrees trees = new MemoryTrees();
   private final MemorySlots slots = new MemorySlots();
   private final RecentElements recent = new RecentElements();
+  private final MemoryWatermarks watermarks = new MemoryWatermarks();
   private long era = FIRST_ERA;
   private final HybridClock clock;
   private final RandomGenerator actorIds;
@@ -178,6 +179,8 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case StoreStep.Look look -> StoreAnswer.CatchingUp.unless(look.key().slot(), this, seen(look));
             case HintStep.ReportMissed report -> trees.onMissed();
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
+            case HintStep.Report report -> new ReapAnswer.Reported(hints.tally(Strays.count(owners, self, trees)),
+                owners.isEmpty() ? ReapAnswer.Reported.NO_EPOCH : owners.epoch(), watermarks.take(records, now));
             case HintStep hint -> hints.perform(hint, this);
             case ReapStep reap -> reap(reap);
             case MigrationStep step -> throw new IllegalArgumentException("no former release wrote here: " + step);
@@ -223,6 +226,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
       boolean drops = record.isDroppedBy(root);
       if (drops) {
         trees.onChanged(key, new ReapStep.Release(key, record), record, StoredRecord.EMPTY);
+        watermarks.onChanged(key, record, StoredRecord.EMPTY);
         records.remove(key);
       }
       return drops;
@@ -243,7 +247,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   @Override
   public void retireActor(int slot, VersionVector dropped) {
-    actors.computeIfPresent(slot, (same, actor) -> dropped.indexOf(actor) < 0 ? actor : null);
+    actors.computeIfPresent(slot, (same, actor) -> FarWrites.hasWriteOf(actor, dropped) ? null : actor);
   }
 
   @Override
@@ -290,6 +294,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private void replace(Key key, StoreStep step, StoredRecord before, StoredRecord now) {
     trees.onChanged(key, step, before, now);
     noteChange(key, before, now);
+    watermarks.onChanged(key, before, now);
     if (now.isEmpty()) {
       records.remove(key);
     } else if (now != before) {
@@ -301,6 +306,16 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     if (key.isElement() && before != after) {
       recent.onChanged(key, now.steadyMillis());
     }
+  }
+
+  @Override
+  public boolean isKeeper(Key key) {
+    return owners.isKeeper(self, key.slot(), 0);
+  }
+
+  @Override
+  public boolean hasHeldSince(Key key, StoredRecord deleted, long watermark) {
+    return watermarks.hasHeldSince(key, deleted, watermark);
   }
 
   @Override

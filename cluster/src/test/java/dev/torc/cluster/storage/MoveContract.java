@@ -70,7 +70,7 @@ public abstract class MoveContract extends SlotContract {
     for (var step : List.of(fetch("a"),
         new StoreStep.Merge(key("a"), StoredRecord.EMPTY),
         new SlotStep.Records(range, from, 100),
-        new ReapStep.Inspect(key("a"), 0), new SlotStep.IsReady(SLOT, 1))) {
+        new ReapStep.Inspect(key("a"), 0, 0), new SlotStep.IsReady(SLOT, 1))) {
       assertThat(one(store, step)).as("%s", step).isEqualTo(new Moved(2));
       assertThat(one(store, new EpochStep(2, step))).as("%s", step).isNotInstanceOf(Moved.class);
     }

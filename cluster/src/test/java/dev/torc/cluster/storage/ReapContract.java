@@ -19,6 +19,7 @@ import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The laws of {@link ReplicaStore} for the removal of deletions. */
@@ -61,6 +62,21 @@ public abstract class ReapContract extends HintContract {
     assertThat(one(store, new ReapStep.Review(key("never-there"), hlc, -1_000))).isEqualTo(tooYoung);
     store = afterForgetting(store);
     assertThat(one(store, new ReapStep.Review(key("a"), hlc, -1_000))).isEqualTo(tooYoung);
+  }
+
+  @Test
+  void onlyWhatIsUnchangedSinceAWatermarkIsGone() {
+    var store = store();
+    one(store, delete("before"));
+    one(store, delete("again"));
+    long watermark = watermark(store);
+    one(store, delete("again"));
+    one(store, delete("after"));
+    watermark(store);
+    assertThat(Stream.of("before", "again", "after")).filteredOn(key -> isGoneSince(store, key, watermark))
+        .containsExactly("before");
+    assertThat(isGoneSince(store, "before", ReapAnswer.Reported.NO_WATERMARK)).isFalse();
+    assertThat(isGoneSince(store, "before", watermark + 1_000)).as("since a watermark of another store").isFalse();
   }
 
   @Test
@@ -177,7 +193,18 @@ public abstract class ReapContract extends HintContract {
 
   private static Inspected inspect(ReplicaStore store, String key, long graceMillis) {
     var later = new Moment(NOW.steadyMillis() + 60_000, NOW.wallMillis() + 60_000);
-    return (Inspected) store.perform(List.of(new ReapStep.Inspect(key(key), graceMillis)), later).getFirst();
+    return (Inspected) store.perform(List.of(new ReapStep.Inspect(key(key), graceMillis, watermark(store))), later)
+        .getFirst();
+  }
+
+  public static boolean isGoneSince(ReplicaStore store, String key, long watermark) {
+    var step = new ReapStep.Inspect(key(key), 0, watermark);
+    return ((Inspected) store.perform(List.of(step), NOW.plus(60_000)).getFirst()).isGone();
+  }
+
+  /** Stands for all tombstones that the store holds now. */
+  public static long watermark(ReplicaStore store) {
+    return ((ReapAnswer.Reported) store.perform(List.of(new HintStep.Report()), NOW).getFirst()).watermark();
   }
 
   private static boolean reap(ReplicaStore store, String key, StoredRecord record) {

@@ -36,6 +36,11 @@ class StoreStepTest {
 
   private record At(HybridClock clock, Moment now, boolean keepsAll) implements StepContext {
     @Override
+    public boolean hasHeldSince(Key key, StoredRecord deleted, long watermark) {
+      return true;
+    }
+
+    @Override
     public boolean hasElements(Key key) {
       return false;
     }
@@ -245,7 +250,7 @@ class StoreStepTest {
   @Test
   void whatNoClientsRequestNeedsIsBackground() {
     var key = Key.of(Bytes.of("k"));
-    assertThat(List.of(new HintStep.CountKept(), new HintStep.ReportMissed(), new ReapStep.Inspect(key, 1),
+    assertThat(List.of(new HintStep.CountKept(), new HintStep.ReportMissed(), new ReapStep.Inspect(key, 1, 1),
         new SlotStep.Records(new SlotRange(0, 1), ScanPoint.START, 1),
         new StoreStep.Leftovers(List.of(), ScanPoint.START, 0, 1))).allMatch(StoreStep::isBackground);
     assertThat(List.of(new StoreStep.Fetch(key, 1), new HintStep.FetchKept(key, List.of(), 1, List.of()),

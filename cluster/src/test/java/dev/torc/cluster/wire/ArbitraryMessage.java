@@ -118,7 +118,7 @@ final class ArbitraryMessage {
 
   private ReapStep reaping() {
     return switch (random.nextInt(4)) {
-      case 0 -> new ReapStep.Inspect(key(), number());
+      case 0 -> new ReapStep.Inspect(key(), number(), number());
       case 1 -> new ReapStep.Reap(key(), storedRecord());
       case 2 -> new ReapStep.Review(key(), number(), number());
       default -> new ReapStep.Settle(key(), number(), storedRecord().past(1 + (number() >>> 1)));
@@ -126,7 +126,8 @@ final class ArbitraryMessage {
   }
 
   private ReapAnswer reaped() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 3 -> new ReapAnswer.Reported(tally(), number(), number());
       case 0 -> new ReapAnswer.Reaped(random.nextBoolean());
       case 1 -> new ReapAnswer.Reviewed(random.nextBoolean(), storedRecord().past(1 + (number() >>> 1)));
       case 2 -> new ReapAnswer.Settled(random.nextBoolean());
@@ -179,7 +180,8 @@ final class ArbitraryMessage {
   }
 
   private HintStep hintStep() {
-    return switch (random.nextInt(4)) {
+    return switch (random.nextInt(5)) {
+      case 4 -> new HintStep.Report();
       case 3 -> new HintStep.ReportMissed();
       case 0 -> new HintStep.Keep(new NodeId(number()), key(), withElements());
       case 1 -> new HintStep.FetchKept(key(),
@@ -189,7 +191,7 @@ final class ArbitraryMessage {
     };
   }
 
-  private HintAnswer tally() {
+  private HintAnswer.Tally tally() {
     var owners = list(() -> new HintAnswer.Owed(new NodeId(number()), number(), number()));
     return new HintAnswer.Tally(owners, number(),
         list(() -> new HintAnswer.Missed(new NodeId(number()), number())), random.nextInt(100));

@@ -50,13 +50,14 @@ class PeerCodecTest {
         "Perform Fetch",
         "Perform FetchKept", "Perform FetchPage", "Perform FetchRange", "Perform Inspect", "Perform IsReady",
         "Perform Keep", "Perform Leftovers", "Perform ListOpen", "Perform Look", "Perform Merge", "Perform Reap",
-        "Perform Records",
+        "Perform Records", "Perform Report",
         "Perform ReportMissed", "Perform Review", "Perform Scan", "Perform Settle", "Perform of an epoch",
         "Performed CatchingUp", "Performed Compared", "Performed Confirmed", "Performed Counted",
         "Performed Digested", "Performed Divided",
         "Performed Failed", "Performed Held", "Performed HeldPage", "Performed HeldPageSum",
         "Performed HeldRange", "Performed HeldVersion", "Performed Inspected", "Performed Merged", "Performed Moved",
-        "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reviewed",
+        "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reported",
+        "Performed Reviewed",
         "Performed Seen", "Performed Settled", "Performed Tally", "Spread", "Together");
   }
 

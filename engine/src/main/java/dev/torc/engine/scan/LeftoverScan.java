@@ -80,7 +80,10 @@ final class LeftoverScan {
         if (here.position() > youngest) {
           entries.seek(new ScanPoint(here.slot() + 1, 0));
         } else {
-          look(Leftovers.key(entries.key()));
+          var key = Leftovers.key(entries.key());
+          if (here.position() < youngest && Leftovers.isStamp(entries.value()) || isOldEnough(key)) {
+            keys.add(key);
+          }
           entries.next();
         }
       }
@@ -91,12 +94,10 @@ final class LeftoverScan {
 
   private boolean isFull() { return keys.size() >= asked.limit() || looks >= MAX_LOOKS; }
 
-  private void look(Key key) throws RocksDBException {
+  private boolean isOldEnough(Key key) throws RocksDBException {
     byte[] diskKey = DiskKey.of(key);
     var found = tables.record(diskKey);
     var record = found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);
-    if (ReapStep.isLeftover(record) && record.version().greatestHlc() < asked.beforeHlc()) {
-      keys.add(key);
-    }
+    return ReapStep.isLeftover(record) && record.version().greatestHlc() < asked.beforeHlc();
   }
 }

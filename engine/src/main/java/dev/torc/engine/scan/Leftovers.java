@@ -7,6 +7,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -17,19 +18,33 @@ import org.rocksdb.WriteBatch;
  * nothing at all.
  */
 public final class Leftovers {
-  private static final byte[] NOTHING = {};
-
   private Leftovers() {}
 
-  /** Updates the entry of a key after a change of its record. */
-  public static void write(Tables tables, WriteBatch batch, Key key, StoredRecord before, StoredRecord now)
+  /**
+   * Updates the entry of a key after a change of its record.
+   *
+   * @param stamp of the commit ({@link dev.torc.engine.table.Watermarks})
+   */
+  public static void write(Tables tables, WriteBatch batch, Key key, StoredRecord before, StoredRecord now, long stamp)
       throws RocksDBException {
     if (ReapStep.isLeftover(before)) {
       tables.delete(batch, Table.LEFTOVERS, entry(key, before));
     }
     if (ReapStep.isLeftover(now)) {
-      tables.put(batch, Table.LEFTOVERS, entry(key, now), NOTHING);
+      tables.put(batch, Table.LEFTOVERS, entry(key, now), ByteBuffer.allocate(Long.BYTES).putLong(stamp).array());
     }
+  }
+
+  /** Whether the entry of this record was written before the watermark. An earlier format has written no stamps. */
+  public static boolean isBefore(Tables tables, Key key, StoredRecord deleted, long watermark) throws RocksDBException {
+    var value = tables.leftover(entry(key, deleted));
+    return value != null
+        && tables.watermarks().isBefore(isStamp(value) ? ByteBuffer.wrap(value).getLong() : 0, watermark);
+  }
+
+  /** An entry with a stamp is never stale. */
+  static boolean isStamp(byte[] value) {
+    return value.length == Long.BYTES;
   }
 
   /** @param entry of the index, with the age as its position */

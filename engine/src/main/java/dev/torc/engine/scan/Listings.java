@@ -3,6 +3,7 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.storage.HintAnswer.Tally;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.storage.ReapAnswer.Reported;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -22,6 +23,7 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.slot.SlotCounts;
+import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import org.rocksdb.RocksDBException;
 
@@ -128,7 +130,8 @@ public final class Listings {
     return answer("a page of hints", () -> switch (step) {
       case HintStep.ListKept list -> new HintScan(tables).list(list);
       case HintStep.ListOldest list -> new HintScan(tables).list(list);
-      case HintStep.CountKept count -> withSalvage(new HintScan(tables).tally(database.strays()));
+      case HintStep.CountKept count -> tally(tables);
+      case HintStep.Report report -> report(tables);
       case HintStep.ReportMissed report -> {
         database.slots().forest().onMissed();
         yield new StoreAnswer.Confirmed(true);
@@ -148,12 +151,21 @@ public final class Listings {
    * Includes the hints in a database that was set aside. A deletion must not be reaped while such a hint could bring
    * its key back.
    */
-  private Tally withSalvage(Tally tally) {
+  private Tally tally(Tables tables) throws RocksDBException {
+    var tally = new HintScan(tables).tally(database.strays());
     var salvage = database.salvage();
     return salvage == null
         ? tally
         : new Tally(tally.owners(), Math.min(tally.oldestMillis(), salvage.oldestHintMillis()), tally.missed(),
             tally.strays());
+  }
+
+  /** A store refuses hints from the time when the cluster has format 3, which the table of summaries records. */
+  private Reported report(Tables tables) throws RocksDBException {
+    var ring = database.ring();
+    boolean refuses = tables.has(Table.SUMMARIES) && !ring.isEmpty() && database.salvage() == null;
+    return new Reported(tally(tables), refuses ? ring.epoch() : Reported.NO_EPOCH,
+        database.formerStates().isEmpty() ? tables.watermarks().take() : Reported.NO_WATERMARK);
   }
 
   private StoreAnswer answer(String what, Listing listing) {

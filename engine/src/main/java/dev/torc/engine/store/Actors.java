@@ -1,6 +1,7 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.storage.FarWrites;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.table.DiskKey;
@@ -54,8 +55,8 @@ final class Actors {
 
   /** Replaces the slot's actor with the next write, if the version may contain it. */
   void retire(int slot, VersionVector version) {
-    inDoubt.computeIfPresent(slot, (same, actor) -> version.indexOf(actor) < 0 ? actor : null);
-    if (actors[slot] == NONE || version.indexOf(actors[slot]) >= 0) {
+    inDoubt.computeIfPresent(slot, (same, actor) -> FarWrites.hasWriteOf(actor, version) ? null : actor);
+    if (actors[slot] == NONE || FarWrites.hasWriteOf(actors[slot], version)) {
       actors[slot] = fresh();
       created.set(slot);
     }

@@ -8,6 +8,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Visit;
 import dev.torc.engine.store.WorkingSet.Entry;
@@ -39,7 +40,8 @@ final class CollectionCommit {
   }
 
   /** Adds dropped elements to the records, and all that is derived from elements to the batch. */
-  void write(Tables tables, WriteBatch batch, WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+  void write(Tables tables, WriteBatch batch, WorkingSet<Key, StoredRecord> records, long stamp)
+      throws RocksDBException {
     var all = records.all();
     for (int i = 0, gathered = counts.isStored() ? all.size() : 0; i < gathered; i++) {
       if (all.get(i).isChanged() && !all.get(i).id.isElement()) {
@@ -47,6 +49,7 @@ final class CollectionCommit {
       }
     }
     Entry<Key, StoredRecord> root = null;
+    Entry<Key, StoredRecord> stamped = null;
     var deleted = VersionVector.EMPTY;
     for (int i = 0; i < all.size(); i++) {
       var element = all.get(i);
@@ -59,6 +62,11 @@ final class CollectionCommit {
       }
       if (!element.now.isEmpty() || ReapStep.isDeleted(element.before)) {
         counts.onRecent(element.id, context.now().steadyMillis());
+      }
+      // A copy of the dropped value may be on its way. So the root's tombstone must stay as long as a new one.
+      if (root != stamped && !root.isChanged() && element.now.isEmpty() && !ReapStep.isDeleted(element.before)) {
+        Leftovers.write(tables, batch, root.id, StoredRecord.EMPTY, root.now, stamp);
+        stamped = root;
       }
       counts.onElement(root.id, deleted, element.id, element.before, element.now, tables, batch);
       if (counts.isStored() && deleted.covers(element.now.version()) && element.now.isDroppedBy(root.now)) {

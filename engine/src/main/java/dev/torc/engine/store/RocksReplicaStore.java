@@ -23,6 +23,7 @@ import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
@@ -30,6 +31,7 @@ import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ElementScan;
 import dev.torc.engine.scan.ExpiryIndex;
+import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Summarizing;
@@ -86,8 +88,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.expiry = new ExpiryIndex(shard, config.shards());
     this.collections = new CollectionCounts(database, hot, expiry, shard);
     this.summarizing = new Summarizing(database, collections, hot, shard);
-    this.commit = new ShardCommit(database, actors, new ClockLease(shard, clock), expiry,
-        new HintCommit(shard), hot, collections, this, meters);
+    this.commit = new ShardCommit(database, shard, actors, new ClockLease(shard, clock), expiry,
+        hot, collections, this, meters);
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
         shard, config.shards());
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, collections);
@@ -282,6 +284,22 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     } catch (RocksDBException unread) {
       database.damage().note("the elements of a key", unread);
       return true;
+    }
+  }
+
+  @Override
+  public boolean isKeeper(Key key) {
+    return !current.has(Table.SUMMARIES)
+        || database.ring().isKeeper(database.self(), key.slot(), database.slots().forest().counts().of(key.bytes()));
+  }
+
+  @Override
+  public boolean hasHeldSince(Key key, StoredRecord deleted, long watermark) {
+    try {
+      return !run.changes(key) && Leftovers.isBefore(current, key, deleted, watermark);
+    } catch (RocksDBException unread) {
+      database.damage().note("the index of tombstones", unread);
+      return false;
     }
   }
 

@@ -39,11 +39,15 @@ final class ShardCommit {
   private final CollectionCounts collections;
   private final CollectionCommit elements;
   private final StepContext context;
+  private final int shard;
+  private long stamp;
   private WriteBatch batch;
   private JournalWriter records;
 
-  ShardCommit(Database database, Actors actors, ClockLease lease, ExpiryIndex expiry, HintCommit hints,
-      HotRecords hot, CollectionCounts collections, StepContext context, StoreMeters meters) {
+  ShardCommit(Database database, int shard, Actors actors, ClockLease lease, ExpiryIndex expiry, HotRecords hot,
+      CollectionCounts collections, StepContext context, StoreMeters meters) {
+    this.shard = shard;
+    this.hints = new HintCommit(shard);
     this.context = context;
     this.elements = new CollectionCommit(collections, expiry, context, meters);
     this.collections = collections;
@@ -52,7 +56,6 @@ final class ShardCommit {
     this.actors = actors;
     this.lease = lease;
     this.expiry = expiry;
-    this.hints = hints;
   }
 
   /**
@@ -63,11 +66,12 @@ final class ShardCommit {
     if (batch == null) {
       batch = new WriteBatch();
     }
+    stamp = tables.watermarks().begin(shard);
     try {
       for (var due : done) {
         tables.delete(batch, Table.EXPIRY, due.entry());
       }
-      elements.write(tables, batch, values.records);
+      elements.write(tables, batch, values.records, stamp);
       putRecords(tables, values.records.all());
       hints.write(tables, batch, values);
       expiry.writePlanned(tables, batch);
@@ -82,6 +86,7 @@ final class ShardCommit {
       actors.forget();
       throw cause;
     } finally {
+      tables.watermarks().end(shard);
       records.end();
       recycle();
     }
@@ -121,7 +126,7 @@ final class ShardCommit {
 
   private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {
     var key = DiskKey.of(record.id);
-    Leftovers.write(tables, batch, record.id, record.before, record.now);
+    Leftovers.write(tables, batch, record.id, record.before, record.now, stamp);
     if (record.id.isElement()) {
       hot.removeElements(record.id);
     } else if (collections.isStored() && record.before.isEmpty() != record.now.isEmpty()) {

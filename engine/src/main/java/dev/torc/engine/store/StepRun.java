@@ -103,6 +103,11 @@ public final class StepRun {
   /** Whether the last run was not performed because RocksDB stalls writes. */
   boolean isStalled() { return isStalled; }
 
+  /** Whether the steps so far have written the record of a key that the run has read. */
+  boolean changes(Key key) {
+    return changed && values.records.gather(key).isChanged();
+  }
+
   /** Whether the steps so far have written an element of this collection. */
   boolean changesElementsOf(Key collection) {
     return values.records.all().stream().anyMatch(

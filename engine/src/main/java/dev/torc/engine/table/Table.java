@@ -20,8 +20,8 @@ public enum Table {
   /** The time when each hint began and its {@link HintKey}, to nothing. */
   HINT_AGES("hint-ages"),
   /**
-   * A {@link DiskKey} with an age as its position, for each key that has only tombstones left, to nothing. A few
-   * entries may be stale ({@code Leftovers}).
+   * A {@link DiskKey} with an age as its position, for each key that has only tombstones left, to the stamp of its
+   * commit. A few entries may be stale ({@code Leftovers}).
    */
   LEFTOVERS("leftovers"),
   /**

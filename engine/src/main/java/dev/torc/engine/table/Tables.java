@@ -54,6 +54,7 @@ public final class Tables implements AutoCloseable {
   private final AtomicLong unsyncedWrites = new AtomicLong();
   private final AtomicLong onDisk = new AtomicLong();
   private final HintTally hints = new HintTally();
+  private final Watermarks watermarks = new Watermarks();
   private LogReach reach = LogReach.inProcess();
   /** Whether there may be a key outside database 0. It stays true if the last one is deleted. */
   private volatile boolean hasOthers;
@@ -173,6 +174,14 @@ public final class Tables implements AutoCloseable {
 
   public byte[] hint(byte[] key) throws RocksDBException {
     return db.get(handle(Table.HINTS), reads, key);
+  }
+
+  public Watermarks watermarks() {
+    return watermarks;
+  }
+
+  public byte[] leftover(byte[] entry) throws RocksDBException {
+    return db.get(handle(Table.LEFTOVERS), reads, entry);
   }
 
   /** Null if the ledger has no such row. */

@@ -11,6 +11,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer;
+import dev.torc.cluster.storage.ReapContract;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -83,7 +84,8 @@ class DoubtTest {
   }
 
   private boolean isGone() {
-    var answer = store.perform(List.of(new ReapStep.Inspect(KEY, 1_000)), NOW.plus(2_000)).getFirst();
+    var answer = store
+        .perform(List.of(new ReapStep.Inspect(KEY, 1_000, ReapContract.watermark(store))), NOW.plus(2_000)).getFirst();
     return ((ReapAnswer.Inspected) answer).isGone();
   }
 

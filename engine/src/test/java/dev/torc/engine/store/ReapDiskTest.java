@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapAnswer;
+import dev.torc.cluster.storage.ReapContract;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
@@ -42,7 +43,9 @@ class ReapDiskTest {
           Content.TOMBSTONE);
       one(store, new StoreStep.Merge(KEY, tombstone));
       assertThat(isAllOnDisk(database)).isFalse();
-      var inspected = store.perform(List.of(new ReapStep.Inspect(KEY, 1_000)), NOW.plus(2_000)).getFirst();
+      var inspected = store
+          .perform(List.of(new ReapStep.Inspect(KEY, 1_000, ReapContract.watermark(store))), NOW.plus(2_000))
+          .getFirst();
       assertThat(((ReapAnswer.Inspected) inspected).isGone()).isTrue();
       assertThat(isAllOnDisk(database)).isTrue();
     }
@@ -54,7 +57,8 @@ class ReapDiskTest {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 1);
       one(store, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0));
-      store.performBackground(List.of(new ReapStep.Inspect(KEY, 1_000)), NOW.plus(2_000));
+      store.performBackground(List.of(new ReapStep.Inspect(KEY, 1_000, ReapContract.watermark(store))),
+          NOW.plus(2_000));
       assertThat(store.awaitsSync()).isTrue();
       assertThat(isAllOnDisk(database)).isFalse();
     }
@@ -72,6 +76,34 @@ class ReapDiskTest {
       assertThat(listed(database)).isZero();
       store.perform(List.of(delete), NOW.plus(7_000));
       assertThat(listed(database)).isEqualTo(1);
+    }
+  }
+
+  @Test
+  void aWatermarkEndsWithItsOpeningAndEarlierTombstonesCountAsOld() {
+    long former;
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      one(store, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0));
+      former = ReapContract.watermark(store);
+    }
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      long present = ReapContract.watermark(store);
+      assertThat(ReapContract.isGoneSince(store, "key", former)).isFalse();
+      assertThat(ReapContract.isGoneSince(store, "key", present)).isTrue();
+    }
+  }
+
+  @Test
+  void aWatermarkDoesNotCoverACommitThatIsStillBeingWritten() {
+    try (var database = Scratch.database(directory, BOOT)) {
+      var watermarks = database.enter().watermarks();
+      long stamp = watermarks.begin(3);
+      assertThat(watermarks.isBefore(stamp, watermarks.take())).isFalse();
+      watermarks.end(3);
+      assertThat(watermarks.isBefore(stamp, watermarks.take())).isTrue();
+      database.leave();
     }
   }
 

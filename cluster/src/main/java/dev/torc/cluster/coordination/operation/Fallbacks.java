@@ -3,6 +3,8 @@ package dev.torc.cluster.coordination.operation;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.storage.FarWrites;
+import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,9 +33,22 @@ public final class Fallbacks {
     return new Fallbacks(key, replicas, true);
   }
 
-  /** For a write that this node coordinates: the other nodes. */
-  public static Fallbacks ofWrite(Key key, PreferenceList replicas) {
-    return new Fallbacks(key, replicas, false);
+  /** For a write that this node coordinates: the other nodes that may hold its record. */
+  public static Fallbacks ofWrite(Key key, PreferenceList replicas, StoredRecord record, EventContext context) {
+    var fallbacks = new Fallbacks(key, replicas, false);
+    int count = replicas.owned().size();
+    if (!context.ring().isKeptByAll(count) && !FarWrites.isAllOf(record)) {
+      fallbacks.candidates = context.ring().keepers(key.slot(), count).stream()
+          .filter(node -> !replicas.contains(node)).toList();
+    }
+    return fallbacks;
+  }
+
+  /** Whether fewer keepers of the key are live than a write needs, so that it must be one of the {@link FarWrites}. */
+  public static boolean areFar(Key key, PreferenceList replicas, int required, EventContext context) {
+    int count = replicas.owned().size();
+    return !context.ring().isKeptByAll(count) && !replicas.nodes().stream().allMatch(context::isLive)
+        && context.ring().keepers(key.slot(), count).stream().filter(context::isLive).count() < required;
   }
 
   /** Whether this node is in the ring, so that it can be a fallback for some key. */

@@ -9,6 +9,7 @@ import dev.torc.cluster.batch.Verdict;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -214,9 +215,17 @@ final class CommitCoordination extends Coordination {
   private void keepHints(NodeId replica, EventContext context) {
     for (var part : draft.partsOf(replica)) {
       if (part.isWritten() && !replica.equals(context.self())) {
-        context.tell(context.self(), new HintStep.Keep(replica, part.key(), part.writes()));
+        keeperOf(part.key(), context)
+            .ifPresent(keeper -> context.tell(keeper, new HintStep.Keep(replica, part.key(), part.writes())));
       }
     }
+  }
+
+  /** The executor may be far from the replicas of a key. Then one of them holds the hint. */
+  private static Optional<NodeId> keeperOf(Key key, EventContext context) {
+    return context.ring().isKeeper(context.self(), key.slot(), 0)
+        ? Optional.of(context.self())
+        : context.ring().preferenceList(key.slot()).nodes().stream().filter(context::isLive).findFirst();
   }
 
   @Override

@@ -168,8 +168,10 @@ public final class WriteCoordination extends Coordination {
   }
 
   private StoreStep.Put newPut(EventContext context) {
-    return new StoreStep.Put(write.key(), write.content(), write.causality(), context.seenHlc(),
+    var put = new StoreStep.Put(write.key(), write.content(), write.causality(), context.seenHlc(),
         context.config().siblings(), write.elements());
+    return write.level().countsHints()
+        && Fallbacks.areFar(write.key(), replicas, replication.quorum().required(), context) ? put.far() : put;
   }
 
   private void put(StoreStep.Put put, EventContext context) {

@@ -254,7 +254,7 @@ final class WriteReplication {
 
   private void addFallbacks(int place, EventContext context) {
     if (fallbacks == null) {
-      fallbacks = Fallbacks.ofWrite(key, replicas);
+      fallbacks = Fallbacks.ofWrite(key, replicas, record, context);
     }
     var node = fallbacks.take(place, context);
     if (node == null) {

@@ -71,7 +71,7 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
   public ReapingConfig reaping() {
     long timeout = COORDINATOR.timeoutMillis();
     return new ReapingConfig(farJumps ? NEVER_MILLIS : 3 * timeout + SKEW_MILLIS, timeout + 2 * SKEW_MILLIS, 500,
-        timeout, 3, 4);
+        timeout, 3);
   }
 
   public static SimConfig of(long seed) {
@@ -121,6 +121,12 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
 
   public SimConfig lasting(long millis) {
     return with(diskLoss, farJumps, millis);
+  }
+
+  public SimConfig withNodes(int count) {
+    return new SimConfig(count, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+        clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
+        activeMillis);
   }
 
   public SimConfig withReplicas(int count) {

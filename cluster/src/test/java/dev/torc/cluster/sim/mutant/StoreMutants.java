@@ -149,7 +149,7 @@ public final class StoreMutants {
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       return super.perform(store, switch (step) {
         case StoreStep.Leftovers it -> new StoreStep.Leftovers(it.ranges(), it.from(), Long.MAX_VALUE, it.limit());
-        case ReapStep.Inspect it -> new ReapStep.Inspect(it.key(), -1_000_000);
+        case ReapStep.Inspect it -> new ReapStep.Inspect(it.key(), -1_000_000, it.watermark());
         default -> step;
       }, now);
     }
@@ -163,7 +163,7 @@ public final class StoreMutants {
   /** Settings that leave no time for late messages. */
   public static ReapingConfig atTheFirstLook(ReapingConfig config) {
     return new ReapingConfig(config.graceMillis(), 0, config.intervalMillis(), config.timeoutMillis(),
-        config.pageKeys(), config.mostLooks());
+        config.pageKeys());
   }
 
   /** Removes a tombstone after one or two seconds. */

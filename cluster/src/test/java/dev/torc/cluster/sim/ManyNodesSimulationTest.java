@@ -1,0 +1,34 @@
+package dev.torc.cluster.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * The simulation of strings on six to nine nodes, where not every node may hold a hint of every slot. Each run is long
+ * enough that deletions are removed. {@code -Dsim.seeds=N} runs N seeds.
+ */
+@Tag("system")
+class ManyNodesSimulationTest {
+  private static final long ACTIVE_MILLIS = 40_000;
+
+  @Test
+  void nothingThatWasPromisedIsBroken() {
+    var failures = new TreeMap<Long, Map<Invariant, String>>();
+    int reaped = 0;
+    for (long seed = 1; seed <= Integer.getInteger("sim.seeds", 20); seed++) {
+      var result = Simulation.run(seed, SimConfig.of(seed).withNodes(6 + (int) (seed % 4)).lasting(ACTIVE_MILLIS));
+      failures.put(seed, result.broken());
+      reaped += result.announced().getOrDefault(Effect.Event.REAPED, 0);
+    }
+    failures.values().removeIf(Map::isEmpty);
+    assertThat(failures).isEmpty();
+    assertThat(reaped).isPositive();
+  }
+}
