@@ -3,7 +3,7 @@
 const crypto = require('node:crypto');
 const fs = require('node:fs');
 const path = require('node:path');
-const { connect, fill, fullSpeed, key, load, steadyLoad } = require('./load');
+const { connect, fill, fullSpeed, key, load, settle, steadyLoad } = require('./load');
 const { Failure, cpuMicros, memoryMib, nowSeconds, output, sleep, sum, until, work } = require('./processes');
 const { PATIENT, metric, printHeading, start, startAll } = require('./servers');
 const { Table } = require('./table');
@@ -14,32 +14,40 @@ const total = async (server, name) => sum(await Promise.all(server.ports.map(por
 
 // slow-disk
 
+/** One connection without a pipeline has one read at a time. So it shows what one reader can do. */
 async function slowDisk(options) {
-  const library = work('slow-reads.so');
+  const [library, delay] = [work('slow-reads.so'), work('slow-reads')];
   await output(['gcc', '-O2', '-shared', '-fPIC', '-o', library, path.join(__dirname, 'slow-reads.c')]);
-  const servers = await startAll(options,
-    { torc: [...PATIENT, ...settings(`engine.block-cache=${options.cache}MiB`, 'engine.hot-records=4MiB')] });
-  const table = new Table();
+  fs.writeFileSync(delay, Uint32Array.of(0));
+  Object.assign(process.env, { LD_PRELOAD: library, SLOW_READS: delay });
+  const servers = await startAll(options, {
+    torc: [...PATIENT, ...settings(`engine.block-cache=${options.cache}MiB`, 'engine.hot-records=4MiB')],
+    kvrocks: ['--rocksdb.block_cache_size', options.cache],
+  });
+  delete process.env.LD_PRELOAD;
+  await Promise.all(servers.map(server => fill(server, options.keys, 100)));
   for (const server of servers) {
-    await fill(server, options.keys, 100);
-    for (const micros of options.micros) {
-      await server.down();
-      Object.assign(process.env, { LD_PRELOAD: library, SLOW_READ_MICROS: micros });
-      await server.up();
-      delete process.env.LD_PRELOAD;
-      for (const pipeline of options.pipelines) {
-        const gets = requests => fullSpeed(server, { ...options, pipeline, requests }, ['-t', 'get']);
-        let warmUp = await gets(10_000);
-        for (let i = 0; i < options.warmUps; i++) {
-          warmUp = await gets(options.seconds * warmUp['ops/s']);
+    await settle(server);
+  }
+  const table = new Table();
+  const loads = [[1, 1], ...options.pipelines.map(pipeline => [options.connections, pipeline])];
+  for (const micros of options.micros) {
+    fs.writeFileSync(delay, Uint32Array.of(micros), { flag: 'r+' });
+    for (const [connections, pipeline] of loads.slice(micros > 0 ? 0 : 1)) {
+      for (const server of servers) {
+        const gets = requests => fullSpeed(server, { ...options, connections, pipeline, requests }, ['-t', 'get']);
+        let figures = await gets(5000);
+        for (let runs = server.name === 'kvrocks' || connections === 1 ? 0 : options.warmUps; runs >= 0; runs--) {
+          figures = await gets(options.seconds * figures['ops/s']);
         }
-        table.add({ 'µs for a read': micros, pipeline, server: server.name },
-          await gets(options.seconds * warmUp['ops/s']));
+        table.add({ 'µs for a read': micros, connections, pipeline, server: server.name }, figures);
+        console.error(server.name, micros, connections, pipeline, JSON.stringify(figures));
       }
     }
-    await server.down();
   }
-  table.compare('ops/s', 'former', ({ server }) => ({ server: server.replace('torc', 'former') })).print();
+  table.compare('ops/s', 'one reader', () => ({ connections: 1, pipeline: 1 }))
+    .compare('CPU µs', 'kvrocks', () => ({ server: 'kvrocks' }))
+    .compare('ops/s', 'former', ({ server }) => ({ server: server.replace('torc', 'former') })).print();
 }
 
 // large-values
@@ -76,6 +84,7 @@ async function largeValues(options) {
 
 /** The shortest times that the settings allow together. A tombstone can go about half a minute after its write. */
 const SHORT_GRACE = settings('request.max-timeout=5s', 'clock.max-skew=1s', 'reaping.grace=17s', 'reaping.interval=2s');
+const REAPED = 'torc_coordination_events_total{event="reaped"}';
 /** The commands that leave one tombstone. */
 const DELETIONS = {
   cache: i => [['SET', key('cached', i), 'x'.repeat(100), 'EX', 2]],
@@ -107,7 +116,7 @@ async function soak(options) {
   await load(server, others.keys, i => ['SET', key('key', i), 'x']);
   await load(server, 400, i => DELETIONS.queue(i)[0]);
   const probe = await steadyLoad(server.ports, others);
-  const reapedSoFar = () => total(server, 'torc_coordination_events_total{event="reaped"}');
+  const reapedSoFar = () => total(server, REAPED);
   const periods = [];
   let deleted = 0;
   for (const test of options.tests) {
@@ -133,14 +142,45 @@ async function soak(options) {
     .print();
 }
 
+// down-member
+
+/** Each phase ends when reaping has stood still for some rounds. */
+async function downMember(options) {
+  await printHeading(options);
+  const server = await start('torc8', options, { torc: SHORT_GRACE });
+  const live = { ...server, ports: server.ports.slice(0, -1) };
+  const table = new Table();
+  let before = 0;
+  const phase = async (name, prefix) => {
+    await load(live, prefix ? options.keys : 0, i => ['SET', key(prefix, i), 'x', 'EX', 1]);
+    await until('reaping begins', async () => await total(live, REAPED) > before);
+    let reaped;
+    await until('reaping ends', async () => reaped === (reaped = await total(live, REAPED)), { everySeconds: 8 });
+    table.add({ phase: name }, { reaped: reaped - before, 'of the keys': (reaped - before) / options.keys });
+    before = reaped;
+  };
+  await sleep(5);
+  await server.kill(live.ports.length);
+  await phase('one of eight nodes is down', 'expiring');
+  await server.up();
+  live.ports = server.ports;
+  await phase('it is back');
+  table.print();
+}
+
 module.exports = {
+  'down-member': {
+    about: 'the tombstones that eight nodes reap while one of them is down',
+    run: downMember,
+    options: { keys: 5000 },
+  },
   'slow-disk': {
     about: 'GETs that miss the caches of one node, whose disk needs time for each read',
     run: slowDisk,
-    servers: ['torc1', 'former1'],
+    servers: ['kvrocks', 'torc1', 'former1'],
     options: {
-      servers: ['torc1'], keys: 3_000_000, cache: 16, micros: [0, 200], pipelines: [16, 1], connections: 50, seconds: 5,
-      'warm-ups': 3, former: '',
+      servers: ['kvrocks', 'torc1'], keys: 50_000_000, cache: 256, micros: [0, 200], pipelines: [16, 1], connections: 50,
+      seconds: 4, 'warm-ups': 3, former: '',
     },
   },
   'large-values': {

@@ -72,7 +72,9 @@ async function latency(options) {
     for (const rate of options.rates) {
       phases.begin('', rate);
       await sleep(options.seconds / 2);
-      await phases.hold(`${rate} a second`, rate);
+      for (let round = 1; round <= options.rounds; round++) {
+        await phases.hold(`${rate} a second${options.rounds > 1 ? `, run ${round}` : ''}`, rate);
+      }
     }
     await phases.end(table);
   }
@@ -298,7 +300,7 @@ module.exports = {
     run: latency,
     options: {
       servers: ['redis', 'torc3'], rates: [5000, 10_000, 20_000], seconds: 20, requests: 600_000, keys: 100_000,
-      bytes: 100, former: '', 'redis-args': '',
+      bytes: 100, rounds: 1, former: '', 'redis-args': '',
     },
   },
   expiry: {

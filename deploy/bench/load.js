@@ -4,9 +4,11 @@ const { once } = require('node:events');
 const net = require('node:net');
 const path = require('node:path');
 const readline = require('node:readline');
-const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep } = require('./processes');
+const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep, until } = require('./processes');
 
 const BATCH = 100;
+const PAIRS = 20;
+const IDLE_MICROS = 300_000;
 const LOADERS = 6;
 const MOST_REFUSALS = 100;
 const RANDOM_CHARACTERS = 1 << 20;
@@ -80,11 +82,23 @@ async function fill(server, keys, bytes) {
   const text = Buffer.alloc(RANDOM_CHARACTERS + bytes).map(() => 33 + Math.random() * 94).toString('latin1');
   const order = bySlot(keys);
   const begin = nowSeconds();
-  await load(server, keys, i => {
+  const pair = i => {
     const from = i * 7919 % RANDOM_CHARACTERS;
-    return ['SET', key('key', order[i]), text.slice(from, from + bytes)];
-  });
+    return [key('key', order[i]), text.slice(from, from + bytes)];
+  };
+  // Kvrocks commits each command alone, so it loads several times as fast with MSET.
+  await (server.name === 'kvrocks'
+    ? load(server, Math.ceil(keys / PAIRS), i =>
+      ['MSET', ...Array.from({ length: Math.min(PAIRS, keys - i * PAIRS) }, (_, j) => pair(i * PAIRS + j)).flat()])
+    : load(server, keys, i => ['SET', ...pair(i)]));
   console.error(`${server.name} has loaded ${keys} keys in ${(nowSeconds() - begin).toFixed(1)} s`);
+}
+
+/** Waits until the compactions after a load have ended. */
+async function settle({ pids }) {
+  let last = 0;
+  await until('the server is idle', () => -last + (last = cpuMicros(pids)) < IDLE_MICROS,
+    { everySeconds: 2, limitSeconds: 1800 });
 }
 
 async function redisBenchmark({ port, requests, connections, keys, pipeline = 1 }, words) {
@@ -157,4 +171,6 @@ function findClients() {
   }
 }
 
-module.exports = { connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, steadyLoad, withCpu };
+module.exports = {
+  connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu,
+};

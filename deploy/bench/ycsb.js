@@ -2,7 +2,7 @@
 'use strict';
 const crypto = require('node:crypto');
 const { startCassandra } = require('./cassandra');
-const { fill, findClients, key, withCpu } = require('./load');
+const { fill, findClients, key, settle, withCpu } = require('./load');
 const { nowSeconds } = require('./processes');
 const { PATIENT, SERVERS, startAll } = require('./servers');
 const { Table } = require('./table');
@@ -59,9 +59,10 @@ async function run(options) {
       return { 'ops/s': options.requests / (nowSeconds() - begin) };
     });
     for (let i = 0; i < options.warmUps && /^(torc|former|cassandra)/.test(server.name); i++) {
-      await measure('a');
+      await measure(i % 2 === 0 ? 'a' : 'b');
     }
     for (const test of options.tests) {
+      await (server.client || settle(server));
       table.add({ test, server: server.name }, await measure(test));
     }
     clients.forEach(client => client.disconnect());

@@ -48,8 +48,8 @@ public final class StorageShard {
   private static final long BACKGROUND_EVERY_MILLIS = 10;
   private static final int OVERDUE_BATCHES = 8;
   private static final int MOST_OVERDUE_BATCHES = 64;
-  /** The reaper needs three steps for a tombstone. With one more, it catches up. */
-  private static final int STEPS_FOR_A_WRITE = 4;
+  /** The reaper needs two steps for a tombstone. With one more, it catches up. */
+  private static final int STEPS_FOR_A_WRITE = 3;
 
   private static final StoreAnswer NOT_TAKEN = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the disk has taken no write for more than " + HeldWrites.PATIENCE_MILLIS + " ms; it is full or overloaded");

@@ -30,9 +30,8 @@ import java.util.function.ToIntFunction;
  * <p>
  * Each node does this after a change of the topology, for the slots whose first replica it is. It reads its records
  * page by page. For each key with a long vector it asks all replicas what they have seen. If their answers differ for
- * some keys, it tries again, {@value #ROUNDS} times in all. The conditions are those of the {@link Reaper}: all members
- * can be reached, and none keeps an older write for another node. Otherwise a write that the replicas lack would count
- * as seen, and would be lost.
+ * some keys, it tries again, {@value #ROUNDS} times in all. All members must answer a {@link Census}, and none may keep
+ * an older write for another node. Otherwise a write that the replicas lack would count as seen, and would be lost.
  */
 public final class Baselines implements BackgroundTask {
   private static final int ROUNDS = 3;

@@ -15,10 +15,11 @@ import java.util.function.ToIntFunction;
  * <p>
  * The keys of a page are handled together, so each replica gets one message for all of them and syncs once. At first
  * there is a pause after each page, as long as the page took. So a few deletions disturb no request. A pass that is not
- * done after a tenth of the interval has many: it stops pausing, and works on several pages at once.
+ * done after a tenth of the interval has many: it stops pausing, and works on two large pages at once.
  */
 final class Pass {
-  static final int PAGES_AT_ONCE = 8;
+  /** A large page has the keys of so many usual ones. */
+  static final int LARGE_PAGE = 4;
   private static final int PART_WITH_PAUSES = 10;
 
   interface Ended {
@@ -56,14 +57,14 @@ final class Pass {
 
   void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    boolean hasRoom = now >= hurryFromMillis
-        ? atWork <= (PAGES_AT_ONCE - 1) * config.pageKeys()
-        : atWork == 0 && now >= restUntilMillis;
+    boolean hurries = now >= hurryFromMillis;
+    int keys = config.pageKeys() * (hurries ? LARGE_PAGE : 1);
+    boolean hasRoom = hurries ? atWork <= keys : atWork == 0 && now >= restUntilMillis;
     if (hasRoom && !isListing && !parts.isEmpty()) {
       isListing = true;
       beganMillis = now;
       var part = parts.getFirst();
-      context.ask(context.self(), new StoreStep.Leftovers(part.ranges(), next, part.horizon(), config.pageKeys()),
+      context.ask(context.self(), new StoreStep.Leftovers(part.ranges(), next, part.horizon(), keys),
           config.timeoutMillis(), this::onPage);
     }
   }

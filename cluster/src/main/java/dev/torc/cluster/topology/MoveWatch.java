@@ -31,8 +31,12 @@ public final class MoveWatch implements BackgroundTask {
   /** A batch of slots that takes less time is followed by a larger one. */
   private static final long QUICK_MILLIS = 4_000;
   private static final long SLOW_MILLIS = 10_000;
-  /** If many slots move in less time, they are almost empty. Four times as many then share the next epoch. */
+  /**
+   * If many slots move in less time, they are almost empty. As many then share the next epoch as would take twice
+   * {@link #QUICK_MILLIS}.
+   */
   private static final long EMPTY_MILLIS = 2_000;
+  private static final int MOST_GROWTH = 16;
   private static final int MOST_EMPTY_SLOTS = 4_096;
 
   private final Supplier<List<Integer>> counts;
@@ -97,8 +101,9 @@ public final class MoveWatch implements BackgroundTask {
   /** @param ended how many slots have ended their move in the last epoch, which took so long */
   static int slotsAfter(int slots, int ended, long tookMillis) {
     int usual = tookMillis < QUICK_MILLIS ? 2 * slots : tookMillis > SLOW_MILLIS ? slots / 2 : slots;
-    int empty = tookMillis < EMPTY_MILLIS ? Math.min(MOST_EMPTY_SLOTS, 4 * ended) : 0;
-    return Math.max(Math.clamp(usual, 1, Move.MOST_SLOTS), empty);
+    long growth = Math.min(MOST_GROWTH, 2 * QUICK_MILLIS / Math.max(1, tookMillis));
+    int empty = tookMillis < EMPTY_MILLIS ? (int) Math.min(MOST_EMPTY_SLOTS, growth * ended) : 0;
+    return Math.max(Math.clamp(usual, 1, Move.MOST_FULL_SLOTS), empty);
   }
 
   @Override
@@ -114,7 +119,7 @@ public final class MoveWatch implements BackgroundTask {
     var factors = counts.get();
     int unready = 0;
     for (var slot : moving.keySet()) {
-      unready += unready < Move.MOST_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
+      unready += unready < Move.MOST_FULL_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
     }
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))

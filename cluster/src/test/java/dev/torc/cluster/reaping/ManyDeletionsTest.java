@@ -12,7 +12,6 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Reaping keeps up with many deletions, such as the expired keys of a cache. */
@@ -49,7 +48,7 @@ class ManyDeletionsTest {
   }
 
   @Test
-  void aPassWithManyDeletionsWorksOnSeveralPagesAtOnceButNotOnAll() {
+  void aPassWithManyDeletionsWorksOnTwoLargePagesAtOnce() {
     var net = new ReapingNet(new ReapingConfig(HOUR, LATE, 1, 1_000, 2));
     for (int i = 0; i < 1_000; i++) {
       delete(net, Key.of(Bytes.of("k" + i)));
@@ -61,10 +60,10 @@ class ManyDeletionsTest {
       }
     };
     net.pass(LATE + ROUND);
-    var listed = net.performed.stream().filter(StoreStep.Leftovers.class::isInstance)
-        .collect(Collectors.groupingBy(step -> ((StoreStep.Leftovers) step).ranges(), Collectors.counting()));
-    assertThat(listed.get(net.ring.firstReplicaRanges(new NodeId(1)))).isBetween((long) Pass.PAGES_AT_ONCE,
-        Pass.PAGES_AT_ONCE + 1L);
+    var own = net.ring.firstReplicaRanges(new NodeId(1));
+    assertThat(net.performed).filteredOn(step -> step instanceof StoreStep.Leftovers it && it.ranges().equals(own))
+        .extracting(step -> ((StoreStep.Leftovers) step).limit()).containsExactly(2 * Pass.LARGE_PAGE,
+            2 * Pass.LARGE_PAGE);
   }
 
   /** The deletions are old enough on all replicas. */

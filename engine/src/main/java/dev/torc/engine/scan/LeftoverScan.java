@@ -24,6 +24,7 @@ import org.rocksdb.RocksDBException;
  * it finds the next one, and requests wait meanwhile.
  */
 final class LeftoverScan {
+  /** A look is a seek, or a read of a record. */
   private static final int MAX_LOOKS = 500;
   private static final int SLOTS_AT_ONCE = 64;
   /** The cost of opening an iterator, as a number of looks at a key. */
@@ -75,9 +76,9 @@ final class LeftoverScan {
         if (isFull() && !here.equals(last)) {
           return here;
         }
-        looks++;
         last = here;
         if (here.position() > youngest) {
+          looks++;
           entries.seek(new ScanPoint(here.slot() + 1, 0));
         } else {
           var key = Leftovers.key(entries.key());
@@ -95,6 +96,7 @@ final class LeftoverScan {
   private boolean isFull() { return keys.size() >= asked.limit() || looks >= MAX_LOOKS; }
 
   private boolean isOldEnough(Key key) throws RocksDBException {
+    looks++;
     byte[] diskKey = DiskKey.of(key);
     var found = tables.record(diskKey);
     var record = found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);

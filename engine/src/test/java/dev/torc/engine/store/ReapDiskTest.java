@@ -6,9 +6,15 @@ import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.FarWrites;
+import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapContract;
 import dev.torc.cluster.storage.ReapStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -21,6 +27,7 @@ import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -104,6 +111,24 @@ class ReapDiskTest {
       watermarks.end(3);
       assertThat(watermarks.isBefore(stamp, watermarks.take())).isTrue();
       database.leave();
+    }
+  }
+
+  @Test
+  void aNodeThatIsNoKeeperOfASlotTakesOnlyHintsOfFarWrites() {
+    var ring = Ring.of(IntStream.range(0, 8).mapToObj(i -> new RingMember(new NodeId(i + 1), i, 1, "", "")).toList(),
+        3);
+    var owner = ring.firstReplica(KEY.slot());
+    var usual = new HintStep.Keep(owner, KEY, Scratch.foreign("v", 1));
+    var far = new HintStep.Keep(owner, KEY, StoredRecord.EMPTY.update(VersionVector.EMPTY,
+        new Dot(FarWrites.actor(5), 1), Content.of(Bytes.of("v"))));
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 1);
+      database.onRing(ring, ring.fallbacks(KEY.slot()).get(2));
+      assertThat(one(store, usual)).isInstanceOf(StoreAnswer.Failed.class);
+      assertThat(one(store, far)).isInstanceOf(StoreAnswer.Merged.class);
+      database.onRing(ring, ring.fallbacks(KEY.slot()).get(1));
+      assertThat(one(store, usual)).isInstanceOf(StoreAnswer.Merged.class);
     }
   }
 
