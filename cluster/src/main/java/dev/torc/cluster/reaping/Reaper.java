@@ -39,6 +39,7 @@ public final class Reaper implements BackgroundTask {
   private final Set<NodeId> clear = new TreeSet<>();
   /** Whether some members keep only some slots. Empty until that is needed for the present ring. */
   private Optional<Boolean> isDivided = Optional.empty();
+  private long ringDigest;
   private long nextRoundMillis = Long.MIN_VALUE;
   private Round round;
 
@@ -67,8 +68,11 @@ public final class Reaper implements BackgroundTask {
   @Override
   public void onRing(TaskContext context) {
     forget();
-    clear.clear();
     isDivided = Optional.empty();
+    if (ringDigest != context.ring().digest()) {
+      ringDigest = context.ring().digest();
+      clear.clear();
+    }
   }
 
   @Override

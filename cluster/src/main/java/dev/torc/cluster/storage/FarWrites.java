@@ -33,12 +33,11 @@ public final class FarWrites {
     return count(record.version()) > 0 || count(record.deleted(0)) > 0;
   }
 
-  /** Whether each value of the record and of its elements is from a far write. A count contains earlier counts. */
+  /** Whether each sibling of the record and of its elements is from a far write. A count contains earlier counts. */
   public static boolean isAllOf(StoredRecord record) {
     var version = record.version();
     return record.siblings().stream()
-        .allMatch(it -> it.content().isTombstone()
-            || isFar(it.dot().actor()) && (!it.content().isCount() || count(version) == version.size()))
+        .allMatch(it -> isFar(it.dot().actor()) && (!it.content().isCount() || count(version) == version.size()))
         && record.elements().stream().allMatch(element -> isAllOf(element.record()));
   }
 
