@@ -159,7 +159,8 @@ async function downMember(options) {
     table.add({ phase: name }, { reaped: reaped - before, 'of the keys': (reaped - before) / options.keys });
     before = reaped;
   };
-  await sleep(5);
+  // Each node must have seen all others without hints.
+  await sleep(15);
   await server.kill(live.ports.length);
   await phase('one of eight nodes is down', 'expiring');
   await server.up();

@@ -59,6 +59,8 @@ async function load({ name, ports }, count, command) {
   }));
 }
 
+const orders = new Map();
+
 /** The numbers of the keys in the order of their slots. The nodes then need few compactions for the load. */
 function bySlot(keys) {
   const slots = new Uint16Array(keys);
@@ -80,7 +82,7 @@ function bySlot(keys) {
 /** Writes each key that a benchmark can use. The values hardly compress, so the disk holds as many bytes. */
 async function fill(server, keys, bytes) {
   const text = Buffer.alloc(RANDOM_CHARACTERS + bytes).map(() => 33 + Math.random() * 94).toString('latin1');
-  const order = bySlot(keys);
+  const order = orders.get(keys) ?? orders.set(keys, bySlot(keys)).get(keys);
   const begin = nowSeconds();
   const pair = i => {
     const from = i * 7919 % RANDOM_CHARACTERS;

@@ -129,6 +129,12 @@ public final class StorageShard {
     unsorted.add(batch);
     if (stopping) {
       spreadReads(key -> true);
+    } else if (parked.get() && inUse.tryLock()) {
+      try {
+        spreadReads(store::isCached);
+      } finally {
+        inUse.unlock();
+      }
     } else {
       wake();
     }
