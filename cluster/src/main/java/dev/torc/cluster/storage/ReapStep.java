@@ -25,7 +25,7 @@ public sealed interface ReapStep extends StoreStep {
    *
    * @param graceMillis how old the deletion must be by this replica's own clock; so one clock that is ahead removes
    *   nothing too early
-   * @param watermark of this replica ({@link ReapAnswer.Reported}); a record that has changed since then is not gone
+   * @param watermark of this replica ({@link ReapAnswer.Reported}); a record that has changed after it is not gone
    */
   record Inspect(Key key, long graceMillis, long watermark) implements ReapStep {
     @Override

@@ -9,6 +9,7 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -124,9 +125,15 @@ public final class MovingMutants {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       var answer = super.perform(store, step, now);
-      return answer instanceof HintAnswer.Tally tally
-          ? new HintAnswer.Tally(tally.owners(), tally.oldestMillis(), tally.missed(), 0)
-          : answer;
+      return switch (answer) {
+        case HintAnswer.Tally tally -> withoutStrays(tally);
+        case ReapAnswer.Reported it -> new ReapAnswer.Reported(withoutStrays(it.tally()), it.epoch(), it.watermark());
+        default -> answer;
+      };
+    }
+
+    private static HintAnswer.Tally withoutStrays(HintAnswer.Tally tally) {
+      return new HintAnswer.Tally(tally.owners(), tally.oldestMillis(), tally.missed(), 0);
     }
   }
 }
