@@ -89,7 +89,8 @@ public final class Torc {
    * seconds, too short for Java's second compiler to help.
    */
   public static Map<String, String> environment() {
-    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1", "TORC_MEMORY", "2GiB",
+    var cores = Integer.getInteger("nodes.cores") instanceof Integer count ? " -XX:ActiveProcessorCount=" + count : "";
+    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + cores, "TORC_MEMORY", "2GiB",
         "TORC_JAVA",
         Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
