@@ -29,7 +29,7 @@ public final class Tuning implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final int BLOCK_BYTES = 4 << 10;
   /** Values of this size and more are written to blob files, which compaction does not copy. */
-  private static final int BLOB_BYTES = 16_000;
+  private static final int BLOB_BYTES = 64 << 10;
 
   /**
    * From the newest files to the oldest. New files are soon compacted again, so they are not compressed. The third
