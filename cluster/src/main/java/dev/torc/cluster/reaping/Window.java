@@ -25,15 +25,16 @@ record Window(Census first, Census last) {
   }
 
   /**
-   * Whether no hint can bring back what the record has deleted.
+   * Whether no hint can bring back what the record has deleted. It is older than the horizon of its {@link Part}, which
+   * is enough for most keys.
    *
    * @param replicas N of the key; 0 is the ring's
    */
   boolean allows(Key key, int replicas, StoredRecord deleted) {
-    long horizon = FarWrites.isAnyIn(deleted)
-        ? least(Census::horizon)
-        : least(census -> census.horizon(key.slot(), replicas));
-    return deleted.version().greatestHlc() < horizon;
+    long hlc = deleted.version().greatestHlc();
+    return FarWrites.isAnyIn(deleted)
+        ? hlc < least(Census::horizon)
+        : replicas == 0 || hlc < least(census -> census.horizon(key.slot(), replicas));
   }
 
   /** Divides the ranges by their horizon. Slots in which nothing can be reaped are left out. */

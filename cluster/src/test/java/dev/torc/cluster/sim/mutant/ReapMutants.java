@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.mutant;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.Mutant;
+import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
@@ -21,7 +22,7 @@ final class ReapMutants {
   static final class ReapsWhatIsAlive extends Mutant {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-      if (!(step instanceof StoreStep.Leftovers) && !(step instanceof ReapStep)) {
+      if (!(step instanceof StoreStep.Leftovers) && !(step instanceof ReapStep) && !(step instanceof HintStep.Report)) {
         return super.perform(store, step, now);
       }
       var alive = new TreeMap<>(store.records());
