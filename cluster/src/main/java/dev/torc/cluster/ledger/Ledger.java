@@ -202,7 +202,7 @@ public final class Ledger<T> {
 
   private StoreAnswer check(BatchStep.Check check, Moment now) {
     return unfit(check.keys(), check.epoch()).or(() -> lockedByOthers(check.keys(), part -> false, now))
-        .or(() -> difference(check.keys(), false, now)).orElse(YES);
+        .or(() -> difference(check.keys(), check.isRepeated(), now)).orElse(YES);
   }
 
   /**

@@ -29,8 +29,16 @@ public sealed interface BatchStep extends StoreStep {
     }
   }
 
-  /** The tests of {@link Prepare} for a batch without writes. It takes no lock and stores nothing. */
-  record Check(long epoch, List<KeyPart> keys) implements BatchStep {}
+  /**
+   * The tests of {@link Prepare} for a batch without writes. It takes no lock and stores nothing.
+   *
+   * @param isRepeated whether several earlier checks of these requests have found the keys changed
+   */
+  record Check(long epoch, List<KeyPart> keys, boolean isRepeated) implements BatchStep {
+    public Check(long epoch, List<KeyPart> keys) {
+      this(epoch, keys, false);
+    }
+  }
 
   /**
    * Keeps keys for the executor of a request that other batches have overtaken. Of two claims, that with the earlier

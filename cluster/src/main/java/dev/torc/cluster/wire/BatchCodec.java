@@ -62,7 +62,8 @@ public final class BatchCodec {
   static void write(BatchStep step, ByteWriter out) {
     switch (step) {
       case BatchStep.Prepare it -> write(it.batch(), out.u8(PREPARE).bool(it.isRepeated()));
-      case BatchStep.Check it -> out.u8(CHECK).varint(it.epoch()).all(it.keys(), BatchCodec::write);
+      case BatchStep.Check it ->
+        out.u8(CHECK).varint(it.epoch()).all(it.keys(), BatchCodec::write).bool(it.isRepeated());
       case BatchStep.Recover it -> write(it.header(), out.u8(RECOVER)).i64(it.ballot()).i64(it.untilMillis());
       case BatchStep.Accept it -> write(it.proposal(), write(it.header(), out.u8(ACCEPT))).i64(it.untilMillis());
       case BatchStep.End it ->
@@ -86,7 +87,7 @@ public final class BatchCodec {
         boolean isRepeated = in.bool();
         yield new BatchStep.Prepare(readBatch(in), isRepeated);
       }
-      case CHECK -> new BatchStep.Check(in.varint(), in.all(BatchCodec::readPart));
+      case CHECK -> new BatchStep.Check(in.varint(), in.all(BatchCodec::readPart), in.bool());
       case RECOVER -> new BatchStep.Recover(readHeader(in), in.i64(), in.i64());
       case ACCEPT -> new BatchStep.Accept(readHeader(in), readProposal(in), in.i64());
       case END -> new BatchStep.End(in.i64(), in.oneOf(VERDICTS), in.optional(BatchCodec::readBatch));

@@ -64,7 +64,8 @@ final class CheckCoordination extends Coordination {
           .map(part -> part.isWritten()
               ? new KeyPart(part.key(), part.fingerprint(), part.anchor(), StoredRecord.EMPTY)
               : part);
-      context.ask(this, node, new BatchStep.Check(epoch(), parts.toList()));
+      boolean isRepeated = draft.jobs.stream().anyMatch(job -> job.id().differences > Executor.QUICK_FAILURES);
+      context.ask(this, node, new BatchStep.Check(epoch(), parts.toList(), isRepeated));
     }
   }
 

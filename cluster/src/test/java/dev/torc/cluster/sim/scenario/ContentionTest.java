@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class ContentionTest {
   private static final int SEEDS = Integer.getInteger("contention.seeds", 1);
+  /** In the first two, a command that only reads meets the storm before any that writes. */
+  private static final int STORM_SEEDS = 3;
   private static final long TIMEOUT_MILLIS = 2_000;
   private static final long ACTIVE_MILLIS = 2_000;
 
@@ -34,7 +36,7 @@ class ContentionTest {
   @ParameterizedTest
   @ValueSource(ints = {3, 5})
   void orderedCommandsSucceedBesideAStormOfPlainWrites(int nodes) {
-    LongStream.rangeClosed(1, SEEDS).forEach(seed -> run(seed, nodes, "n", 3, nodes));
+    LongStream.rangeClosed(1, Math.max(SEEDS, STORM_SEEDS)).forEach(seed -> run(seed, nodes, "n", 3, nodes));
   }
 
   private static void run(long seed, int nodes, String kinds, int clients, int storms) {
