@@ -93,7 +93,7 @@ public final class NetworkedCluster implements AutoCloseable {
     prefix.addAll(with.wrapper());
     // These nodes run with the Java options of users.
     var environment = new HashMap<>(with.environment());
-    environment.putIfAbsent("TORC_JAVA_OPTS", "");
+    environment.merge("TORC_JAVA_OPTS", Torc.cores(), String::concat);
     return Torc.start(prefix, environment, data.resolve(name + ".log"), line.toArray(String[]::new));
   }
 

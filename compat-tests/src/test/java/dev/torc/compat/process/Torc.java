@@ -84,13 +84,17 @@ public final class Torc {
     return line;
   }
 
+  /** The option of Java with which a node sees as many cores as {@code -Dnodes.cores} says; empty without that. */
+  static String cores() {
+    return Integer.getInteger("nodes.cores") instanceof Integer count ? " -XX:ActiveProcessorCount=" + count : "";
+  }
+
   /**
    * The environment of the script: the jar of this build, and the Java of this process. Most nodes run only for
    * seconds, too short for Java's second compiler to help.
    */
   public static Map<String, String> environment() {
-    var cores = Integer.getInteger("nodes.cores") instanceof Integer count ? " -XX:ActiveProcessorCount=" + count : "";
-    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + cores, "TORC_MEMORY", "2GiB",
+    return Map.of("TORC_SKIP_BUILD", "1", "TORC_JAVA_OPTS", "-XX:TieredStopAtLevel=1" + cores(), "TORC_MEMORY", "2GiB",
         "TORC_JAVA",
         Path.of(System.getProperty("java.home"), "bin", "java").toString());
   }
