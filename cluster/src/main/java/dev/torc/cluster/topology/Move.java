@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
  */
 public final class Move implements TopologyChange {
   /** More slots would need both sets for longer, because all their records are written meanwhile. */
-  public static final int MOST_FULL_SLOTS = 256;
+  public static final int MOST_SLOTS = 256;
 
   private Progress progress;
   private final Target wanted = new Target();

@@ -103,7 +103,7 @@ public final class MoveWatch implements BackgroundTask {
     int usual = tookMillis < QUICK_MILLIS ? 2 * slots : tookMillis > SLOW_MILLIS ? slots / 2 : slots;
     long growth = Math.min(MOST_GROWTH, 2 * QUICK_MILLIS / Math.max(1, tookMillis));
     int empty = tookMillis < EMPTY_MILLIS ? (int) Math.min(MOST_EMPTY_SLOTS, growth * ended) : 0;
-    return Math.max(Math.clamp(usual, 1, Move.MOST_FULL_SLOTS), empty);
+    return Math.max(Math.clamp(usual, 1, Move.MOST_SLOTS), empty);
   }
 
   @Override
@@ -119,7 +119,7 @@ public final class MoveWatch implements BackgroundTask {
     var factors = counts.get();
     int unready = 0;
     for (var slot : moving.keySet()) {
-      unready += unready < Move.MOST_FULL_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
+      unready += unready < Move.MOST_SLOTS && askAbout(slot, factors, topology, context) ? 1 : 0;
     }
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))

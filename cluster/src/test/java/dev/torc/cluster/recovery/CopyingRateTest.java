@@ -55,7 +55,7 @@ class CopyingRateTest {
   private long mostInATick;
   private Upkeep upkeep;
   private long maxBytesPerSecond = MAX_BYTES_PER_SECOND;
-  private int movingSlots = Move.MOST_FULL_SLOTS;
+  private int movingSlots = Move.MOST_SLOTS;
 
   @Test
   void largeRecordsComeAtTheConfiguredRate() {

@@ -36,8 +36,8 @@ class BalanceTest {
     var opened = moved(joining);
     assertThat(part(opened, 4).held()).as("a next owner holds nothing yet").isZero();
     var handedOver = moved(opened);
-    assertThat(part(handedOver, 4).held()).isEqualTo(Move.MOST_FULL_SLOTS);
-    assertThat(part(handedOver, 4).coming()).isEqualTo(all - Move.MOST_FULL_SLOTS);
+    assertThat(part(handedOver, 4).held()).isEqualTo(Move.MOST_SLOTS);
+    assertThat(part(handedOver, 4).coming()).isEqualTo(all - Move.MOST_SLOTS);
     assertThat(Balance.of(settled(handedOver), new Target()).slotsLeft()).isZero();
   }
 }

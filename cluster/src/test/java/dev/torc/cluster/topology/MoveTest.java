@@ -73,7 +73,7 @@ class MoveTest extends TopologyExamples.Smooth {
   private void finish() {
     for (int steps = 0; step(); steps++) {
       assertThat(steps).isLessThan(200);
-      assertThat(moving()).isLessThanOrEqualTo(Move.MOST_FULL_SLOTS);
+      assertThat(moving()).isLessThanOrEqualTo(Move.MOST_SLOTS);
     }
     assertThat(moving()).isZero();
     var target = topology.target(PositionTable.EMPTY);
@@ -123,7 +123,7 @@ class MoveTest extends TopologyExamples.Smooth {
     ready.remove(N4);
     want(4, Standing.IN);
     assertThat(step()).isTrue();
-    assertThat(moving()).isEqualTo(Move.MOST_FULL_SLOTS);
+    assertThat(moving()).isEqualTo(Move.MOST_SLOTS);
     assertThat(step()).isFalse();
     ready.add(N4);
     finish();

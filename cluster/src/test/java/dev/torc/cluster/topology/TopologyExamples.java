@@ -69,7 +69,7 @@ public final class TopologyExamples {
 
     @Override
     public int slotsAtOnce() {
-      return Move.MOST_FULL_SLOTS;
+      return Move.MOST_SLOTS;
     }
 
     @Override
