@@ -62,6 +62,23 @@ class StalledClientsTest {
     }
   }
 
+  /**
+   * The system has taken their earlier replies, so they hold no memory while they wait. But each would keep its turn.
+   */
+  @Test
+  void clientsThatReadNothingAndWaitForMemoryLetOthersPass() {
+    var keys = Map.of("client.unread-timeout", "0", "request.timeout", "10 s");
+    try (var node = start(keys); var other = node.connect()) {
+      other.ask("SET large " + LARGE);
+      var stopped = stopped(node, 40);
+      for (int i = 0; i < 8; i++) {
+        assertThat(other.ask("GET large")).hasSize(MIB + 2);
+      }
+      stopped.forEach(RespClient::close);
+      awaitNothingHeld(other);
+    }
+  }
+
   @Test
   void aClientThatReadsNothingForTheUnreadTimeoutIsClosedAndItsMemoryIsFree() {
     try (var node = start(Map.of("client.unread-timeout", "100 ms")); var other = node.connect()) {

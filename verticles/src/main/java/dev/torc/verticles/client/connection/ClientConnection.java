@@ -516,7 +516,7 @@ public final class ClientConnection {
   private void watchWait() {
     if (!waitIsWatched && (replies.waits() || input.waits())) {
       waitIsWatched = true;
-      loop.later(Math.max(1, loop.clients().requestMillis() / 4), this::onWait);
+      loop.later(Math.max(1, loop.clients().requestMillis() / 8), this::onWait);
     }
   }
 
@@ -528,7 +528,10 @@ public final class ClientConnection {
     if (input.waits()) {
       loop.clients().reclaim(ClientConnection::commandBytes, input.wantedBytes());
     }
-    if (replies.waits() && outlet.unsentBytes() == 0) {
+    if (replies.waits() && outlet.unsentBytes() == 0 && client.isBackedUp()) {
+      replies.letOthersPass();
+    } else if (replies.waits() && outlet.unsentBytes() == 0) {
+      onReplyGranted();
       loop.clients().reclaim(ClientConnection::replyBytes, replies.wantedBytes());
       replies.refuseAfter(loop.clients().requestMillis() * 3 / 4);
     }

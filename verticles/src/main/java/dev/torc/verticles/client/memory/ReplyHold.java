@@ -168,6 +168,14 @@ public final class ReplyHold {
     }
   }
 
+  /**
+   * The client has not read its earlier replies, which only the system holds. So it may never read the next one. It
+   * gives up its turn until {@link #startWaiting} is called.
+   */
+  public void letOthersPass() {
+    share.raise(0, false);
+  }
+
   /** The memory that the next read waits for; 0 if none waits. */
   public long wantedBytes() {
     return waiting.isEmpty() ? 0 : waiting.peek().bytes;

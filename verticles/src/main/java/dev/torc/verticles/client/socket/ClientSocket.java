@@ -99,6 +99,15 @@ public final class ClientSocket {
     }
   }
 
+  /** Whether the system has data that the client has not taken for a while. Linux then probes at growing intervals. */
+  public boolean isBackedUp() {
+    try {
+      return channel() instanceof EpollSocketChannel epoll && epoll.tcpInfo().backoff() > 0;
+    } catch (ChannelException closed) {
+      return false;
+    }
+  }
+
   private Channel channel() {
     return context.channel();
   }
