@@ -117,10 +117,13 @@ final class Census {
     }
     long horizon = ofUnclear;
     var owners = ring.preferenceList(slot, replicas);
+    // A store does not know N when it takes a hint from a sender with an earlier ring.
+    var usual = ring.preferenceList(slot, 0);
     for (var keeper : ring.keepers(slot, replicas)) {
       var tally = holding.get(keeper);
       if (!answers.containsKey(keeper)
-          || tally != null && tally.owners().stream().anyMatch(owed -> owners.contains(owed.owner()))) {
+          || tally != null && tally.owners().stream().map(HintAnswer.Owed::owner)
+              .anyMatch(owner -> owners.contains(owner) || usual.contains(owner))) {
         horizon = Math.min(horizon, horizonBy(keeper));
       }
     }

@@ -75,6 +75,8 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
     return switch (within(step)) {
       case OnKey onKey -> ring.since(onKey.key().slot()) > epochOf(step);
       case Look look -> ring.since(look.key().slot()) > epochOf(step);
+      case HintStep.Keep hint -> isForFormerOwner(hint, epochOf(step), ring);
+      case HintStep.PutKept hint -> isForFormerOwner(hint, epochOf(step), ring);
       case ReapStep reap -> ring.since(reap.key().slot()) > epochOf(step);
       case SlotStep.OnSlot onSlot -> ring.since(onSlot.slot()) > epochOf(step);
       case SlotStep.Records listing -> IntStream.rangeClosed(listing.range().from(), listing.range().to())
@@ -83,6 +85,12 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
           .anyMatch(shown -> ring.since(TreeNodes.firstSlot(shown.node())) > epochOf(step));
       default -> false;
     };
+  }
+
+  /** Reaping waits only for hints that are for replicas. So one for a former replica could outlive a tombstone. */
+  private static boolean isForFormerOwner(HintStep.OnKey hint, long epoch, Ring ring) {
+    int slot = hint.key().slot();
+    return ring.since(slot) > epoch && !hint.owners().stream().allMatch(ring.preferenceList(slot, 0)::contains);
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyExamples;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -44,6 +45,18 @@ class EpochStepTest {
     assertThat(EpochStep.epochOf(EpochStep.of(LATEST.epoch(), step, LATEST))).isEqualTo(since);
     assertThat(EpochStep.epochOf(EpochStep.of(since - 1, step, LATEST))).as("chosen before the move")
         .isEqualTo(since - 1);
+  }
+
+  @Test
+  void aHintFromBeforeAMoveIsTakenOnlyForANodeThatIsStillAReplica() {
+    var key = fetch(true).key();
+    var now = LATEST.preferenceList(key.slot(), 0);
+    var before = Ring.of(FOUNDED, Ring.empty()).preferenceList(key.slot(), 0).nodes();
+    assertThat(before).anyMatch(node -> !now.contains(node));
+    for (var owner : before) {
+      var hint = new HintStep.Keep(owner, key, StoredRecord.EMPTY);
+      assertThat(EpochStep.isOutdated(hint, LATEST)).isEqualTo(!now.contains(owner));
+    }
   }
 
   @Test
