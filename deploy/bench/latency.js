@@ -258,6 +258,36 @@ async function replace(options) {
   await changes.end();
 }
 
+// small-change
+
+/** A join counts from when the cluster has accepted the node, because the start of Java is no part of it. */
+async function smallChange(options) {
+  await printHeading(options);
+  const cluster = await PinnedCluster.found('torc3', { ...options, newCore: 'all' }, []);
+  await fill(cluster, 1, 100);
+  const send = await connect(cluster.ports[0]);
+  const untilIt = async pattern => {
+    await until(`the topology matches ${pattern}`, async () => pattern.test(await ask(cluster.ports[0], 'KV.TOPOLOGY')),
+      { everySeconds: 0.2 });
+    return nowSeconds();
+  };
+  const table = new Table();
+  for (let round = 1; round <= options.rounds; round++) {
+    const started = nowSeconds();
+    cluster.start(3, ['join', `127.0.0.1:${cluster.ports[0]}`], true);
+    const accepted = await untilIt(/, 4 members/);
+    const joined = await untilIt(/, 4 members.*all slots are where/s);
+    cluster.nodes[3].mayEnd = true;
+    await send([['KV.TOPOLOGY', 'LEAVE', 'n4']]);
+    const left = await untilIt(/, 3 members.*all slots are where/s);
+    table.add({ round }, { 'start s': accepted - started, 'join s': joined - accepted, 'leave s': left - joined });
+    await cluster.nodes[3].ended;
+    cluster.removeDisk(3);
+  }
+  send.close();
+  table.print();
+}
+
 // recovery
 
 /** A suspended node neither answers nor closes its connections. It is the first replica of a third of the keys. */
@@ -322,6 +352,11 @@ module.exports = {
     about: 'the latency of two nodes while a new node replaces the third one, and the rate of the move',
     run: replace,
     options: { keys: 2_500_000, bytes: 4000, ...changing },
+  },
+  'small-change': {
+    about: 'the time in which a fourth node joins a cluster with one key, and leaves it',
+    run: smallChange,
+    options: { rounds: 3 },
   },
   recovery: {
     about: 'the wait of ordered commands while a node is suspended, and the time to catch up without a disk',

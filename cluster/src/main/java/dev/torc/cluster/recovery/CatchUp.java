@@ -6,7 +6,9 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Pace;
@@ -38,7 +40,14 @@ import java.util.stream.IntStream;
  */
 public final class CatchUp implements BackgroundTask {
   /** The slots that move at a time are enough for many such stretches, which wait for their answers together. */
-  private static final int LONGEST_STRETCH = 16;
+  private static final int USUAL_STRETCH = 16;
+  /** One comparison has the hashes of a whole stretch. */
+  private static final int LONGEST_STRETCH = TreeStep.Compare.MAX_NODES / TreeNodes.parts(0).size();
+  /**
+   * More slots than so many stretches hold move at once only if they are almost empty. Their stretches are then longer,
+   * because each costs some round trips however little it holds.
+   */
+  private static final int STRETCHES_OF_A_MOVE = 16;
   private static final long AFTER_FAILURE_MILLIS = 1_000;
   private static final long LOOK_MILLIS = 1_000;
   /** After this time, slots are looked for again if the others are being worked on. */
@@ -54,6 +63,7 @@ public final class CatchUp implements BackgroundTask {
   private final Pace movingPace;
   private final List<Stretch> open = new ArrayList<>();
   private final PageSize pageSize;
+  private int longestStretch = USUAL_STRETCH;
   private int cursor;
   private boolean isStarted;
   /** The era of the last loss that was seen. */
@@ -122,7 +132,13 @@ public final class CatchUp implements BackgroundTask {
   @Override
   public void onRing(TaskContext context) {
     open.removeIf(stretch -> stretch.isOutdated(context.ring()));
-    context.ring().topology().ifPresent(it -> movingPace.limitTo(it.terms().maxBytesPerSecond()));
+    context.ring().topology().ifPresent(it -> {
+      movingPace.limitTo(it.terms().maxBytesPerSecond());
+      long moving = IntStream
+          .iterate(it.moving().next(0), slot -> slot < Slot.COUNT, slot -> it.moving().next(slot + 1))
+          .count();
+      longestStretch = Math.clamp(moving / STRETCHES_OF_A_MOVE, USUAL_STRETCH, LONGEST_STRETCH);
+    });
     nextLookMillis = 0;
   }
 
@@ -214,7 +230,7 @@ public final class CatchUp implements BackgroundTask {
   /** The end of the stretch that starts at the slot, exclusive. */
   private int end(int slot, Sources sources, List<Integer> factors, TaskContext context) {
     int end = slot + 1;
-    while (end < Math.min(Slot.COUNT, slot + LONGEST_STRETCH) && slots.lacking(end).equals(slots.lacking(slot))
+    while (end < Math.min(Slot.COUNT, slot + longestStretch) && slots.lacking(end).equals(slots.lacking(slot))
         && mayBegin(end, factors, context) && sources(end, factors, context).equals(sources)) {
       end++;
     }

@@ -124,7 +124,13 @@ public final class MoveWatch implements BackgroundTask {
     topology.members().stream().filter(member -> !member.isIn() && !member.isDead()).map(TopologyMember::id)
         .filter(node -> !empty.contains(node) && !topology.owners().names(node))
         .forEach(node -> askIfEmpty(node, topology, context));
-    listener.accept(progress(topology, factors, context));
+    listener.accept(progress(topology, factors, unready == 0 ? slotsAfterReady(now) : slotsAtOnce, context));
+  }
+
+  /** The epoch that ends a batch also begins the next one. So the size of that must be known before. */
+  private int slotsAfterReady(long now) {
+    int ready = (int) moving.values().stream().filter(watched -> !watched.ready.isEmpty()).count();
+    return ready == 0 || ready < moving.size() ? slotsAtOnce : slotsAfter(slotsAtOnce, ready, now - begunMillis);
   }
 
   @Override
@@ -175,7 +181,7 @@ public final class MoveWatch implements BackgroundTask {
     }
   }
 
-  private Progress progress(Topology topology, List<Integer> factors, TaskContext context) {
+  private Progress progress(Topology topology, List<Integer> factors, int slots, TaskContext context) {
     long now = context.now().steadyMillis();
     var live = new TreeSet<NodeId>();
     topology.members().stream().map(TopologyMember::id).filter(context::isLive).forEach(live::add);
@@ -190,7 +196,7 @@ public final class MoveWatch implements BackgroundTask {
         stuck.add(slot);
       }
     });
-    return new Seen(live, known, ready, stuck, new TreeSet<>(empty), slotsAtOnce, List.copyOf(factors));
+    return new Seen(live, known, ready, stuck, new TreeSet<>(empty), slots, List.copyOf(factors));
   }
 
   /** One look. It does not change any more, so another thread may use it. */

@@ -62,6 +62,17 @@ class MoveWatchTest {
   }
 
   @Test
+  void theEpochThatEndsAQuickBatchBeginsALargerOne() {
+    begin(JOINING);
+    context.answer(it -> new StoreAnswer.Counted(0));
+    look(100);
+    assertThat(progress.slotsAtOnce()).isEqualTo(MoveWatch.FIRST_SLOTS);
+    context.answer(it -> new StoreAnswer.Confirmed(true));
+    look(100);
+    assertThat(progress.slotsAtOnce()).isGreaterThan(MoveWatch.FIRST_SLOTS);
+  }
+
+  @Test
   void theOthersReachANodeThatHasBeenUpForTwoSecondsWithoutABreak() {
     begin(JOINING);
     look(1_900);
