@@ -3,8 +3,6 @@ package dev.torc.engine;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.engine.database.Database;
-import dev.torc.engine.table.ReadTimes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -13,13 +11,13 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.rocksdb.RocksDBException;
 
 /**
- * Threads that wait for the disk in place of the shards. A reader only brings the block of a record into the block
- * cache. Then the shard performs the step as any other, so no answer depends on what a reader has seen.
+ * Threads that wait for the disk in place of the shards. A reader brings one record into the cache of its shard. Then
+ * the step is submitted as any other, and usually finds its record there.
  */
 final class DiskReaders {
   /** An SSD answers about so many reads at once in the time of one. */
@@ -28,52 +26,32 @@ final class DiskReaders {
   private static final StoreAnswer BUSY = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many reads are waiting for the disk");
 
-  /** The database, as the readers use it. */
-  interface Disk {
-    boolean isSlow();
-
-    /** Reads the record, and ignores errors. The step meets them again. */
+  /** A shard, as the readers use it. */
+  interface Shard {
+    /** Reads the record for the cache, and ignores errors. The step meets them again. */
     void load(Key key);
+
+    /** As {@link StorageShard#submit(StepBatch)}. */
+    boolean submit(StepBatch batch);
   }
 
-  private final Disk disk;
+  private final BooleanSupplier isDiskSlow;
   private final ThreadPoolExecutor threads;
 
-  DiskReaders(Disk disk, int mostWaiting) {
+  DiskReaders(BooleanSupplier isDiskSlow, int mostWaiting) {
     var numbers = new AtomicInteger();
-    this.disk = disk;
+    this.isDiskSlow = isDiskSlow;
     this.threads = new ThreadPoolExecutor(THREADS, THREADS, IDLE_SECONDS, TimeUnit.SECONDS,
         new LinkedBlockingQueue<>(mostWaiting), work -> new Thread(work, "torc-reader-" + numbers.getAndIncrement()));
     threads.allowCoreThreadTimeOut(true);
   }
 
-  static DiskReaders of(Database database, ReadTimes reads) {
-    return new DiskReaders(new Disk() {
-      @Override
-      public boolean isSlow() { return reads.areSlow(); }
-
-      @Override
-      public void load(Key key) {
-        var tables = database.enter();
-        try {
-          if (tables != null) {
-            reads.record(tables, key);
-          }
-        } catch (RocksDBException unread) {
-          // The shard reads the record again, and reports the damage.
-        } finally {
-          database.leave();
-        }
-      }
-    }, database.config().maxQueuedSteps());
-  }
-
   boolean areNeeded() {
-    return disk.isSlow();
+    return isDiskSlow.getAsBoolean();
   }
 
   /** The steps with a cached record go to the shard at once, and each other one when its record was read. */
-  void spread(ReadBatch batch, Predicate<Key> isCached, Predicate<StepBatch> shard) {
+  void spread(ReadBatch batch, Predicate<Key> isCached, Shard shard) {
     var cached = IntStream.builder();
     for (int place = 0; place < batch.steps().size(); place++) {
       if (isCached.test(batch.key(place))) {
@@ -85,11 +63,11 @@ final class DiskReaders {
     submit(batch, cached.build().toArray(), shard);
   }
 
-  private void read(ReadBatch batch, int place, Predicate<StepBatch> shard) {
+  private void read(ReadBatch batch, int place, Shard shard) {
     try {
       threads.execute(() -> {
         try {
-          disk.load(batch.key(place));
+          shard.load(batch.key(place));
         } finally {
           submit(batch, new int[] {place}, shard);
         }
@@ -99,13 +77,19 @@ final class DiskReaders {
     }
   }
 
-  private static void submit(ReadBatch batch, int[] places, Predicate<StepBatch> shard) {
+  /** The batch's own thread performs a cached step itself, so its answer needs no further thread. */
+  private static void submit(ReadBatch batch, int[] places, Shard shard) {
+    if (places.length > 0) {
+      batch.home().execute(() -> submitNow(batch, places, shard));
+    }
+  }
+
+  private static void submitNow(ReadBatch batch, int[] places, Shard shard) {
     var steps = new ArrayList<StoreStep>(places.length);
     for (int place : places) {
       steps.add(batch.steps().get(place));
     }
-    if (!steps.isEmpty()
-        && !shard.test(new StepBatch(steps, 0, false, answers -> batch.onAnswers().accept(places, answers)))) {
+    if (!shard.submit(new StepBatch(steps, 0, false, answers -> batch.onAnswers().accept(places, answers)))) {
       batch.onAnswers().accept(places, Collections.nCopies(places.length, BUSY));
     }
   }

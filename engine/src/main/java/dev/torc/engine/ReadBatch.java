@@ -5,15 +5,17 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
  * Reads of single records that may be answered in parts, in any order, and after steps that came later.
  *
  * @param steps for each of which {@link #admits} holds
+ * @param home submits each step when its record is in the cache. It must not block
  * @param onAnswers gets each answer once, with the places of their steps, on any thread. It must not block
  */
-public record ReadBatch(List<StoreStep> steps, BiConsumer<int[], List<StoreAnswer>> onAnswers) {
+public record ReadBatch(List<StoreStep> steps, Executor home, BiConsumer<int[], List<StoreAnswer>> onAnswers) {
 
   public static boolean admits(StoreStep step) {
     return EpochStep.within(step) instanceof StoreStep.Fetch fetch && fetch.elements().isEmpty();

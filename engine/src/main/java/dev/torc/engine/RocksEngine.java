@@ -59,7 +59,7 @@ public final class RocksEngine implements AutoCloseable {
     this.database = database;
     this.late = new LateAnswers(database);
     this.meters = new StoreMeters(host.nanos());
-    this.readers = DiskReaders.of(database, meters.reads);
+    this.readers = new DiskReaders(meters.reads::areSlow, database.config().maxQueuedSteps());
     var config = database.config();
     var locks = new KeyLocks(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     var opened = new ArrayList<StorageShard>();

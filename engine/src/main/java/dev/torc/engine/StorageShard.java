@@ -8,6 +8,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
+import dev.torc.engine.store.LoadedRecord;
 import dev.torc.engine.store.RocksReplicaStore;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -58,6 +59,7 @@ public final class StorageShard {
   private final KeyLocks locks;
   private final LateAnswers late;
   private final DiskReaders readers;
+  private final ForReaders forReaders = new ForReaders();
   private final EngineHost host;
   private final int maxQueuedSteps;
   private final long maxQueuedBytes;
@@ -67,6 +69,7 @@ public final class StorageShard {
   private final ConcurrentLinkedQueue<StepBatch> queue = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<StepBatch> background = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<ReadBatch> unsorted = new ConcurrentLinkedQueue<>();
+  private final ConcurrentLinkedQueue<LoadedRecord> loaded = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
@@ -142,7 +145,27 @@ public final class StorageShard {
 
   private void spreadReads(Predicate<Key> isCached) {
     for (var batch = unsorted.poll(); batch != null; batch = unsorted.poll()) {
-      readers.spread(batch, isCached, this::enqueue);
+      readers.spread(batch, isCached, forReaders);
+    }
+  }
+
+  private final class ForReaders implements DiskReaders.Shard {
+    @Override
+    public void load(Key key) {
+      if (store.load(key) instanceof LoadedRecord record && !stopping) {
+        loaded.add(record);
+      }
+    }
+
+    @Override
+    public boolean submit(StepBatch batch) {
+      return StorageShard.this.submit(batch);
+    }
+  }
+
+  private void cacheLoaded() {
+    for (var record = loaded.poll(); record != null; record = loaded.poll()) {
+      store.offer(record);
     }
   }
 
@@ -158,6 +181,7 @@ public final class StorageShard {
       return List.of();
     }
     try {
+      cacheLoaded();
       var now = host.time().get();
       var answers = queue.isEmpty() && !stopping ? store.performCached(batch.steps(), now) : List.<StoreAnswer>of();
       sweep.onRequests(answers.size(), now);
@@ -282,6 +306,7 @@ public final class StorageShard {
       while (!stopping || queuedSteps.get() > 0) {
         spreadReads(store::isCached);
         boolean busy = takeBatches();
+        cacheLoaded();
         if (busy) {
           performTaken();
         }

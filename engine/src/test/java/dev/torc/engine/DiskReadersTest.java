@@ -26,27 +26,27 @@ class DiskReadersTest {
   private final CountDownLatch allWait = new CountDownLatch(DiskReaders.THREADS);
   private final Semaphore disk = new Semaphore(0);
   private final BlockingQueue<Map.Entry<Integer, StoreAnswer>> answers = new LinkedBlockingQueue<>();
-  private final DiskReaders readers = new DiskReaders(new DiskReaders.Disk() {
-    @Override
-    public boolean isSlow() { return true; }
-
+  private final DiskReaders readers = new DiskReaders(() -> true, 1);
+  private final DiskReaders.Shard slowShard = new DiskReaders.Shard() {
     @Override
     public void load(Key key) {
       allWait.countDown();
       disk.acquireUninterruptibly();
     }
-  }, 1);
+
+    @Override
+    public boolean submit(StepBatch steps) {
+      steps.onAnswers().accept(Collections.nCopies(steps.steps().size(), HELD));
+      return true;
+    }
+  };
 
   @Test
   void manyReadsWaitAtOnceAndACachedOneWaitsForNone() throws InterruptedException {
     int cached = DiskReaders.THREADS + 2;
     var batch = reads(cached + 1);
 
-    readers.spread(batch, batch.key(cached)::equals, steps -> {
-      steps.onAnswers().accept(Collections.nCopies(steps.steps().size(), HELD));
-      return true;
-    });
-
+    readers.spread(batch, batch.key(cached)::equals, slowShard);
     allWait.await();
     var beyondTheQueue = answers.take();
     assertThat(beyondTheQueue.getKey()).isEqualTo(cached - 1);
@@ -82,10 +82,11 @@ class DiskReadersTest {
   }
 
   private ReadBatch reads(int count) {
-    return new ReadBatch(IntStream.range(0, count).mapToObj(i -> fetch("k" + i)).toList(), (places, given) -> {
-      for (int i = 0; i < places.length; i++) {
-        answers.add(Map.entry(places[i], given.get(i)));
-      }
-    });
+    return new ReadBatch(IntStream.range(0, count).mapToObj(i -> fetch("k" + i)).toList(), Runnable::run,
+        (places, given) -> {
+          for (int i = 0; i < places.length; i++) {
+            answers.add(Map.entry(places[i], given.get(i)));
+          }
+        });
   }
 }

@@ -66,7 +66,7 @@ final class CachedReads {
       }
       record = Parts.together(record, elements);
     }
-    meters.hotHits.add(1 + fetch.elements().size());
+    meters.hotHits.add(hot.hits(1 + fetch.elements().size()));
     return fetch.apply(record, context).answer();
   }
 

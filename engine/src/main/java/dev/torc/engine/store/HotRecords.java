@@ -16,6 +16,8 @@ import dev.torc.engine.store.WorkingSet.Outline;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.stream.IntStream;
 
 /**
  * A cache of the records that were used last, in their form on disk. Repeated operations on one key, such as a counter,
@@ -40,10 +42,16 @@ public final class HotRecords implements RecordCache {
   /** The elements of a collection are stored under this id. No element has it, because a string has no elements. */
   private static final Bytes ALL = Element.id(ValueType.STRING, Bytes.EMPTY);
 
+  /** Keys share these counters by their hash. A change of another key only costs a second read. */
+  private static final int COUNTERS = 4_096;
+
+  private final AtomicIntegerArray changes = new AtomicIntegerArray(COUNTERS);
   private final HotLog log;
   private final HotLog outlines;
   private final Key[] next = new Key[HotLog.LOADED_KEYS];
   private boolean hasCollections;
+  /** The records that were read for a step which has not found them here yet. */
+  private int offered;
 
   public HotRecords(long maxBytes) {
     outlines = new HotLog(maxBytes / PART_OF_OUTLINES);
@@ -58,6 +66,37 @@ public final class HotRecords implements RecordCache {
 
   boolean has(Key key) {
     return log.find(RECORD, key) != null;
+  }
+
+  /** Grows after each commit that changes the record. Any thread may call it. */
+  int changes(Key key) {
+    return changes.get(counter(key));
+  }
+
+  private static int counter(Key key) {
+    return key.hashCode() & COUNTERS - 1;
+  }
+
+  /** Whether the record is still the latest one, and was added. */
+  boolean offer(LoadedRecord loaded) {
+    boolean isLatest = loaded.changes == changes(loaded.key);
+    if (isLatest) {
+      log.put(RECORD, loaded.key, loaded.onDisk);
+      offered++;
+    }
+    return isLatest;
+  }
+
+  /** How many of the records that steps have found count as hits. One that was offered has counted as a miss. */
+  int hits(int found) {
+    int missed = Math.min(offered, found);
+    offered -= missed;
+    return found - missed;
+  }
+
+  /** Only the thread that has the store writes the counters. */
+  private void onChanged(int counter) {
+    changes.setRelease(counter, changes.getPlain(counter) + 1);
   }
 
   /** Prepares for the next steps, so that {@link #record} finds their records sooner. Returns where they end. */
@@ -130,6 +169,7 @@ public final class HotRecords implements RecordCache {
    * @param adds whether a further outline may displace others
    */
   void putOutline(Key key, StoredRecord now, boolean adds) {
+    onChanged(counter(key));
     if (now != null && !key.isElement() && now.isPlain() && now.valueBytes() >= LEAST_OUTLINED_BYTES
         && (adds || outlines.find(RECORD, key) != null)) {
       var out = new ByteWriter(64);
@@ -141,11 +181,13 @@ public final class HotRecords implements RecordCache {
   }
 
   void removeSlot(int slot) {
+    IntStream.range(0, COUNTERS).forEach(this::onChanged);
     log.removeSlot(slot);
     outlines.removeSlot(slot);
   }
 
   void clear() {
+    IntStream.range(0, COUNTERS).forEach(this::onChanged);
     log.clear();
     outlines.clear();
   }

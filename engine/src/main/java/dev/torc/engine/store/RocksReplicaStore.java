@@ -26,6 +26,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.CollectionCounts;
@@ -186,6 +187,35 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   /** Whether a read of the record would probably find it in the cache. */
   public boolean isCached(Key key) {
     return hot.has(key);
+  }
+
+  /**
+   * Reads a record for {@link #offer}. Any thread may call it, also while another one performs steps.
+   *
+   * @return null if there is no record that the cache could hold. The step then reads it, and reports any damage
+   */
+  public LoadedRecord load(Key key) {
+    int changes = hot.changes(key);
+    var tables = database.enter();
+    try {
+      var onDisk = tables == null ? null : HotRecords.ifSmall(meters.reads.record(tables, key));
+      if (onDisk == null) {
+        return null;
+      }
+      RecordCodec.decode(onDisk);
+      return new LoadedRecord(key, onDisk, changes);
+    } catch (RocksDBException | MalformedException unread) {
+      return null;
+    } finally {
+      database.leave();
+    }
+  }
+
+  /** Adds the record to the cache, unless it has changed since it was read. */
+  public void offer(LoadedRecord loaded) {
+    if (hot.offer(loaded)) {
+      meters.hotMisses.increment();
+    }
   }
 
   /** Whether the caller must sync before it sends the answers of the last {@link #performBackground}. */

@@ -97,7 +97,7 @@ final class WorkingSets {
     public StoredRecord cached(Key id) {
       var cached = hot.record(id);
       if (cached != null) {
-        meters.hotHits.increment();
+        meters.hotHits.add(hot.hits(1));
       }
       return cached;
     }

@@ -8,6 +8,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.Scratch;
+import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
@@ -46,6 +47,48 @@ class HotRecordsTest {
       assertThat(meters.hotHits.sum()).isEqualTo(hits + 1);
       assertThat(Scratch.read(store, "repaired")).isEqualTo("v");
       assertThat(meters.hotMisses.sum()).isEqualTo(misses + 1);
+    }
+  }
+
+  @Test
+  void aRecordThatWasLoadedBesideTheStoreBecomesHotAndCountsAsOneMiss(@TempDir Path directory) {
+    var meters = new StoreMeters();
+    try (var database = Scratch.database(directory, Scratch.BOOT)) {
+      var store = new RocksReplicaStore(database, 0, new SplittableRandom(1), meters);
+      store.performBackground(List.of(Scratch.put("k", "v")), Scratch.NOW);
+      assertThat(store.isCached(KEY)).isFalse();
+      meters.hotMisses.reset();
+      store.offer(store.load(KEY));
+      assertThat(store.isCached(KEY)).isTrue();
+      assertThat(Scratch.read(store, "k")).isEqualTo("v");
+      assertThat(List.of(meters.hotHits.sum(), meters.hotMisses.sum())).containsExactly(0L, 1L);
+      assertThat(store.load(Key.of(Bytes.of("absent")))).isNull();
+    }
+  }
+
+  @Test
+  void aLoadedRecordDoesNotHideAWriteThatHasPassedIt(@TempDir Path directory) {
+    try (var database = Scratch.database(directory, Scratch.BOOT)) {
+      var store = Scratch.store(database, 1);
+      store.performBackground(List.of(Scratch.put("k", "first")), Scratch.NOW);
+      var first = store.load(KEY);
+      store.performBackground(List.of(Scratch.put("k", "repaired")), Scratch.NOW);
+      var repaired = store.load(KEY);
+      store.offer(first);
+      assertThat(Scratch.read(store, "k")).isEqualTo("repaired");
+      Scratch.write(store, "k", "written");
+      store.offer(repaired);
+      assertThat(Scratch.read(store, "k")).isEqualTo("written");
+    }
+  }
+
+  @Test
+  void aRecordThatWasLoadedBeforeTheCacheWasEmptiedIsRefused() {
+    var hot = new HotRecords(1 << 20);
+    for (var emptying : List.<Runnable>of(hot::clear, () -> hot.removeSlot(KEY.slot()))) {
+      var loaded = new LoadedRecord(KEY, RecordCache.ABSENT.array(), hot.changes(KEY));
+      emptying.run();
+      assertThat(hot.offer(loaded)).isFalse();
     }
   }
 

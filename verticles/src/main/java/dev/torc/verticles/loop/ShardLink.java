@@ -151,7 +151,7 @@ final class ShardLink {
       }
     }
     if (!reads.isEmpty()) {
-      shard.submit(new ReadBatch(reads,
+      shard.submit(new ReadBatch(reads, task -> LoopTurn.later(context, task),
           (places, done) -> answer(Arrays.stream(places).mapToLong(place -> readTickets[place]).toArray(), done,
               answers)));
     }
