@@ -74,7 +74,9 @@ public interface StepContext {
    * Whether the store has held exactly these tombstones since it reported the watermark, and has dropped no value of an
    * element of the key since. False for a watermark from before a restart.
    */
-  boolean hasHeldSince(Key key, StoredRecord deleted, long watermark);
+  default boolean hasHeldSince(Key key, StoredRecord deleted, long watermark) {
+    return false;
+  }
 
   HybridClock clock();
 

@@ -181,8 +181,13 @@ public sealed interface StoreStep
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
+        Optional<Hidden> hidden, List<ElementWrite> writes) {
+      this(key, content, causality, seenHlc, limits, hidden, writes, false);
+    }
+
+    public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
         List<ElementWrite> writes) {
-      this(key, content, causality, seenHlc, limits, Optional.empty(), writes, false);
+      this(key, content, causality, seenHlc, limits, Optional.empty(), writes);
     }
 
     public Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits) {

@@ -33,9 +33,14 @@ public final class Fallbacks {
     return new Fallbacks(key, replicas, true);
   }
 
+  /** For a write that this node coordinates: the other nodes. */
+  public static Fallbacks ofWrite(Key key, PreferenceList replicas) {
+    return new Fallbacks(key, replicas, false);
+  }
+
   /** For a write that this node coordinates: the other nodes that may hold its record. */
   public static Fallbacks ofWrite(Key key, PreferenceList replicas, StoredRecord record, EventContext context) {
-    var fallbacks = new Fallbacks(key, replicas, false);
+    var fallbacks = ofWrite(key, replicas);
     int count = replicas.owned().size();
     if (!context.ring().isKeptByAll(count) && !FarWrites.isAllOf(record)) {
       fallbacks.candidates = context.ring().keepers(key.slot(), count).stream()
