@@ -268,6 +268,11 @@ public final class Database implements AutoCloseable {
     var open = enter();
     try {
       reclaiming.onSecond(look(open));
+      if (open != null) {
+        open.cleanBlobs(space.usableBytesOrNone());
+      }
+    } catch (RocksDBException notNow) {
+      LOG.debug("the cleaning of blob files cannot be changed now", notNow);
     } finally {
       leave();
     }

@@ -24,11 +24,14 @@ public final class CompactionRoom implements AutoCloseable {
 
   private final SstFileManager files;
   private final long memtableBytes;
+  /** The free space that no compaction may use. */
+  private final long keptBytes;
 
   CompactionRoom(EngineConfig config) throws RocksDBException {
     files = new SstFileManager(Env.getDefault());
     memtableBytes = config.memtableBytes();
-    files.setCompactionBufferSize(BEYOND_ANY_DISK + config.lowSpaceBytes() / 2);
+    keptBytes = config.lowSpaceBytes() / 2;
+    files.setCompactionBufferSize(BEYOND_ANY_DISK + keptBytes);
     var space = new DiskSpace(config.directory());
     files.setMaxAllowedSpaceUsage(BEYOND_ANY_DISK + space.usableBytesOrNone() + space.usedBytes(Tables.DIRECTORY));
   }
@@ -40,6 +43,15 @@ public final class CompactionRoom implements AutoCloseable {
   /** Called once a second. */
   public void onFree(long usableBytes) {
     files.setMaxAllowedSpaceUsage(BEYOND_ANY_DISK + usableBytes + files.getTotalSize());
+  }
+
+  /** As large as those of a flush, so that all blob files have about the same size. */
+  long blobFileBytes() {
+    return memtableBytes / 2;
+  }
+
+  BlobCleaning cleaning(BlobCleaning.Files blobs, long usableBytes) {
+    return BlobCleaning.of(blobs, usableBytes - keptBytes, blobFileBytes());
   }
 
   /** The free space that one compaction needs, given the sizes of files and levels in {@link Tuning}. */

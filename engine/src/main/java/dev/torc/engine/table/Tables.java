@@ -9,7 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
@@ -55,6 +57,7 @@ public final class Tables implements AutoCloseable {
   private final AtomicLong onDisk = new AtomicLong();
   private final HintTally hints = new HintTally();
   private final Watermarks watermarks = new Watermarks();
+  private final Map<Table, BlobCleaning> cleanings = new EnumMap<>(Table.class);
   private LogReach reach = LogReach.inProcess();
   /** Whether there may be a key outside database 0. It stays true if the last one is deleted. */
   private volatile boolean hasOthers;
@@ -386,6 +389,20 @@ public final class Tables implements AutoCloseable {
     return tuning.room();
   }
 
+  /** Lets compactions empty the blob files that are worth it, as far as the free space allows. */
+  public synchronized void cleanBlobs(long usableBytes) throws RocksDBException {
+    for (var table : Tuning.WITH_BLOBS) {
+      var wanted = room().cleaning(new BlobCleaning.Files(figure(table, "num-blob-files"),
+          figure(table, "live-blob-file-size"), figure(table, "live-blob-file-garbage-size"),
+          figure(table, "live-sst-files-size")), usableBytes);
+      if (!wanted.isNear(cleanings.getOrDefault(table, BlobCleaning.OFF))) {
+        cleanings.put(table, BlobCleaning.UNKNOWN);
+        db.setOptions(handle(table), wanted.options());
+        cleanings.put(table, wanted);
+      }
+    }
+  }
+
   /** If false, all writes may still be on disk. */
   public boolean isAllOnDisk() {
     return onDisk.get() >= unsyncedWrites.get();
@@ -409,8 +426,12 @@ public final class Tables implements AutoCloseable {
 
   /** The estimated number of keys in the table; 0 if RocksDB does not return it. */
   public long estimatedKeys(Table table) {
+    return figure(table, "estimate-num-keys");
+  }
+
+  private long figure(Table table, String property) {
     try {
-      return db.getLongProperty(handle(table), "rocksdb.estimate-num-keys");
+      return db.getLongProperty(handle(table), "rocksdb." + property);
     } catch (RocksDBException unknown) {
       return 0;
     }

@@ -29,7 +29,9 @@ public final class Tuning implements AutoCloseable {
   private static final int BLOOM_BITS = 10;
   private static final int BLOCK_BYTES = 4 << 10;
   /** Values of this size and more are written to blob files, which compaction does not copy. */
-  private static final int BLOB_BYTES = 64 << 10;
+  private static final int BLOB_BYTES = 16_000;
+  /** The tables whose large values are in blob files that {@link BlobCleaning} empties. */
+  static final List<Table> WITH_BLOBS = List.of(Table.RECORDS, Table.ACCEPTORS, Table.HINTS);
 
   /**
    * From the newest files to the oldest. New files are soon compacted again, so they are not compressed. The third
@@ -158,10 +160,10 @@ public final class Tuning implements AutoCloseable {
         .setWriteBufferSize(Math.max(MEGABYTE, config.memtableBytes() / 2)).setMaxWriteBufferNumber(3)
         .setTargetFileSizeBase(Math.max(MEGABYTE, config.memtableBytes() / 4)).setTargetFileSizeMultiplier(2)
         .setMaxBytesForLevelBase(2 * config.memtableBytes());
-    if (table == Table.RECORDS || table == Table.ACCEPTORS || table == Table.HINTS) {
+    if (WITH_BLOBS.contains(table)) {
       family.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM).setMemtableWholeKeyFiltering(true).setEnableBlobFiles(true)
-          .setMinBlobSize(BLOB_BYTES)
-          .setBlobCompressionType(CompressionType.LZ4_COMPRESSION).setEnableBlobGarbageCollection(true);
+          .setMinBlobSize(BLOB_BYTES).setBlobFileSize(room.blobFileBytes())
+          .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
     }
     if (table == Table.SUMMARIES) {
       family.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM).setMemtableWholeKeyFiltering(true);

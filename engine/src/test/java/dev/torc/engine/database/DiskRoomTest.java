@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 
@@ -35,12 +37,14 @@ import org.rocksdb.RocksDBException;
 @Timeout(180)
 @Tag("system")
 class DiskRoomTest {
-  private static final int VALUE_BYTES = 20_000;
+  private static final int IN_TABLE_BYTES = 10_000;
+  private static final int IN_BLOB_BYTES = 20_000;
   private static final int KEYS = 20_000;
 
   @TempDir
   private Path mountPoint;
   private boolean mounted;
+  private int valueBytes = IN_TABLE_BYTES;
   private final SplittableRandom random = new SplittableRandom(3);
   private final TreeMap<String, String> written = new TreeMap<>();
 
@@ -57,8 +61,10 @@ class DiskRoomTest {
     }
   }
 
-  @Test
-  void aFullNodeLivesTakesDeletionsAndThenValuesAgain() {
+  @ParameterizedTest
+  @ValueSource(ints = {IN_TABLE_BYTES, IN_BLOB_BYTES})
+  void aFullNodeLivesTakesDeletionsAndThenValuesAgain(int bytes) {
+    valueBytes = bytes;
     var config = Scratch.config(mountPoint.resolve("data")).withLowSpaceBytes(6 << 20);
     try (var database = Database.open(config, Scratch.host(Scratch.BOOT, 1))) {
       var store = Scratch.store(database, 1);
@@ -77,8 +83,10 @@ class DiskRoomTest {
   }
 
   /** A fast client can fill the disk within the second between two checks. */
-  @Test
-  void aBurstLeavesTheRoomThatACompactionNeeds() {
+  @ParameterizedTest
+  @ValueSource(ints = {IN_TABLE_BYTES, IN_BLOB_BYTES})
+  void aBurstLeavesTheRoomThatACompactionNeeds(int bytes) {
+    valueBytes = bytes;
     var config = Scratch.config(mountPoint.resolve("data")).withLowSpaceBytes(6 << 20);
     try (var database = Database.open(config, Scratch.host(Scratch.BOOT, 1))) {
       var store = Scratch.store(database, 1);
@@ -104,7 +112,7 @@ class DiskRoomTest {
       var tables = database.enter();
       // Two files with the same keys, so that a compaction would merge them.
       for (int i = 0; i < 2; i++) {
-        for (int key = 0; key < 50; key++) {
+        for (int key = 0; key < 100; key++) {
           write(store, "k" + key);
         }
         tables.flush();
@@ -132,7 +140,7 @@ class DiskRoomTest {
   }
 
   private void write(RocksReplicaStore store, String key) {
-    var value = random.ints(VALUE_BYTES, ' ', 127).collect(StringBuilder::new, StringBuilder::appendCodePoint,
+    var value = random.ints(valueBytes, ' ', 127).collect(StringBuilder::new, StringBuilder::appendCodePoint,
         StringBuilder::append).toString();
     assertThat(one(store, put(key, value))).isInstanceOf(Stored.class);
     written.put(key, value);
