@@ -14,6 +14,10 @@ const total = async (server, name) => sum(await Promise.all(server.ports.map(por
 
 // slow-disk
 
+/** Brings the files into the system's cache. The added delay is then the only time that a read waits for. */
+const readFiles = server => output(['bash', '-c', 'find "$0" -name "*.sst" -exec cat {} + >/dev/null || true',
+  work(server.name)]);
+
 /** One connection without a pipeline has one read at a time. So it shows what one reader can do. */
 async function slowDisk(options) {
   const [library, delay] = [work('slow-reads.so'), work('slow-reads')];
@@ -36,6 +40,7 @@ async function slowDisk(options) {
     for (const [connections, pipeline] of loads.slice(micros > 0 ? 0 : 1)) {
       for (const server of servers) {
         const gets = requests => fullSpeed(server, { ...options, connections, pipeline, requests }, ['-t', 'get']);
+        await readFiles(server);
         let figures = await gets(5000);
         for (let runs = server.name === 'kvrocks' || connections === 1 ? 0 : options.warmUps; runs >= 0; runs--) {
           figures = await gets(options.seconds * figures['ops/s']);
@@ -54,7 +59,7 @@ async function slowDisk(options) {
 
 const writtenBytes = pid => Number(fs.readFileSync(`/proc/${pid}/io`, 'latin1').match(/^write_bytes: (\d+)/m)[1]);
 
-/** Each key is written twice, in a random order. The count ends when the node has stopped writing. */
+/** Each key is written four times on average. The count ends when the node has stopped writing. */
 async function largeValues(options) {
   await printHeading(options);
   const table = new Table();
@@ -67,12 +72,15 @@ async function largeValues(options) {
     const before = writtenBytes(pid);
     for (let i = 0; i < writes; i++) {
       const from = crypto.randomInt(MIB);
-      const command = ['SET', key('key', crypto.randomInt(Math.ceil(writes / 2))), text.slice(from, from + bytes)];
+      const command = ['SET', key('key', crypto.randomInt(Math.ceil(writes / 4))), text.slice(from, from + bytes)];
       await until('the node takes the value', async () => (await send([command])).length === 0);
     }
     let last = 0;
     await until('the node is idle', () => -last + (last = writtenBytes(pid)) < MIB, { everySeconds: 2 });
-    table.add({ bytes }, { 'bytes written for each': (last - before) / (writes * bytes) });
+    table.add({ bytes }, {
+      'bytes written for each': (last - before) / (writes * bytes),
+      'disk for each live byte': await total(server, 'torc_disk_used_bytes') / (await total(server, 'torc_keys') * bytes),
+    });
     send.close();
     await server.down();
     fs.rmSync(work(server.name), { recursive: true });

@@ -27,6 +27,7 @@ function zipfian(keys) {
   };
 }
 
+/** Each server that runs on Java warms up for the same least number of rounds and seconds. */
 async function run(options) {
   const Redis = require(findClients().ioredis);
   const servers = await startAll({ ...options, servers: options.servers.filter(name => name !== 'cassandra') }, {
@@ -58,7 +59,8 @@ async function run(options) {
         : client.set(key('key', draw()), value(number)));
       return { 'ops/s': options.requests / (nowSeconds() - begin) };
     });
-    for (let i = 0; i < options.warmUps && /^(torc|former|cassandra)/.test(server.name); i++) {
+    const warmUntil = /^(torc|former|cassandra)/.test(server.name) ? nowSeconds() + options.seconds : 0;
+    for (let i = 0; warmUntil > 0 && (i < options.warmUps || nowSeconds() < warmUntil); i++) {
       await measure(i % 2 === 0 ? 'a' : 'b');
     }
     for (const test of options.tests) {
@@ -79,7 +81,7 @@ module.exports = {
     tests: Object.keys(READS),
     options: {
       servers: ['redis', 'kvrocks', 'torc1', 'torc3'], tests: Object.keys(READS), keys: 500_000, bytes: 1000, cache: 64,
-      requests: 150_000, 'warm-ups': 2, connections: 50, former: '', 'redis-args': '',
+      requests: 150_000, 'warm-ups': 2, seconds: 90, connections: 50, former: '', 'redis-args': '',
     },
   },
 };
