@@ -131,6 +131,16 @@ class DownMemberTest {
     assertThat(node.disk().store().perform(keep, node.moment())).singleElement().isInstanceOf(StoreAnswer.Failed.class);
   }
 
+  @Test
+  void theKeepersOfAKeyIncludeItsReplicasWhateverItsN() {
+    found(Mutant.NONE);
+    for (int n = 1; n <= WITH_CRASHES.nodes(); n++) {
+      assertThat(cluster.ring().keepers(KEY.slot(), n)).doesNotHaveDuplicates()
+          .containsAll(cluster.ring().preferenceList(KEY.slot(), n).nodes())
+          .hasSize(Math.min(WITH_CRASHES.nodes(), Math.max(n, 3) + 2));
+    }
+  }
+
   private void deleteAFarWriteWhileOneHolderIsDown() {
     isolateTheFarNodes();
     pass(1_000);
