@@ -3,13 +3,14 @@
 const crypto = require('node:crypto');
 const { startCassandra } = require('./cassandra');
 const { fill, findClients, key, settle, withCpu } = require('./load');
-const { nowSeconds } = require('./processes');
+const { nowSeconds, sum } = require('./processes');
 const { PATIENT, SERVERS, startAll } = require('./servers');
 const { Table } = require('./table');
 
 /** The part of the requests that read. */
 const READS = { a: 0.5, b: 0.95, c: 1 };
 const SKEW = 0.99;
+const TURNS = 5;
 const CPU = 'CPU µs';
 
 /** Returns a function that draws the number of a key. The slots spread the popular keys over the disk. */
@@ -27,47 +28,68 @@ function zipfian(keys) {
   };
 }
 
-/** Each server that runs on Java warms up for the same least number of rounds and seconds. */
-async function run(options) {
+/** Loads the keys. Each server that runs on Java warms up for the same least number of rounds and seconds. */
+async function prepare(server, options) {
   const Redis = require(findClients().ioredis);
+  const draw = zipfian(options.keys);
+  const text = crypto.randomBytes(options.bytes + 65_536).toString('base64');
+  const value = number => text.slice(number % 65_536, number % 65_536 + options.bytes);
+  const clients = await Promise.all(Array.from({ length: options.connections }, (_, i) => server.client?.(i)
+    ?? new Redis(server.ports[i % server.ports.length], '127.0.0.1', { enableReadyCheck: false })));
+  const inTurn = (count, request) => Promise.all(clients.map(async client => {
+    while (count-- > 0) {
+      await request(client, count);
+    }
+  }));
+  await (server.client
+    ? inTurn(options.keys, (client, number) => client.set(key('key', number), value(number)))
+    : fill(server, options.keys, options.bytes));
+  const measure = (test, requests) => withCpu(server, () => requests, async () => {
+    const begin = nowSeconds();
+    await inTurn(requests, (client, number) => Math.random() < READS[test]
+      ? client.getBuffer(key('key', draw()))
+      : client.set(key('key', draw()), value(number)));
+    return { seconds: nowSeconds() - begin };
+  });
+  const warmUntil = /^(torc|former|cassandra)/.test(server.name) ? nowSeconds() + options.seconds : 0;
+  for (let i = 0; warmUntil > 0 && (i < options.warmUps || nowSeconds() < warmUntil); i++) {
+    await measure(i % 2 === 0 ? 'a' : 'b', options.requests);
+  }
+  return { server, measure, close: () => clients.forEach(client => client.disconnect()) };
+}
+
+/** The servers take short turns, because the speed of a shared machine changes within minutes. */
+async function compare(servers, options, table) {
+  const all = [];
+  for (const server of servers) {
+    all.push(await prepare(server, options));
+  }
+  for (const test of options.tests) {
+    await Promise.all(servers.map(server => server.client || settle(server)));
+    const turns = all.map(() => []);
+    for (let turn = 0; turn < TURNS; turn++) {
+      for (const [i, { measure }] of all.entries()) {
+        turns[i].push(await measure(test, Math.ceil(options.requests / TURNS)));
+      }
+    }
+    all.forEach(({ server }, i) => table.add({ test, server: server.name }, {
+      'ops/s': options.requests / sum(turns[i].map(it => it.seconds)), [CPU]: sum(turns[i].map(it => it[CPU])) / TURNS,
+    }));
+  }
+  all.forEach(({ close }) => close());
+}
+
+async function run(options) {
   const servers = await startAll({ ...options, servers: options.servers.filter(name => name !== 'cassandra') }, {
     torc: [...PATIENT, '--set', `engine.block-cache=${options.cache / 2}MiB`,
       '--set', `engine.hot-records=${options.cache / 2}MiB`],
     kvrocks: ['--rocksdb.block_cache_size', options.cache],
   });
-  const draw = zipfian(options.keys);
-  const text = crypto.randomBytes(options.bytes + 65_536).toString('base64');
   const table = new Table();
-  const value = number => text.slice(number % 65_536, number % 65_536 + options.bytes);
+  await compare(servers, options, table);
   // Cassandra starts last, because it uses the cores while it is idle.
-  for (const started of [...servers, ...options.servers.includes('cassandra') ? [undefined] : []]) {
-    const server = started ?? await startCassandra(options);
-    const clients = await Promise.all(Array.from({ length: options.connections }, (_, i) => server.client?.(i)
-      ?? new Redis(server.ports[i % server.ports.length], '127.0.0.1', { enableReadyCheck: false })));
-    const inTurn = (count, request) => Promise.all(clients.map(async client => {
-      while (count-- > 0) {
-        await request(client, count);
-      }
-    }));
-    await (server.client
-      ? inTurn(options.keys, (client, number) => client.set(key('key', number), value(number)))
-      : fill(server, options.keys, options.bytes));
-    const measure = test => withCpu(server, () => options.requests, async () => {
-      const begin = nowSeconds();
-      await inTurn(options.requests, (client, number) => Math.random() < READS[test]
-        ? client.getBuffer(key('key', draw()))
-        : client.set(key('key', draw()), value(number)));
-      return { 'ops/s': options.requests / (nowSeconds() - begin) };
-    });
-    const warmUntil = /^(torc|former|cassandra)/.test(server.name) ? nowSeconds() + options.seconds : 0;
-    for (let i = 0; warmUntil > 0 && (i < options.warmUps || nowSeconds() < warmUntil); i++) {
-      await measure(i % 2 === 0 ? 'a' : 'b');
-    }
-    for (const test of options.tests) {
-      await (server.client || settle(server));
-      table.add({ test, server: server.name }, await measure(test));
-    }
-    clients.forEach(client => client.disconnect());
+  if (options.servers.includes('cassandra')) {
+    await compare([await startCassandra(options)], options, table);
   }
   ['redis', 'kvrocks', 'cassandra'].forEach(server => table.compare(CPU, server, () => ({ server })));
   table.print();
