@@ -224,7 +224,8 @@ public final class SimNode {
     paused = false;
     var waiting = List.copyOf(backlog);
     backlog.clear();
-    waiting.forEach(Runnable::run);
+    // One of the events may end the process.
+    waiting.stream().takeWhile(event -> up).forEach(Runnable::run);
   }
 
   public void onRequest(long request, Request asked) {
