@@ -25,6 +25,14 @@ public final class Pace {
   private static final long IDLE_MILLIS = 60_000;
   /** By how much the byte limit rises for urgent work. */
   static final int HURRY = 4;
+  /**
+   * Requests with fewer bytes on average are not what makes a store slow. Without a configured limit, some of them may
+   * always be open. Otherwise almost empty slots would move one by one on a busy machine.
+   */
+  private static final double LIGHT_BYTES = 2 << 10;
+  static final int LIGHT_OPEN = 8;
+  /** The weight of the latest request in that average. */
+  private static final double WEIGHT = 1 / 16.0;
 
   private final long configured;
   private long maxBytesPerSecond;
@@ -32,6 +40,7 @@ public final class Pace {
   private final SpareRate spare = new SpareRate();
   private int open;
   private double room;
+  private double bytesOfARequest;
   private long filledAtMillis;
   private long restUntilMillis;
   private long startedMillis;
@@ -64,7 +73,8 @@ public final class Pace {
 
   /** As {@link #mayAsk}, without the limit of bytes. */
   public boolean isCalm(long nowMillis) {
-    return open < window.size() && nowMillis >= restUntilMillis;
+    return open < window.size() && nowMillis >= restUntilMillis
+        || maxBytesPerSecond == SPARE && bytesOfARequest < LIGHT_BYTES && open < LIGHT_OPEN;
   }
 
   /** The present byte limit. It is lower than the configured one after a start. */
@@ -78,6 +88,7 @@ public final class Pace {
 
   public void onAsked() {
     open++;
+    bytesOfARequest *= 1 - WEIGHT;
   }
 
   /** @param tookMillis from the request to its answer */
@@ -103,6 +114,7 @@ public final class Pace {
 
   /** Counts bytes that were sent or received, or will be. */
   public void onBytes(long bytes) {
+    bytesOfARequest += WEIGHT * bytes;
     room -= hurries ? (double) bytes / HURRY : bytes;
   }
 }

@@ -8,6 +8,27 @@ class PaceTest {
   private static final long PLENTY = 1L << 40;
 
   @Test
+  void slowAnswersHoldBackHeavyRequestsButNotAFewLightOnes() {
+    assertThat(openAfterSlowAnswers(Pace.SPARE, 500)).isEqualTo(Pace.LIGHT_OPEN);
+    assertThat(openAfterSlowAnswers(Pace.SPARE, 10_000)).isZero();
+    assertThat(openAfterSlowAnswers(1 << 30, 500)).as("with a configured limit").isZero();
+  }
+
+  private static int openAfterSlowAnswers(long limit, int bytes) {
+    var slowed = new Pace(limit);
+    for (int i = 0; i < 50; i++) {
+      slowed.onAsked();
+      slowed.onBytes(bytes);
+      slowed.onAnswered(i == 0 ? 1 : 200, false, 0);
+    }
+    int open = 0;
+    for (; slowed.isCalm(0); open++) {
+      slowed.onAsked();
+    }
+    return open;
+  }
+
+  @Test
   void quickAnswersRaiseTheNumberOfOpenRequests() {
     var pace = new Pace(PLENTY);
     int first = burst(pace, 0, 1);
