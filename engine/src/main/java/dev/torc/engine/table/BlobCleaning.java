@@ -40,7 +40,8 @@ record BlobCleaning(double cutoff, boolean isForced) {
    */
   static BlobCleaning of(Files files, long roomBytes, long fileBytes) {
     double allowed = Math.clamp(roomBytes / 4.0, LEAST_GARBAGE * files.bytes, MOST_GARBAGE * files.bytes);
-    if (files.garbageBytes <= allowed) {
+    // The figures are read one by one, so they may not agree.
+    if (files.count == 0 || files.garbageBytes <= allowed) {
       return OFF;
     }
     long fitting = (long) (roomBytes / (1 + TOLERANCE) / Math.max(fileBytes, files.bytes / files.count));

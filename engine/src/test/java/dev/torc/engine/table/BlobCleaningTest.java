@@ -16,7 +16,7 @@ class BlobCleaningTest {
   @Test
   void nothingIsCopiedWhileThereIsLittleGarbage() {
     assertThat(with(40, 1, AMPLE)).isEqualTo(BlobCleaning.OFF);
-    assertThat(BlobCleaning.of(new Files(0, 0, 0, 1), 0, 100)).isEqualTo(BlobCleaning.OFF);
+    assertThat(BlobCleaning.of(new Files(0, 100, 100, 1), 0, 100)).isEqualTo(BlobCleaning.OFF);
     assertThat((int) (800 * with(41, 1, AMPLE).cutoff())).isEqualTo(100);
   }
 

@@ -17,6 +17,8 @@ import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that stop reading, and other clients of the same node. */
 class StalledClientsTest {
@@ -47,30 +49,15 @@ class StalledClientsTest {
     return clients;
   }
 
-  @Test
-  void clientsThatReadNothingDoNotStopTheReadsOfOthers() {
+  /** Of many such clients, most hold no memory while they wait, because the system has taken their earlier replies. */
+  @ParameterizedTest
+  @ValueSource(ints = {12, 40})
+  void clientsThatReadNothingDoNotStopTheReadsOfOthers(int count) {
     // After half of this time, the node closes the stopped clients. After three quarters, it would refuse the reads.
     var keys = Map.of("client.unread-timeout", "0", "request.timeout", "10 s");
     try (var node = start(keys); var other = node.connect()) {
       other.ask("SET large " + LARGE);
-      var stopped = stopped(node, 12);
-      for (int i = 0; i < 5; i++) {
-        assertThat(other.ask("GET large")).hasSize(MIB + 2);
-      }
-      stopped.forEach(RespClient::close);
-      awaitNothingHeld(other);
-    }
-  }
-
-  /**
-   * The system has taken their earlier replies, so they hold no memory while they wait. But each would keep its turn.
-   */
-  @Test
-  void clientsThatReadNothingAndWaitForMemoryLetOthersPass() {
-    var keys = Map.of("client.unread-timeout", "0", "request.timeout", "10 s");
-    try (var node = start(keys); var other = node.connect()) {
-      other.ask("SET large " + LARGE);
-      var stopped = stopped(node, 40);
+      var stopped = stopped(node, count);
       for (int i = 0; i < 8; i++) {
         assertThat(other.ask("GET large")).hasSize(MIB + 2);
       }
