@@ -25,7 +25,7 @@ public final class TopologyExamples {
     return new RingMember(node(number), position, weight, "zone", "dc");
   }
 
-  static Topology cluster(int nodes, int replicas) {
+  public static Topology cluster(int nodes, int replicas) {
     return Topology.first(Ring.of(IntStream.rangeClosed(1, nodes).mapToObj(TopologyExamples::place).toList(),
         replicas));
   }
