@@ -6,11 +6,14 @@ import java.util.function.LongSupplier;
 import org.rocksdb.RocksDBException;
 
 /**
- * Tells from a sample of the reads of records whether many of them wait for the disk. It counts slow reads and takes no
- * mean, because a thread that loses its core makes a single read very slow. Any thread may use it.
+ * Tells from a sample of the reads of records whether many of them wait for the disk. The time in which a thread waits
+ * for a core does not count, because more threads would only prolong it. Any thread may use this class.
  */
 public final class ReadTimes {
   static final int SAMPLES = 32;
+  /** A sample costs about as much as a read from the system's cache. */
+  static final long SAMPLE_EVERY_NANOS = 4_000_000;
+  /** The first read after a pause is slower than most, so chance chooses among the reads. */
   private static final int ONE_IN = 8;
   private static final int MANY = SAMPLES / 8;
   /** With few cores, another thread helps only a read that waits. With more, it also helps one that computes. */
@@ -20,33 +23,61 @@ public final class ReadTimes {
   /** If the cache has all records, there are no samples that could end a verdict. */
   private static final long VALID_NANOS = 2_000_000_000L;
 
+  /** A read of one record. */
+  interface Read {
+    /** Null if there is none. */
+    byte[] record() throws RocksDBException;
+  }
+
   private final LongSupplier nanos;
+  private final LongSupplier withoutCoreNanos;
   private int samples;
   private int slow;
+  private volatile long sampledNanos;
   private volatile boolean areSlow;
   private volatile long judgedNanos;
 
   /** @param nanos steady time */
   public ReadTimes(LongSupplier nanos) {
+    this(nanos, RunQueue::waitedNanos);
+  }
+
+  /** @param withoutCoreNanos how long the calling thread has waited for a core so far */
+  ReadTimes(LongSupplier nanos, LongSupplier withoutCoreNanos) {
     this.nanos = nanos;
+    this.withoutCoreNanos = withoutCoreNanos;
+    this.sampledNanos = nanos.getAsLong() - SAMPLE_EVERY_NANOS;
   }
 
   /** As {@link Tables#record}, and takes the time of some reads. */
   public byte[] record(Tables tables, Key key) throws RocksDBException {
-    if (ThreadLocalRandom.current().nextInt(ONE_IN) > 0) {
-      return tables.record(DiskKey.of(key));
+    var diskKey = DiskKey.of(key);
+    boolean isChosen = ThreadLocalRandom.current().nextInt(ONE_IN) == 0;
+    return isChosen ? sample(() -> tables.record(diskKey)) : tables.record(diskKey);
+  }
+
+  /** Takes the time of the read, unless there is a recent sample. */
+  byte[] sample(Read read) throws RocksDBException {
+    long now = nanos.getAsLong();
+    if (now - sampledNanos < SAMPLE_EVERY_NANOS) {
+      return read.record();
     }
+    sampledNanos = now;
+    long withoutCoreBefore = withoutCoreNanos.getAsLong();
     long begun = nanos.getAsLong();
-    var found = tables.record(DiskKey.of(key));
-    onSample(begun, nanos.getAsLong(), found == null ? 0 : found.length);
+    var found = read.record();
+    long ended = nanos.getAsLong();
+    onSample(ended, (found == null || found.length <= LARGEST_BYTES) && ended - begun >= SLOW_NANOS
+        && ended - begun - (withoutCoreNanos.getAsLong() - withoutCoreBefore) >= SLOW_NANOS);
     return found;
   }
 
-  synchronized void onSample(long fromNanos, long toNanos, int bytes) {
-    slow += toNanos - fromNanos >= SLOW_NANOS && bytes <= LARGEST_BYTES ? 1 : 0;
+  /** Slow reads are counted and no mean is taken, because a pause of the process makes a single read very slow. */
+  private synchronized void onSample(long nowNanos, boolean isSlow) {
+    slow += isSlow ? 1 : 0;
     if (++samples == SAMPLES) {
       areSlow = slow >= (areSlow ? 1 : MANY);
-      judgedNanos = toNanos;
+      judgedNanos = nowNanos;
       samples = 0;
       slow = 0;
     }
