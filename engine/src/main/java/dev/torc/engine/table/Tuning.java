@@ -34,11 +34,11 @@ public final class Tuning implements AutoCloseable {
   static final List<Table> WITH_BLOBS = List.of(Table.RECORDS, Table.ACCEPTORS, Table.HINTS);
 
   /**
-   * From the newest files to the oldest. New files are soon compacted again, so they are not compressed. The third
-   * level exists only in a database of more than twenty memtables, and then has most of its data.
+   * From the newest files to the oldest. New files are soon compacted again, so they are not compressed. A read that
+   * misses the caches decompresses a whole block, and with Zstandard that would be a third of its CPU time.
    */
   private static final List<CompressionType> COMPRESSION = List.of(CompressionType.NO_COMPRESSION,
-      CompressionType.LZ4_COMPRESSION, CompressionType.LZ4_COMPRESSION, CompressionType.ZSTD_COMPRESSION);
+      CompressionType.LZ4_COMPRESSION);
 
   /** The part of the memtable's memory that its Bloom filter uses. */
   private static final double MEMTABLE_BLOOM = 0.05;
