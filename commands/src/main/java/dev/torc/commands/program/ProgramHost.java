@@ -13,6 +13,11 @@ public interface ProgramHost {
   /** A steady time, for the limits. */
   long nanos();
 
+  /** How long the scripts of the request have waited so far, as for a core. Their limit is longer by this time. */
+  default long waitedNanos() {
+    return 0;
+  }
+
   /** Whether SCRIPT KILL has come since the request began. */
   boolean isKilled();
 

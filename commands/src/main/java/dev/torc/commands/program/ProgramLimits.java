@@ -7,7 +7,7 @@ import dev.torc.commands.run.CommandLimits;
  *
  * @param command of each of its commands. Its reply, with its events and messages, may be as large as their reads
  * @param scriptBytes the memory of a script
- * @param scriptMillis the time of a script. The scripts of a transaction share it, and each step adds a millisecond
+ * @param scriptMillis the CPU time of a script. The scripts of a transaction share it, and each step adds a millisecond
  * @param commandsMillis the further time of the other commands of a transaction
  */
 public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptBytes, long scriptMillis,

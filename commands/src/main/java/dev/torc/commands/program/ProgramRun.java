@@ -258,7 +258,8 @@ final class ProgramRun {
 
   /** Whether a script must end. */
   boolean isOver() {
-    return setting.host.nanos() - scriptsEndNanos > 0 || setting.host.isKilled();
+    long lateNanos = setting.host.nanos() - scriptsEndNanos;
+    return lateNanos > 0 && lateNanos > setting.host.waitedNanos() || setting.host.isKilled();
   }
 
   /** A denial is reported also if its script fails. */

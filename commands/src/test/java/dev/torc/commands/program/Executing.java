@@ -31,6 +31,7 @@ final class Executing implements ProgramHost {
   long mostBytes = ProgramRunner.ANY_BYTES;
   /** How far the clock moves each time it is read. */
   long stepNanos;
+  long waitedNanos;
   boolean isKilled;
   String events = "";
   UserTable users = UserTable.OPEN;
@@ -89,6 +90,11 @@ final class Executing implements ProgramHost {
   public long nanos() {
     nanos += stepNanos;
     return nanos;
+  }
+
+  @Override
+  public long waitedNanos() {
+    return waitedNanos;
   }
 
   @Override

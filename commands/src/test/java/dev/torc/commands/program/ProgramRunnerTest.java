@@ -193,6 +193,17 @@ class ProgramRunnerTest {
     assertThat(node.ask("DBSIZE")).isEqualTo(":0");
   }
 
+  @Test
+  void theTimeThatAScriptWaitsDoesNotCount() {
+    var call = node.script("for i = 1, 1e5 do end return 1");
+    node.stepNanos = 600_000_000;
+    assertThat(node.ask(call)).startsWith("-ERR script ran too long");
+
+    node.waitedNanos = 1_000 * node.stepNanos;
+    assertThat(node.ask(call)).isEqualTo(":1");
+    assertThat(node.ask(node.script("while true do end"))).startsWith("-ERR script ran too long");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"for i = 1, 100 do redis.pcall('setrange', 'k' .. i, 1e7, 'x') end",
       "for i = 1, 2e5 do redis.call('sadd', 'k', i) end", "redis.call('set', 'k', string.rep('x', 11e6))",

@@ -1,6 +1,7 @@
 package dev.torc.verticles.time;
 
 import dev.torc.cluster.time.Moment;
+import java.lang.management.ManagementFactory;
 import java.time.Instant;
 
 /** The only class that reads the clocks of the machine. */
@@ -10,6 +11,12 @@ public final class SystemClock {
   /** Steady time in nanoseconds, for durations. */
   public static long nanos() {
     return System.nanoTime();
+  }
+
+  /** The CPU time of the calling thread in nanoseconds; -1 if Java cannot measure it. */
+  public static long threadCpuNanos() {
+    var threads = ManagementFactory.getThreadMXBean();
+    return threads.isCurrentThreadCpuTimeSupported() ? threads.getCurrentThreadCpuTime() : -1;
   }
 
   public static long wallMillis() {

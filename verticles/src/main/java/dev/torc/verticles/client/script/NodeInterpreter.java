@@ -84,7 +84,7 @@ public final class NodeInterpreter implements Interpreter {
     try {
       return (runs.get() < FIRST_RUNS ? firstRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
     } finally {
-      if (host.runsScripts) {
+      if (host.scriptWaits != null) {
         running.release();
       }
     }
@@ -111,12 +111,13 @@ public final class NodeInterpreter implements Interpreter {
   /** For one run of one request. */
   private final class Host implements ProgramHost {
     private final long killsBefore = kills.get();
-    private boolean runsScripts;
+    /** Null if the request has no script. */
+    private ScriptWaits scriptWaits;
 
     private void onScript() {
-      if (!runsScripts) {
+      if (scriptWaits == null) {
         running.acquireUninterruptibly();
-        runsScripts = true;
+        scriptWaits = new ScriptWaits();
         runs.incrementAndGet();
       }
     }
@@ -124,6 +125,11 @@ public final class NodeInterpreter implements Interpreter {
     @Override
     public long nanos() {
       return SystemClock.nanos();
+    }
+
+    @Override
+    public long waitedNanos() {
+      return scriptWaits == null ? 0 : scriptWaits.nanos();
     }
 
     @Override

@@ -1,0 +1,20 @@
+package dev.torc.verticles.client.script;
+
+import dev.torc.verticles.time.SystemClock;
+
+/**
+ * The time in which a thread has not run since it created this object. It has waited for a core, the disk or the
+ * garbage collector. Only that thread may use it.
+ */
+final class ScriptWaits {
+  /** Other commands wait for the script. So it must end also if it gets almost no CPU time. */
+  private static final long MOST_NANOS = 5_000_000_000L;
+
+  private final long startCpuNanos = SystemClock.threadCpuNanos();
+  private final long startNanos = SystemClock.nanos();
+
+  long nanos() {
+    long ranNanos = SystemClock.threadCpuNanos() - startCpuNanos;
+    return startCpuNanos < 0 ? 0 : Math.clamp(SystemClock.nanos() - startNanos - ranNanos, 0, MOST_NANOS);
+  }
+}
