@@ -21,7 +21,8 @@ import java.util.TreeMap;
  *
  * <p>
  * Only a refusal counts, and not an answer that is late. Otherwise load would take all nodes out of a load balancer.
- * For the same reason, a few refusals do not make a ready node unready. A node becomes ready only without any.
+ * For the same reason, a few refusals do not make a ready node unready. A node becomes ready only without any, and
+ * after refusals only when all reads have answers.
  */
 public final class ReadProbe {
   private static final int KEYS = 32;
@@ -37,6 +38,8 @@ public final class ReadProbe {
   private List<Request.Read> reads;
   /** Null if there is no recent result. */
   private Promise<Optional<String>> latest;
+  /** Why reads fail; null if they work. */
+  private String refusal;
   private boolean isReady;
 
   /** @param loop the event loop of the requests */
@@ -72,13 +75,16 @@ public final class ReadProbe {
   }
 
   private void judge(List<Outcome> outcomes, Promise<Optional<String>> result) {
-    if (result.future().isComplete()) {
-      return;
-    }
     var refusals = outcomes.stream().filter(Outcome.Refused.class::isInstance).map(Outcome.Refused.class::cast)
         .filter(failed -> failed.reason() == Outcome.Reason.READ_LEVEL).toList();
-    isReady = refusals.size() <= (isReady ? TOLERATED : 0);
-    result.complete(isReady ? Optional.empty() : Optional.of(refusals.getFirst().detail()));
+    // A read that ends late may be refused only because of its timeout.
+    if (!result.future().isComplete() && refusals.size() > (isReady ? TOLERATED : 0)) {
+      refusal = refusals.getFirst().detail();
+    } else if (outcomes.size() == KEYS && refusals.isEmpty()) {
+      refusal = null;
+    }
+    isReady = refusal == null;
+    result.tryComplete(Optional.ofNullable(refusal));
   }
 
   private List<Request.Read> reads() {
