@@ -108,7 +108,9 @@ class DurabilityTest {
     assertReadable(late, dead, others[0], others[1]);
   }
 
+  /** Other tests make the disk slow. A node then forwards its writes, also to the node that is about to hang. */
   @Test
+  @Tag("alone")
   void aNodeThatHangsHoldsUpNoRequestOfTheOthers() {
     long hung = cluster.pid(2);
     var load = Load.on("hang", ports(0, 1));

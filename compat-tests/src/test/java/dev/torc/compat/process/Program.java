@@ -45,13 +45,21 @@ public record Program(int exit, String out, String err) {
   private static void await(List<String> line, Process process) {
     try {
       if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly().waitFor();
+        kill(process).waitFor();
         throw new AssertionError("did not end within " + LIMIT_SECONDS + " s: " + line);
       }
     } catch (InterruptedException interrupted) {
-      process.destroyForcibly();
+      kill(process);
       throw new IllegalStateException(interrupted);
     }
+  }
+
+  /** Also its children, whose ports later tests need. */
+  private static Process kill(Process process) {
+    var children = process.descendants().toList();
+    process.destroyForcibly();
+    children.forEach(ProcessHandle::destroyForcibly);
+    return process;
   }
 
   /** The test needs this program: {@link Requirement}. */
