@@ -330,7 +330,7 @@ module.exports = {
     run: latency,
     options: {
       servers: ['redis', 'torc3'], rates: [5000, 10_000, 20_000], seconds: 20, requests: 600_000, keys: 100_000,
-      bytes: 100, rounds: 1, former: '', 'redis-args': '',
+      bytes: 100, rounds: 1, former: '', 'redis-args': '', samples: '',
     },
   },
   expiry: {
