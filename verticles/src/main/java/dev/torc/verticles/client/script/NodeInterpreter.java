@@ -33,7 +33,7 @@ public final class NodeInterpreter implements Interpreter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeInterpreter.class);
   private static final int WARNING = 3;
   private static final long MOST_MILLIS = 500;
-  /** Java loads and compiles Lua during the first runs of a process. */
+  /** Java loads and compiles Lua during the first runs of a process. Their time includes their waits. */
   private static final int FIRST_RUNS = 20;
   private static final long MOST_MILLIS_AT_FIRST = 5_000;
 
@@ -82,7 +82,7 @@ public final class NodeInterpreter implements Interpreter {
   public Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
     var host = new Host();
     try {
-      return (runs.get() < FIRST_RUNS ? firstRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
+      return (host.isAmongFirst ? firstRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
     } finally {
       if (host.scriptWaits != null) {
         running.release();
@@ -111,6 +111,7 @@ public final class NodeInterpreter implements Interpreter {
   /** For one run of one request. */
   private final class Host implements ProgramHost {
     private final long killsBefore = kills.get();
+    private final boolean isAmongFirst = runs.get() < FIRST_RUNS;
     /** Null if the request has no script. */
     private ScriptWaits scriptWaits;
 
@@ -129,7 +130,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public long waitedNanos() {
-      return scriptWaits == null ? 0 : scriptWaits.nanos();
+      return scriptWaits == null || isAmongFirst ? 0 : scriptWaits.nanos();
     }
 
     @Override

@@ -8,7 +8,7 @@ import dev.torc.verticles.time.SystemClock;
  */
 final class ScriptWaits {
   /** Other commands wait for the script. So it must end also if it gets almost no CPU time. */
-  private static final long MOST_NANOS = 5_000_000_000L;
+  private static final long MOST_NANOS = 2_500_000_000L;
 
   private final long startCpuNanos = SystemClock.threadCpuNanos();
   private final long startNanos = SystemClock.nanos();
