@@ -1,5 +1,7 @@
 package dev.torc.compat.ordered;
 
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
@@ -26,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system")
 class RedisSuiteTest {
   private static final Path SUITE = Path.of("redis-suite").toAbsolutePath();
+  private static final String MOVED_ELEMENTS = "ZSET skiplist order consistency when elements are moved";
   private static Cluster cluster;
 
   @BeforeAll
@@ -55,7 +58,14 @@ class RedisSuiteTest {
   @MethodSource("units")
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfRedisPass(String unit) throws IOException {
-    pass(unit, cluster);
+    pass(unit, cluster, "--skiptest", MOVED_ELEMENTS);
+  }
+
+  /** It sends 10,000 commands one by one, and takes longer than all other tests of its file together. */
+  @Test
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  void theTestOfMovedElementsPasses() throws IOException {
+    pass("type/zset", cluster, "--only", MOVED_ELEMENTS);
   }
 
   /**
@@ -69,13 +79,14 @@ class RedisSuiteTest {
     }
   }
 
-  private static void pass(String unit, Cluster cluster) throws IOException {
-    var run = Program.run(SUITE.resolve("run").toString(), Integer.toString(cluster.port(0)), "unit/" + unit);
-    Files.writeString(cluster.data().resolve(unit.replace('/', '-') + ".log"), run.text());
+  private static void pass(String unit, Cluster cluster, String... options) throws IOException {
+    var line = Stream.of(SUITE.resolve("run").toString(), Integer.toString(cluster.port(0)), "unit/" + unit);
+    var run = Program.run(Stream.concat(line, Stream.of(options)).toArray(String[]::new));
+    Files.writeString(cluster.data().resolve(unit.replace('/', '-') + ".log"), run.text(), CREATE, APPEND);
     var lines = run.lines();
     System.out.printf("%s: %d passed, %d left out, %d test the insides of Redis%n", unit, count(lines, "[ok"),
         count(lines, "[skip"), count(lines, "[ignore"));
-    assertThat(run.exit()).as(String.join("\n", lines.stream().filter(line -> !line.matches("\\[(ok|skip|ignore).*"))
+    assertThat(run.exit()).as(String.join("\n", lines.stream().filter(it -> !it.matches("\\[(ok|skip|ignore).*"))
         .toList())).isZero();
     assertThat(count(lines, "[ok")).isPositive();
   }
