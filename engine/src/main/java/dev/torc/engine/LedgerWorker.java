@@ -1,9 +1,9 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.batch.LedgerState;
+import dev.torc.cluster.commit.batch.LedgerState;
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ledger.KeyLocks;
-import dev.torc.cluster.ledger.Ledger;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.engine.config.EngineHost;

@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;

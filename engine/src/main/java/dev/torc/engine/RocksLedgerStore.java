@@ -1,6 +1,6 @@
 package dev.torc.engine;
 
-import dev.torc.cluster.ledger.LedgerStore;
+import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;

@@ -1,7 +1,7 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ledger.KeyLocks;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;

@@ -2,7 +2,7 @@ package dev.torc.verticles;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.antientropy.AntiEntropyConfig;
-import dev.torc.cluster.decision.LedgerWatch;
+import dev.torc.cluster.commit.decision.LedgerWatch;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.key.Key;

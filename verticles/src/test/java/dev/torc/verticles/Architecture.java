@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
-      "session", "notification", "ledger", "decision");
-  private static final List<String> GROUND = List.of("upkeep", "effect", "execution", "batch", "table", "wire",
+      "session", "notification", "commit.ledger", "commit.decision", "commit.ordered");
+  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table", "wire",
       "storage", "message", "migration",
       "paxos",
       "policy", "version",
@@ -57,8 +57,10 @@ record Architecture(String root) {
       "cluster.storage", List.of(List.of("element", "slot"), List.of("")),
       "cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of("")),
       "cluster.membership", List.of(List.of("detection"), List.of("")),
-      "cluster.coordination", List.of(List.of("operation"), List.of("read", "write", "keyspace", "element", "ordered"),
-          List.of("")),
+      "cluster", List.of(List.of("commit.batch"), List.of("commit.execution"), List.of("coordination.operation"),
+          List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
+              "commit.ordered"),
+          List.of("coordination")),
       "verticles",
       List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
           List.of("security"), List.of("config"),
@@ -170,7 +172,7 @@ record Architecture(String root) {
   }
 
   ArchRule theClusterHasKnownPackages() {
-    return classes().that().resideInAPackage(below("cluster"))
+    return classes().that().resideInAPackage(below("cluster")).and().doNotHaveSimpleName("package-info")
         .should().resideInAnyPackage(rooms(Stream.concat(FEATURES.stream(), GROUND.stream()).toList()));
   }
 
@@ -250,6 +252,8 @@ record Architecture(String root) {
       @Override
       public SliceIdentifier getIdentifierOf(JavaClass type) {
         return FEATURES.stream().filter(feature -> isBelow(type, "cluster." + feature)).findFirst()
+            // The executor's side of the commit protocol consists of coordinations.
+            .map(feature -> feature.equals("commit.ordered") ? "coordination" : feature)
             .map(SliceIdentifier::of).orElseGet(SliceIdentifier::ignore);
       }
 

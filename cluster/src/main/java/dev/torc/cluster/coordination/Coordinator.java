@@ -1,5 +1,7 @@
 package dev.torc.cluster.coordination;
 
+import dev.torc.cluster.commit.ordered.ContendedWrites;
+import dev.torc.cluster.commit.ordered.Executor;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.Coordination.Failure;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
@@ -8,8 +10,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
-import dev.torc.cluster.coordination.ordered.ContendedWrites;
-import dev.torc.cluster.coordination.ordered.Executor;
 import dev.torc.cluster.coordination.read.CoalescedReads;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;

@@ -1,5 +1,10 @@
 package dev.torc.cluster.coordination;
 
+import dev.torc.cluster.commit.ordered.ContendedWrites;
+import dev.torc.cluster.commit.ordered.Executor;
+import dev.torc.cluster.commit.ordered.OrderedCoordination;
+import dev.torc.cluster.commit.ordered.PublicationCoordination;
+import dev.torc.cluster.commit.ordered.Publications;
 import dev.torc.cluster.coordination.element.ElementsCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
@@ -9,11 +14,6 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
-import dev.torc.cluster.coordination.ordered.ContendedWrites;
-import dev.torc.cluster.coordination.ordered.Executor;
-import dev.torc.cluster.coordination.ordered.OrderedCoordination;
-import dev.torc.cluster.coordination.ordered.PublicationCoordination;
-import dev.torc.cluster.coordination.ordered.Publications;
 import dev.torc.cluster.coordination.read.BoundedReadCoordination;
 import dev.torc.cluster.coordination.read.ExplainCoordination;
 import dev.torc.cluster.coordination.read.RangeCoordination;

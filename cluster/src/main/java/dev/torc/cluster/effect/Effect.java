@@ -1,6 +1,6 @@
 package dev.torc.cluster.effect;
 
-import dev.torc.cluster.execution.Round;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;

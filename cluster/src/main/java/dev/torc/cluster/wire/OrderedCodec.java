@@ -1,6 +1,6 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.batch.Work;
+import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;

@@ -2,10 +2,10 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.batch.Work;
-import dev.torc.cluster.execution.CopyCache;
-import dev.torc.cluster.execution.Fetched;
-import dev.torc.cluster.execution.Round;
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.commit.execution.CopyCache;
+import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimPrograms;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.execution.Interpreter;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.cluster.execution.Interpreter;
-import dev.torc.cluster.execution.Round;
+import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;

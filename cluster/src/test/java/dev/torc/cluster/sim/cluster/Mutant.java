@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ledger.KeyLocks;
-import dev.torc.cluster.ledger.Ledger;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.reaping.ReapingConfig;

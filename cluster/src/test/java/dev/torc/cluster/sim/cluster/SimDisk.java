@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;

@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.batch.LedgerState;
+import dev.torc.cluster.commit.batch.LedgerState;
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.ledger.KeyLocks;
-import dev.torc.cluster.ledger.Ledger;
-import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.sim.kernel.SimConfig;

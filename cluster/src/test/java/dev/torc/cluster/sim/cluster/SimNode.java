@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.execution.Round;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;

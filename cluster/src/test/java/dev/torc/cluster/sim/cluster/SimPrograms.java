@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.execution.Interpreter;
+import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;

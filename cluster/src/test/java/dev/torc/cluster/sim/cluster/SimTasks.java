@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
-import dev.torc.cluster.decision.LedgerWatch;
+import dev.torc.cluster.commit.decision.LedgerWatch;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.reaping.Baselines;
 import dev.torc.cluster.reaping.ElementSweep;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ledger.LedgerStore;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.MemoryHints;
 import dev.torc.cluster.version.StoredRecord;

@@ -1,13 +1,13 @@
 package dev.torc.cluster.sim.mutant;
 
-import dev.torc.cluster.batch.Batch;
-import dev.torc.cluster.batch.KeyPart;
-import dev.torc.cluster.batch.Proposal;
-import dev.torc.cluster.batch.Verdict;
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.ledger.KeyLocks;
-import dev.torc.cluster.ledger.Ledger;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchAnswer;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.execution.MergedRun;
+import dev.torc.cluster.commit.execution.MergedRun;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;

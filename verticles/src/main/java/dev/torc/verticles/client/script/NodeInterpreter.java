@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.cluster.execution.Interpreter;
+import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.key.Key;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;

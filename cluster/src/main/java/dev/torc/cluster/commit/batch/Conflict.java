@@ -1,0 +1,18 @@
+package dev.torc.cluster.commit.batch;
+
+import dev.torc.cluster.key.Key;
+
+/**
+ * Why a replica has voted no for a key.
+ *
+ * @param anchor of the batch that has locked the key last, or for which the replica keeps it
+ */
+public record Conflict(Key key, Kind kind, int anchor) {
+
+  public enum Kind {
+    /** Another batch locks the key, or the replica keeps the key for another executor. */
+    BUSY,
+    /** The replica holds another state than the executor has read. */
+    DIFFERS
+  }
+}

@@ -1,0 +1,25 @@
+package dev.torc.cluster.commit.batch;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.StoredRecord;
+
+/**
+ * One key of a batch.
+ *
+ * @param fingerprint of the state that the executor has read
+ * @param anchor the least one of the requests that use the key
+ * @param writes the new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read
+ */
+public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes) {
+
+  public boolean isWritten() { return !writes.isEmpty(); }
+
+  /** The size of names and values. */
+  public long bytes() {
+    long bytes = key.bytes().size() + writes.valueBytes();
+    for (var element : writes.elements()) {
+      bytes += element.id().size();
+    }
+    return bytes;
+  }
+}

@@ -1,0 +1,27 @@
+package dev.torc.cluster.commit.batch;
+
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import java.util.function.Predicate;
+
+/**
+ * The replicas of some keys of a batch.
+ *
+ * @param replicas N of the keys; 0 is the ring's
+ * @param nodes in the epoch of the batch
+ */
+public record Place(int slot, int replicas, PreferenceList nodes) {
+
+  /** Whether these nodes are most of the owners and, while the slot is moving, most of the next owners. */
+  public boolean hasMajority(Predicate<NodeId> among) {
+    int owners = 0;
+    int next = 0;
+    for (int i = 0; i < nodes.size(); i++) {
+      if (among.test(nodes.nodes().get(i))) {
+        owners += i < nodes.owners() ? 1 : 0;
+        next += (int) (nodes.next() >>> i & 1);
+      }
+    }
+    return 2 * owners > nodes.owners() && (!nodes.isMoving() || 2 * next > Long.bitCount(nodes.next()));
+  }
+}

@@ -1,0 +1,87 @@
+package dev.torc.cluster.commit.decision;
+
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.LedgerState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.upkeep.TaskContext;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Starts a {@link Recovery} for each overdue lock of this node. Once a second, it asks the voters of its old batches
+ * for their watermarks, and has the ledger forget what none of them needs. So a voter that is down keeps only its own
+ * batches.
+ */
+public final class LedgerWatch implements BackgroundTask {
+  private static final long REVIEW_MILLIS = 20;
+  private static final long FORGET_MILLIS = 1_000;
+  private static final long TIMEOUT_MILLIS = 5_000;
+  private static final int MOST_RECOVERIES = 256;
+
+  private final LedgerState ledger;
+  private final Map<Long, Recovery> recoveries = new LinkedHashMap<>();
+  private boolean isReviewing;
+  private long nextReviewMillis = Long.MIN_VALUE;
+  private long nextForgetMillis = Long.MIN_VALUE;
+
+  /** The latest answer of each voter. A watermark stays true, so a silent voter does not delay the others. */
+  private final Map<NodeId, BatchAnswer.Watermark> watermarks = new TreeMap<>();
+
+  public LedgerWatch(LedgerState ledger) {
+    this.ledger = ledger;
+  }
+
+  @Override
+  public void onTick(TaskContext context) {
+    long now = context.now().steadyMillis();
+    boolean forgets = now >= nextForgetMillis && ledger.hasEntries();
+    if (isReviewing || context.ring().isEmpty()
+        || !forgets && (now < nextReviewMillis || now < ledger.overdueAtMillis())) {
+      return;
+    }
+    isReviewing = true;
+    nextReviewMillis = now + REVIEW_MILLIS;
+    nextForgetMillis = forgets ? now + FORGET_MILLIS : nextForgetMillis;
+    context.ask(context.self(), new BatchStep.Review(forgets), TIMEOUT_MILLIS, (answer, later) -> {
+      isReviewing = false;
+      if (answer instanceof BatchAnswer.Reviewed reviewed) {
+        recover(reviewed.overdue(), later);
+        forget(reviewed.voters(), later);
+      }
+    });
+  }
+
+  private void recover(List<BatchHeader> overdue, TaskContext context) {
+    recoveries.keySet().retainAll(new TreeSet<>(overdue.stream().map(BatchHeader::id).toList()));
+    for (var header : overdue) {
+      if (recoveries.size() < MOST_RECOVERIES || recoveries.containsKey(header.id())) {
+        recoveries.computeIfAbsent(header.id(), id -> new Recovery(header)).goOn(context);
+      }
+    }
+  }
+
+  private void forget(List<NodeId> voters, TaskContext context) {
+    if (voters.isEmpty()) {
+      return;
+    }
+    // A node that is gone would never correct its last answer.
+    watermarks.keySet().removeIf(context.ring()::isGone);
+    context.ask(context.self(), new BatchStep.Forget(new TreeMap<>(watermarks)), TIMEOUT_MILLIS, (answer, later) -> {});
+    watermarks.keySet().retainAll(voters);
+    for (var voter : voters) {
+      if (context.isLive(voter)) {
+        context.ask(voter, new BatchStep.AskWatermark(), TIMEOUT_MILLIS, (answer, later) -> {
+          if (answer instanceof BatchAnswer.Watermark watermark) {
+            watermarks.put(voter, watermark);
+          }
+        });
+      }
+    }
+  }
+}

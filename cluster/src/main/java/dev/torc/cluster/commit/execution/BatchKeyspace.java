@@ -1,0 +1,447 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.ItemName;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.ListCommand.Side;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/**
+ * The keyspace of requests that run one after the other: copies of the keys that they touch, with their writes on top.
+ */
+final class BatchKeyspace implements Keyspace, KeyState.Log {
+  private static final int LEAST_PAGE = 16;
+
+  /** One command deletes no more expired fields. The next one deletes the rest. */
+  private static final int MOST_EXPIRED = 50_000;
+
+  private record Savepoint(int undos, long bytes, long elements) {}
+
+  private final Reads reads;
+  private final long nowMillis;
+  private final long leastHlc;
+  private final long nameSalt;
+  private final Map<KeyName, KeyState> states = new LinkedHashMap<>();
+
+  // Of the request that runs now.
+  private final List<KeyState.Undo> undos = new ArrayList<>();
+  private final List<Savepoint> savepoints = new ArrayList<>();
+  private List<KeyState> touched = List.of();
+  private IntConsumer sharesWith;
+  private int user = -1;
+  private int epoch;
+  private long bytes;
+  private long elements;
+
+  // Most calls are about the key of the call before.
+  private KeyName lastName;
+  private KeyState lastState;
+  private Bytes lastNewName = Bytes.EMPTY;
+
+  /**
+   * @param leastHlc all dots are above it
+   * @param nameSalt tells new items apart from those of concurrent writes. The batches of a key need none
+   */
+  BatchKeyspace(Reads reads, long nowMillis, long leastHlc, long nameSalt) {
+    this.nameSalt = nameSalt;
+    this.reads = reads;
+    this.nowMillis = nowMillis;
+    this.leastHlc = Math.max(leastHlc, Hlc.atMillis(nowMillis));
+  }
+
+  /**
+   * The next request begins. Its first savepoint is 0.
+   *
+   * @param number greater than that of the requests before
+   * @param shares gets the number of each earlier request whose key this one touches
+   */
+  void begin(int number, IntConsumer shares) {
+    user = number;
+    sharesWith = shares;
+    touched = new ArrayList<>();
+    undos.clear();
+    savepoints.clear();
+    bytes = 0;
+    elements = 0;
+    lastName = null;
+    savepoint();
+  }
+
+  /** The keys of the present request, in the order of their first use. */
+  List<KeyState> touched() {
+    return touched;
+  }
+
+  boolean hasWritten() {
+    return !undos.isEmpty();
+  }
+
+  Collection<KeyState> states() {
+    return states.values();
+  }
+
+  KeyState state(Key key) {
+    return state(new KeyName(key.database(), key.bytes()));
+  }
+
+  private KeyState state(KeyName name) {
+    if (name.equals(lastName)) {
+      return lastState;
+    }
+    var state = states.get(name);
+    if (state == null) {
+      state = new KeyState(reads.copy(Key.of(name.database(), name.name())), this, nowMillis, leastHlc);
+      states.put(name, state);
+    }
+    if (state.lastUser != user) {
+      if (state.lastUser >= 0) {
+        sharesWith.accept(state.lastUser);
+      }
+      state.lastUser = user;
+      touched.add(state);
+    }
+    lastName = name;
+    lastState = state;
+    return state;
+  }
+
+  /** The record of the key with its values. A large value of the own store is read again, and is not kept. */
+  StoredRecord record(KeyState state) {
+    return state.copy.isOutline && !state.isWritten() ? part(state, Selected.NONE).record() : state.record();
+  }
+
+  // ---- Keys.
+
+  @Override
+  public Optional<Root> root(KeyName key) {
+    var state = state(key);
+    if (state.copy.origin == KeyCopy.Origin.MERGED && !state.isWritten()) {
+      return mergedRoot(key, state);
+    }
+    return state.copy.isOutline && !state.isWritten()
+        ? state.root()
+            .map(root -> Root.string(record(state).siblings().getFirst().content().value(), root.expiresAtMillis()))
+        : state.root();
+  }
+
+  /**
+   * The merged path deletes nothing for its expiry. A write that has emptied a collection may have missed an element.
+   */
+  private Optional<Root> mergedRoot(KeyName key, KeyState state) {
+    if (state.root().isEmpty() && state.copy.type != ValueType.STRING && !state.hasExpired() && count(key) > 0) {
+      state.survive();
+    }
+    return state.root();
+  }
+
+  @Override
+  public void put(KeyName key, Root root) {
+    state(key).put(root);
+  }
+
+  @Override
+  public void remove(KeyName key) {
+    state(key).replace(Content.TOMBSTONE);
+  }
+
+  @Override
+  public void removeForGood(KeyName key) {
+    remove(key);
+  }
+
+  @Override
+  public long fingerprint(KeyName key) {
+    var state = state(key);
+    // A stream has no checksum after a trimming. Only batches write its elements, so its record shows each change.
+    var summary = state.type() == ValueType.STREAM ? Summary.NONE : state.summary();
+    return summary.fingerprint(state.copy.key, state.record());
+  }
+
+  @Override
+  public long writtenAtMillis(KeyName key) {
+    var state = state(key);
+    return state.isWritten() ? Long.MAX_VALUE : Hlc.millis(state.copy.root.written().greatestHlc());
+  }
+
+  /**
+   * A page of the cluster's keys, with the keys that these requests have created, and without those they have deleted.
+   */
+  @Override
+  public Page<Bytes> keys(int database, long cursor, int count, long atMillis) {
+    var fetched = reads.fetched();
+    var page = fetched.page(database, cursor)
+        .orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, fetched.pages())));
+    var keys = new TreeSet<>(page.keys());
+    var from = ScanPoint.ofCursor(cursor);
+    for (var state : states.values()) {
+      var key = state.copy.key;
+      if (state.isWritten() && key.database() == database && !from.isBehind(key) && page.next().isBehind(key)) {
+        // The listing depends on that write, so both belong to one batch.
+        state(key);
+        keys.remove(key);
+        state.root().filter(root -> root.expiresAtMillis() == Root.NEVER || root.expiresAtMillis() > atMillis)
+            .ifPresent(root -> keys.add(key));
+      }
+    }
+    return new Page<>(keys.stream().map(Key::bytes).toList(), page.next().cursor());
+  }
+
+  @Override
+  public long size(int database) {
+    long size = reads.fetched().size(database).orElseThrow(() -> reads.lack(new Need.Size(database)));
+    for (var state : states.values()) {
+      if (state.isWritten() && state.copy.key.database() == database) {
+        state(state.copy.key);
+        size += (state.root().isPresent() ? 1 : 0) - (state.copy.root.isLive(0) ? 1 : 0);
+      }
+    }
+    return Math.max(0, size);
+  }
+
+  @Override
+  public void flush(int database) {
+    long cursor = 0;
+    do {
+      var page = keys(database, cursor, LEAST_PAGE, nowMillis);
+      page.items().forEach(name -> remove(new KeyName(database, name)));
+      cursor = page.next();
+    } while (cursor != 0);
+  }
+
+  // ---- Elements.
+
+  @Override
+  public int count(KeyName key) {
+    var state = state(key);
+    boolean isUncounted = state.copy.origin == KeyCopy.Origin.MERGED && !state.isCleared();
+    long copied = isUncounted ? part(state, Selected.Range.count(state.copy.type)).survey().count() : 0;
+    return Math.clamp(copied + state.summary().count(), 0, Integer.MAX_VALUE);
+  }
+
+  @Override
+  public Optional<KeyElement> element(KeyName key, Bytes name) {
+    var state = state(key);
+    var id = Element.id(state.type(), name);
+    var change = state.layer().changes.get(id);
+    return change != null ? change.now() : state.isCleared() ? Optional.empty() : state.view(id, copied(state, id));
+  }
+
+  /** An element that must be fetched is taken for absent, so that one run finds all that it needs. */
+  private StoredRecord copied(KeyState state, Bytes id) {
+    var known = state.copy.element(id);
+    return known != null
+        ? known
+        : reads.look(state.copy, new Selected.Ids(List.of(id))).map(seen -> seen.record().element(id))
+            .orElse(StoredRecord.EMPTY);
+  }
+
+  StoreAnswer.Seen part(KeyState state, Selected selected) {
+    var known = selected instanceof Selected.Ids ? null : state.copy.page(selected);
+    return known != null ? known : reads.look(state.copy, selected).orElseThrow(Unavailable::new);
+  }
+
+  /** An item that the copy does not know has a new name, so it is not read. */
+  @Override
+  public void putElement(KeyName key, KeyElement element) {
+    var state = state(key);
+    var id = Element.id(state.type(), element.name());
+    boolean isNew = state.type() == ValueType.LIST && element.name().equals(lastNewName);
+    state.write(id, () -> isNew ? StoredRecord.EMPTY : copied(state, id), Optional.of(element));
+  }
+
+  @Override
+  public void removeElement(KeyName key, Bytes name) {
+    var state = state(key);
+    var id = Element.id(state.type(), name);
+    state.write(id, () -> copied(state, id), Optional.empty());
+  }
+
+  @Override
+  public Page<KeyElement> elements(KeyName key, long cursor, int count) {
+    var state = state(key);
+    int from = (int) cursor & Key.LAST_PLACE;
+    var found = new TreeMap<Integer, List<KeyElement>>();
+    int last = state.isCleared() ? Key.LAST_PLACE : from - 1;
+    while (last < Key.LAST_PLACE && found.isEmpty()) {
+      var seen = part(state, new Selected.Page(state.copy.type, last + 1, Math.max(LEAST_PAGE, count)));
+      for (var element : seen.record().elements()) {
+        if (!state.layer().changes.containsKey(element.id())) {
+          state.view(element.id(), element.record()).ifPresent(it -> add(element.id(), it, found));
+        }
+      }
+      last = seen.lastPlace();
+    }
+    state.layer().changes.forEach((id, change) -> change.now().ifPresent(it -> add(id, it, found)));
+    var items = new ArrayList<KeyElement>();
+    for (var place : found.subMap(from, true, last, true).entrySet()) {
+      if (items.size() >= count) {
+        return new Page<>(items, place.getKey());
+      }
+      items.addAll(place.getValue());
+    }
+    return new Page<>(items, last == Key.LAST_PLACE ? 0 : last + 1);
+  }
+
+  private static void add(Bytes id, KeyElement element, Map<Integer, List<KeyElement>> byPlace) {
+    byPlace.computeIfAbsent(Key.place(id), place -> new ArrayList<>(1)).add(element);
+  }
+
+  @Override
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending,
+      long skipped) {
+    return ordered(key).between(from, to, isDescending, skipped);
+  }
+
+  @Override
+  public void append(KeyName key, KeyElement entry) {
+    state(key).append(Element.id(ValueType.STREAM, entry.name()), entry);
+  }
+
+  @Override
+  public boolean trim(KeyName key, Bytes first, Bytes last, int count) {
+    var state = state(key);
+    var dot = appended(state, first).flatMap(any -> appended(state, last));
+    dot.ifPresent(it -> state.trim(new SortPosition(Bytes.EMPTY, last), it, count));
+    return dot.isPresent();
+  }
+
+  /** The dot of an entry, unless it was put or published. */
+  private Optional<Dot> appended(KeyState state, Bytes name) {
+    var id = Element.id(ValueType.STREAM, name);
+    var change = state.layer().changes.get(id);
+    return new Element(id, change != null ? change.record() : copied(state, id)).live(state.copy.deleted, 0)
+        .map(Sibling::dot).filter(dot -> dot.actor() == Dot.ENTRIES);
+  }
+
+  @Override
+  public int countBetween(KeyName key, SortPosition from, SortPosition to) {
+    return Math.clamp(ordered(key).countBetween(from, to), 0, Integer.MAX_VALUE);
+  }
+
+  private OrderedElements ordered(KeyName key) {
+    var state = state(key);
+    return new OrderedElements(state, selected -> part(state, selected));
+  }
+
+  /** The merged path deletes nothing for its expiry. It hides such fields. */
+  @Override
+  public List<Bytes> expired(KeyName key, long atMillis) {
+    var state = state(key);
+    if (state.summary().nextExpiryMillis() > atMillis || state.copy.origin == KeyCopy.Origin.MERGED) {
+      return List.of();
+    }
+    var changes = state.layer().changes;
+    var names = new ArrayList<Bytes>();
+    changes.values().forEach(change -> change.now()
+        .filter(it -> it.expiresAtMillis() != Root.NEVER && it.expiresAtMillis() <= atMillis)
+        .ifPresent(it -> names.add(it.name())));
+    Optional<Selected> next = state.isCleared() || state.copy.summary().nextExpiryMillis() > atMillis
+        ? Optional.empty()
+        : Optional.of(
+            new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
+    while (next.isPresent() && names.size() < MOST_EXPIRED) {
+      var seen = part(state, next.get());
+      for (var field : seen.survey().listed()) {
+        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis) {
+          return names;
+        }
+        if (!changes.containsKey(field.id())) {
+          names.add(field.name());
+        }
+      }
+      next = Need.Look.after(next.get(), seen);
+    }
+    return names;
+  }
+
+  @Override
+  public Bytes nameBetween(KeyName key, Bytes left, Bytes right) {
+    lastNewName = ItemName.between(left, right, state(key).tick() ^ nameSalt);
+    return lastNewName;
+  }
+
+  @Override
+  public Bytes nameAtEnd(KeyName key, boolean isRight) {
+    lastNewName = ItemName.pushed(isRight ? Side.RIGHT : Side.LEFT, state(key).tick(), nameSalt, 0);
+    return lastNewName;
+  }
+
+  @Override
+  public long nextNumber(KeyName key) {
+    return state(key).tick();
+  }
+
+  // ---- Savepoints.
+
+  @Override
+  public int savepoint() {
+    epoch++;
+    savepoints.add(new Savepoint(undos.size(), bytes, elements));
+    return savepoints.size() - 1;
+  }
+
+  @Override
+  public void rollBack(int savepoint) {
+    var saved = savepoints.get(savepoint);
+    while (undos.size() > saved.undos) {
+      undos.removeLast().run();
+    }
+    savepoints.subList(savepoint + 1, savepoints.size()).clear();
+    bytes = saved.bytes;
+    elements = saved.elements;
+    epoch++;
+  }
+
+  @Override
+  public long writtenBytes() {
+    return Math.max(0, bytes);
+  }
+
+  /** A key that is only read counts too, because the batch locks it. */
+  @Override
+  public long writtenRecords() {
+    return touched.size() + elements;
+  }
+
+  @Override
+  public int epoch() {
+    return epoch;
+  }
+
+  @Override
+  public void add(KeyState.Undo undo) {
+    undos.add(undo);
+  }
+
+  @Override
+  public void onWritten(long moreBytes, int moreElements) {
+    bytes += moreBytes;
+    elements += moreElements;
+  }
+}

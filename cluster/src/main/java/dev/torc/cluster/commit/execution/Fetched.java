@@ -1,0 +1,87 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+
+/**
+ * All that was fetched for a request. It stays until the request ends, so each run gets further than the one before.
+ */
+public final class Fetched {
+  private record Cursor(int database, long cursor) {}
+
+  /** A part of a key as a replica has sent it. */
+  private record Part(Key key, Selected selected, StoreAnswer.Seen seen) {}
+
+  private final List<Part> arrived = new ArrayList<>();
+  private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
+  private final Map<Cursor, Outcome.Listed> pages = new LinkedHashMap<>();
+  private final Map<Integer, Long> sizes = new TreeMap<>();
+  private long bytes;
+
+  public void onSeen(Key key, Selected selected, StoreAnswer.Seen seen) {
+    arrived.add(new Part(key, selected, seen));
+    bytes += KeyCopy.bytes(seen);
+  }
+
+  public void onListed(int database, long cursor, Outcome.Listed page) {
+    pages.put(new Cursor(database, cursor), page);
+    bytes += page.keys().stream().mapToLong(key -> KeyCopy.EACH_BYTES + key.bytes().size()).sum();
+  }
+
+  public void onCounted(int database, long keys) {
+    sizes.put(database, keys);
+  }
+
+  /** The memory of all that has arrived. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /**
+   * Adds the parts that have arrived to the copies of their keys. A part of another state begins a new copy.
+   *
+   * @param earlier an earlier copy of a key; null if there is none
+   * @param begun makes a copy from its first part
+   * @return the keys that have changed between two parts
+   */
+  List<Key> takeIn(Function<Key, KeyCopy> earlier, BiFunction<Key, StoreAnswer.Seen, KeyCopy> begun) {
+    var changed = new ArrayList<Key>(0);
+    for (var part : arrived) {
+      var copy = copies.containsKey(part.key) ? copies.get(part.key) : earlier.apply(part.key);
+      if (copy == null || !copy.fits(part.seen)) {
+        changed.addAll(copies.containsKey(part.key) ? List.of(part.key) : List.of());
+        copy = begun.apply(part.key, part.seen);
+      }
+      copy.add(part.selected, part.seen);
+      copies.put(part.key, copy);
+    }
+    arrived.clear();
+    return changed;
+  }
+
+  Map<Key, KeyCopy> copies() {
+    return copies;
+  }
+
+  Optional<Outcome.Listed> page(int database, long cursor) {
+    return Optional.ofNullable(pages.get(new Cursor(database, cursor)));
+  }
+
+  int pages() {
+    return pages.size();
+  }
+
+  Optional<Long> size(int database) {
+    return Optional.ofNullable(sizes.get(database));
+  }
+}

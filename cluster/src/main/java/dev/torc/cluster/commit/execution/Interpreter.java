@@ -1,0 +1,14 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.protocol.Bytes;
+
+/** Runs the program of a request. A run has no effect but its result and its calls to the keyspace. */
+public interface Interpreter {
+
+  /**
+   * @param nowMillis decides what has expired
+   * @param mostBytes limits the memory of the run, below the limits of the node
+   */
+  Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes);
+}

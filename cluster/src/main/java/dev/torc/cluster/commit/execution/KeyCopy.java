@@ -1,0 +1,194 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What is known of one state of a key: its record, and the elements and pages that were read. A copy that has all live
+ * elements is <em>whole</em>, and answers every question itself.
+ */
+final class KeyCopy {
+  /** The memory of a key or an element, beside its name and values. */
+  static final int EACH_BYTES = 160;
+
+  /** A larger copy does not keep its elements after a batch. */
+  private static final int MOST_KEPT_ELEMENTS = 256;
+
+  /** A copy of the own store drops its pages beyond this size, because it can read them again at once. */
+  private static final long MOST_LOCAL_BYTES = 4 << 20;
+
+  enum Origin {
+    /** The own store, which answers at once. */
+    LOCAL,
+    /** One replica. The fingerprint is checked by the votes. */
+    REMOTE,
+    /** Reads at a level, for the merged path. They have no summary, and may be of different states. */
+    MERGED,
+    /** The key is taken for absent until it is fetched. */
+    GUESS
+  }
+
+  final Key key;
+  final Origin origin;
+  final StoredRecord root;
+  final ValueType type;
+  final VersionVector deleted;
+  final long fingerprint;
+
+  /** Whether {@link #root} lacks its large value. */
+  final boolean isOutline;
+  private Summary summary;
+  private final Map<Bytes, StoredRecord> elements = new LinkedHashMap<>(0);
+  private final Map<Selected, StoreAnswer.Seen> pages = new LinkedHashMap<>(0);
+  private long live;
+  private long bytes;
+
+  KeyCopy(Key key, Origin origin, StoredRecord record, Summary summary, boolean isOutline) {
+    this.key = key;
+    this.origin = origin;
+    this.root = isOutline ? record.outline() : record.withElements(List.of());
+    this.isOutline = isOutline;
+    this.type = Summary.typeOf(root);
+    this.deleted = root.deleted(0);
+    this.summary = summary;
+    this.fingerprint = summary.fingerprint(key, root);
+  }
+
+  static long bytes(StoreAnswer.Seen seen) {
+    long bytes = EACH_BYTES + seen.record().valueBytes() + seen.survey().valueBytes();
+    for (var element : seen.record().elements()) {
+      bytes += EACH_BYTES + element.id().size();
+    }
+    for (var element : seen.survey().listed()) {
+      bytes += EACH_BYTES + element.id().size();
+    }
+    return bytes;
+  }
+
+  long bytes() {
+    return EACH_BYTES + key.bytes().size() + root.valueBytes() + bytes;
+  }
+
+  Summary summary() {
+    return summary;
+  }
+
+  /** Whether the part is of the same state. */
+  boolean fits(StoreAnswer.Seen seen) {
+    return origin == Origin.MERGED || seen.summary().fingerprint(key, seen.record()) == fingerprint;
+  }
+
+  void add(Selected selected, StoreAnswer.Seen seen) {
+    if (origin == Origin.LOCAL && bytes > MOST_LOCAL_BYTES) {
+      elements.clear();
+      pages.clear();
+      live = 0;
+      bytes = 0;
+    }
+    summary = seen.summary();
+    bytes += bytes(seen);
+    if (selected instanceof Selected.Ids some) {
+      some.ids().forEach(id -> learn(id, seen.record().element(id)));
+    } else {
+      pages.put(selected, seen);
+      seen.record().elements().forEach(element -> learn(element.id(), element.record()));
+      seen.survey().listed().forEach(element -> learn(element.id(), element.record()));
+    }
+  }
+
+  private void learn(Bytes id, StoredRecord record) {
+    var before = elements.put(id, record);
+    live += (isLive(id, record) ? 1 : 0) - (before != null && isLive(id, before) ? 1 : 0);
+  }
+
+  private boolean isLive(Bytes id, StoredRecord record) {
+    return id.at(0) == type.ordinal() && new Element(id, record).live(deleted, 0).isPresent();
+  }
+
+  boolean isWhole() { return origin == Origin.MERGED ? type == ValueType.STRING : live == summary.count(); }
+
+  /** Null if the element must be read. */
+  StoredRecord element(Bytes id) {
+    var known = elements.get(id);
+    return known == null && isWhole() ? StoredRecord.EMPTY : known;
+  }
+
+  /** Null if the page must be read. */
+  StoreAnswer.Seen page(Selected selected) {
+    var known = pages.get(selected);
+    if (known != null || !isWhole() || selected instanceof Selected.Page page && page.since().isPresent()) {
+      return known;
+    }
+    var all = elements.entrySet().stream().filter(it -> isLive(it.getKey(), it.getValue()))
+        .map(it -> new Element(it.getKey(), it.getValue()));
+    var made = selected instanceof Selected.Range range
+        ? new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, all))
+        : new StoreAnswer.Seen(root.withElements(all.filter(it -> ((Selected.Page) selected).includes(it.id()))
+            .sorted(Comparator.comparing(Element::id)).toList()), summary);
+    pages.put(selected, made);
+    return made;
+  }
+
+  /** The whole range as one page. */
+  private Survey survey(Selected.Range range, Stream<Element> all) {
+    var inOrder = new TreeMap<Bytes, Element>();
+    all.forEach(element -> order(element).filter(range::includes).ifPresent(order -> inOrder.put(order, element)));
+    var found = List.copyOf((range.isReversed() ? inOrder.descendingMap() : inOrder).values());
+    int passed = range.limit() == 0 ? found.size() : (int) Math.min(range.skipped(), found.size());
+    return new Survey(true, 0, passed, found.subList(passed, found.size()), Optional.empty(), List.of());
+  }
+
+  /** Only those fields of a hash have an order that expire. */
+  private Optional<Bytes> order(Element element) {
+    var content = element.live(deleted, 0).orElseThrow().content();
+    if (type != ValueType.HASH) {
+      return Optional.of(Element.order(type, element.name(), content.value()));
+    }
+    return content.expiresAtMillis() == Content.NEVER
+        ? Optional.empty()
+        : Optional.of(Element.order(ValueType.SORTED_SET, element.name(), BigEndian.of(content.expiresAtMillis())));
+  }
+
+  /** How many pages were read. */
+  int pages() {
+    return pages.size();
+  }
+
+  /**
+   * The copy after a batch has written to the key.
+   *
+   * @param keepsElements false if the batch has deleted all earlier elements
+   */
+  KeyCopy after(StoredRecord writes, Summary now, boolean keepsElements) {
+    var next = new KeyCopy(key, origin, writes, now, false);
+    if (keepsElements && elements.size() <= MOST_KEPT_ELEMENTS) {
+      elements.forEach(next::learn);
+    }
+    if (writes.elements().size() <= MOST_KEPT_ELEMENTS) {
+      writes.elements().forEach(element -> next.learn(element.id(), element.record()));
+    } else {
+      next.elements.clear();
+      next.live = 0;
+    }
+    next.elements.entrySet().removeIf(it -> !next.isLive(it.getKey(), it.getValue()));
+    next.elements.forEach((id, record) -> next.bytes += EACH_BYTES + id.size() + record.valueBytes());
+    return next;
+  }
+}

@@ -1,0 +1,72 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+
+/** What some requests have done to one key. */
+public final class KeyResult {
+
+  /** What has become of the elements of the copy that were not written. */
+  enum Elements {
+    KEPT,
+    DELETED,
+    /** Staged ones replace them, or some are trimmed. */
+    UNKNOWN
+  }
+
+  private final KeyCopy copy;
+  private final StoredRecord writes;
+  private final Summary summary;
+  private final Elements elements;
+
+  KeyResult(KeyCopy copy, StoredRecord writes, Summary summary, Elements elements) {
+    this.copy = copy;
+    this.writes = writes;
+    this.summary = summary;
+    this.elements = elements;
+  }
+
+  public Key key() {
+    return copy.key;
+  }
+
+  /** Of the state that was read. */
+  public long fingerprint() {
+    return copy.fingerprint;
+  }
+
+  /** The new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read. */
+  public StoredRecord writes() {
+    return writes;
+  }
+
+  public VersionVector version() {
+    return writes.isEmpty() ? copy.root.version() : writes.version();
+  }
+
+  /** Whether a value was read that no batch has written. Such a write may still be on its way to the other replicas. */
+  public boolean hasPlainWrite() {
+    for (var sibling : copy.root.siblings()) {
+      if (sibling.dot().actor() != Dot.BATCHES) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether it was read from another node. */
+  public boolean isRemote() {
+    return copy.origin == KeyCopy.Origin.REMOTE;
+  }
+
+  /** Null if the state is not known. */
+  KeyCopy copyAfter() {
+    if (elements == Elements.UNKNOWN) {
+      return null;
+    }
+    return writes.isEmpty() ? copy : copy.after(writes, summary, elements == Elements.KEPT);
+  }
+}

@@ -1,0 +1,415 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.CollectionState;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Root;
+import dev.torc.commands.keyspace.SortPosition;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * One key while requests run: a copy, and their writes on top of it.
+ *
+ * <p>
+ * Each write gets a dot of the actor {@link Dot#BATCHES}, above all that the key has seen. One actor is enough, because
+ * the batches of a key are serial. The record of the key gets a dot with each write to an element, so its version
+ * covers all elements, and a deletion of the key writes only that record.
+ */
+final class KeyState {
+
+  /** An element that was written. */
+  record Change(StoredRecord before, Optional<KeyElement> old, StoredRecord record, Optional<KeyElement> now,
+      int epoch) {
+    long bytes(Bytes id) {
+      return KeyCopy.EACH_BYTES + id.size() + record.valueBytes();
+    }
+  }
+
+  /** The written elements of one life of a collection. A deletion of the key begins another layer. */
+  static final class Layer {
+    final NavigableMap<Bytes, Change> changes = new TreeMap<>();
+
+    /** Of an ordered collection: the new elements, and the positions of the copy's that are replaced or removed. */
+    final NavigableMap<SortPosition, KeyElement> added = new TreeMap<>();
+    final NavigableSet<SortPosition> hidden = new TreeSet<>();
+    /** Of a stream: the copy's entries before this position are trimmed. */
+    SortPosition floor = SortPosition.FIRST;
+
+    private final boolean isOrdered;
+
+    private Layer(ValueType type) {
+      isOrdered = Selected.Range.isOrdered(type);
+    }
+
+    /** @param change null to take the element's change back */
+    private Change set(Bytes id, Change change) {
+      var before = change == null ? changes.remove(id) : changes.put(id, change);
+      if (isOrdered && before != null) {
+        before.now.ifPresent(element -> added.remove(element.position()));
+        before.old.ifPresent(element -> hidden.remove(element.position()));
+      }
+      if (isOrdered && change != null) {
+        change.now.ifPresent(element -> added.put(element.position(), element));
+        change.old.ifPresent(element -> hidden.add(element.position()));
+      }
+      return before;
+    }
+  }
+
+  /**
+   * All but the elements. It is immutable, so a savepoint keeps it by reference.
+   *
+   * @param summary on the merged path, only what has changed since the copy or its deletion
+   * @param hlc of the latest write; 0 if there was none
+   * @param isBehind whether an element has a later dot than the record
+   * @param first the layer on top of the copy
+   * @param layer the present one. If it is not the first one, the elements of the copy are deleted
+   */
+  private record Head(StoredRecord record, VersionVector deleted, Summary summary, long hlc, boolean isBehind,
+      Layer first, Layer layer, long bytes) {}
+
+  /** Takes back writes to a key. */
+  interface Undo {
+    void run();
+  }
+
+  /** What the keys of one keyspace share. */
+  interface Log {
+    /** Changes with each savepoint. Only the first write after it needs an {@link Undo}. */
+    int epoch();
+
+    void add(Undo undo);
+
+    void onWritten(long bytes, int elements);
+  }
+
+  final KeyCopy copy;
+  private final Log log;
+  private final long nowMillis;
+  private long lastHlc;
+  private Head head;
+  private int headEpoch = -1;
+  private boolean survives;
+
+  /** The elements that a publication writes; null without one. */
+  private List<Element> published;
+
+  /** The request that has used the key last, by its number in the round. */
+  int lastUser = -1;
+
+  /** @param leastHlc all dots are above it */
+  KeyState(KeyCopy copy, Log log, long nowMillis, long leastHlc) {
+    this.copy = copy;
+    this.log = log;
+    this.nowMillis = nowMillis;
+    this.lastHlc = Math.max(leastHlc, Math.max(copy.root.written().greatestHlc(), copy.deleted.greatestHlc()));
+    var layer = copy.type == ValueType.STRING ? null : new Layer(copy.type);
+    this.head = new Head(copy.root, copy.deleted, copy.summary(), 0, false, layer, layer, 0);
+  }
+
+  /** A number above all dots of the key, and below those of later writes. */
+  long tick() {
+    return ++lastHlc;
+  }
+
+  boolean isWritten() { return head.hlc != 0; }
+
+  /** Whether the elements of the copy do not count. */
+  boolean isCleared() {
+    return head.layer != head.first || head.first == null;
+  }
+
+  /** Null unless the key is a collection. */
+  Layer layer() {
+    return head.layer;
+  }
+
+  Summary summary() {
+    return head.summary;
+  }
+
+  ValueType type() {
+    return isCleared() ? Summary.typeOf(head.record) : copy.type;
+  }
+
+  /** A collection that a merged write has emptied exists if an element was added at the same time. */
+  Optional<Root> root() {
+    var shown = head.record.shown();
+    if (shown.isEmpty() || copy.origin == KeyCopy.Origin.MERGED && !isWritten() && hasExpired()) {
+      return Optional.empty();
+    }
+    var content = shown.get().content();
+    if (!content.isCollection()) {
+      return content.isTombstone()
+          ? Optional.empty()
+          : Optional.of(Root.string(content.value(), content.expiresAtMillis()));
+    }
+    boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten()
+        ? !content.isTombstone() || head.isBehind || survives && !isCleared()
+        : head.summary.count() > 0;
+    return exists
+        ? Optional.of(new Root(content.collection().type(), Bytes.EMPTY, content.expiresAtMillis()))
+        : Optional.empty();
+  }
+
+  boolean hasExpired() {
+    return copy.root.shown().filter(it -> it.content().isExpired(nowMillis)).isPresent();
+  }
+
+  /** The copy is of an emptied collection, and has elements all the same. */
+  void survive() {
+    survives = true;
+  }
+
+  /** The record of the key, without elements. */
+  StoredRecord record() {
+    if (head.isBehind) {
+      head = new Head(renewed(collection(), new Dot(Dot.BATCHES, head.hlc)),
+          head.deleted, head.summary, head.hlc, false, head.first, head.layer, head.bytes);
+    }
+    return head.record;
+  }
+
+  /** The next record of a collection that is not replaced. Its version covers all elements so far. */
+  private StoredRecord renewed(Content content, Dot dot) {
+    boolean isStream = content.collection().type() == ValueType.STREAM;
+    return head.record.replacedBy(content,
+        isStream ? VersionVector.of(new Dot(Dot.ENTRIES, dot.hlc())) : VersionVector.EMPTY, dot);
+  }
+
+  private Content collection() {
+    var content = head.record.shown().orElseThrow().content();
+    return content.isTombstone()
+        ? new Content(false, Bytes.EMPTY, content.expiresAtMillis(), content.collection())
+        : content;
+  }
+
+  // ---- Writes of the key.
+
+  void put(Root root) {
+    if (root.type() == ValueType.STRING) {
+      replace(Content.of(root.value(), root.expiresAtMillis()));
+    } else if (root().filter(it -> it.type() == root.type()).isPresent()) {
+      var dot = new Dot(Dot.BATCHES, tick());
+      var record = renewed(collection().withExpiry(root.expiresAtMillis(), nowMillis), dot);
+      change(new Head(record, head.deleted, head.summary, dot.hlc(), false, head.first, head.layer, head.bytes));
+    } else {
+      if (head.record.collectionType().isPresent()) {
+        replace(Content.TOMBSTONE);
+      }
+      var origin = root.type() == ValueType.STREAM ? new Dot(Dot.BATCHES, tick()) : CollectionState.NO_ORIGIN;
+      var created = Content.of(new CollectionState(root.type(), head.deleted, VersionVector.EMPTY, 0, origin));
+      replace(root.expiresAtMillis() == Root.NEVER ? created : created.withExpiry(root.expiresAtMillis(), nowMillis));
+    }
+  }
+
+  /** Supersedes all values, and deletes all elements. */
+  void replace(Content content) {
+    var dot = new Dot(Dot.BATCHES, tick());
+    var record = head.record.replacedBy(content, VersionVector.EMPTY, dot);
+    var layer = content.isCollection() ? new Layer(content.collection().type()) : null;
+    change(
+        new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
+  }
+
+  /**
+   * Shows staged elements in place of the key's value. Their number is not known here, so no other request may use the
+   * key in this round.
+   *
+   * @param later writes that supersede staged elements, sorted by id
+   * @param sourceHlc the names of later items must be above it
+   */
+  void publish(Work.Publish work, long expiresAtMillis, List<ElementWrite> later, long sourceHlc) {
+    lastHlc = Math.max(lastHlc, Math.max(sourceHlc, work.publication().mark().hlc()));
+    replace(head.record.replacement(work.publication().shown(work.type()), expiresAtMillis, nowMillis));
+    var dot = new Dot(Dot.BATCHES, head.hlc);
+    var version = VersionVector.of(work.publication().dot()).with(dot);
+    published = later.stream()
+        .map(it -> new Element(it.id(), new StoredRecord(version, List.of(new Sibling(dot, it.content()))))).toList();
+  }
+
+  private void change(Head next) {
+    if (headEpoch != log.epoch()) {
+      var before = head;
+      headEpoch = log.epoch();
+      log.add(() -> head = before);
+    }
+    log.onWritten(next.bytes - head.bytes, 0);
+    head = next;
+  }
+
+  // ---- Elements.
+
+  /** The element as the interpreter sees it. */
+  Optional<KeyElement> view(Bytes id, StoredRecord record) {
+    boolean hidesExpired = copy.origin == KeyCopy.Origin.MERGED;
+    var deleted = isTrimmed() ? head.deleted : copy.deleted;
+    return new Element(id, record).live(deleted, hidesExpired ? nowMillis : 0).map(value -> {
+      var name = Element.name(id);
+      var content = value.content();
+      return switch (copy.type) {
+        case HASH -> new KeyElement(name, BigEndian.of(value.rank()), content.value(), content.expiresAtMillis());
+        case SORTED_SET -> new KeyElement(name, content.value(), Bytes.EMPTY, Root.NEVER);
+        default -> KeyElement.item(name, content.value());
+      };
+    });
+  }
+
+  /**
+   * @param before the element's record in the copy; only used if this is the first write to it
+   * @param now empty to remove the element
+   */
+  void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> now) {
+    write(id, before, now, Dot.BATCHES);
+  }
+
+  /** As {@link Keyspace#append}. */
+  void append(Bytes id, KeyElement entry) {
+    write(id, () -> StoredRecord.EMPTY, Optional.of(entry), Dot.ENTRIES);
+  }
+
+  private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> now, long actor) {
+    var layer = head.layer;
+    var earlier = layer.changes.get(id);
+    var base = earlier != null ? earlier.before : isCleared() ? StoredRecord.EMPTY : before.get();
+    var dot = new Dot(actor, tick());
+    var record = new StoredRecord(base.seenVersion(copy.deleted).with(dot), List.of(sibling(dot, now)));
+    var change = new Change(base, earlier != null ? earlier.old : view(id, base), record, now, log.epoch());
+    layer.set(id, change);
+    if (earlier == null || earlier.epoch != log.epoch()) {
+      log.add(() -> layer.set(id, earlier));
+    }
+    log.onWritten(0, earlier == null ? 1 : 0);
+    var summary = head.summary.changing(id, earlier != null ? earlier.record : base, record, head.deleted);
+    long bytes = head.bytes + change.bytes(id) - (earlier == null ? 0 : earlier.bytes(id));
+    change(new Head(head.record, head.deleted, summary, dot.hlc(), true, head.first, layer, bytes));
+  }
+
+  /**
+   * Deletes the entries of a stream up to one, by the record of the key. Those that were appended in this round are not
+   * written at all. The others are not read, so the checksum is unknown afterwards.
+   *
+   * @param last the position of that entry
+   * @param appended its dot
+   */
+  void trim(SortPosition last, Dot appended, int count) {
+    var layer = head.layer;
+    long bytes = head.bytes;
+    for (var entry : List.copyOf(layer.added.headMap(last, true).values())) {
+      var id = Element.id(ValueType.STREAM, entry.name());
+      var unwritten = layer.set(id, null);
+      log.add(() -> layer.set(id, unwritten));
+      log.onWritten(0, -1);
+      bytes -= unwritten.bytes(id);
+    }
+    var floor = layer.floor;
+    layer.floor = last.next();
+    log.add(() -> layer.floor = floor);
+    var content = collection();
+    var dot = new Dot(Dot.BATCHES, tick());
+    var record = renewed(new Content(false, Bytes.EMPTY, content.expiresAtMillis(),
+        content.collection().deleting(VersionVector.of(appended))), dot);
+    var summary = new Summary(head.summary.count() - count, 0, Summary.NO_EXPIRY);
+    change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
+  }
+
+  /** Whether the summary lacks its checksum. */
+  private boolean isTrimmed() {
+    return head.layer != null && !head.layer.floor.equals(SortPosition.FIRST);
+  }
+
+  private Sibling sibling(Dot dot, Optional<KeyElement> element) {
+    if (element.isEmpty()) {
+      return new Sibling(dot, Content.TOMBSTONE);
+    }
+    var it = element.get();
+    return switch (type()) {
+      case HASH -> new Sibling(dot, Content.of(it.value(), it.expiresAtMillis()), BigEndian.read(it.order()));
+      case SORTED_SET -> new Sibling(dot, Content.of(it.order()));
+      default -> new Sibling(dot, Content.of(it.value()));
+    };
+  }
+
+  // ---- The result.
+
+  /**
+   * The new value inherits the rank of the one that it replaces. So a plain write that is on its way is not hidden: it
+   * follows the batch.
+   *
+   * @param rankLagMillis an older rank is raised, so that an old hint does not override later commands
+   */
+  KeyResult result(long rankLagMillis) {
+    if (!isWritten()) {
+      return new KeyResult(copy, StoredRecord.EMPTY, head.summary, KeyResult.Elements.KEPT);
+    }
+    long inherited = copy.root.latest().map(Sibling::rank).orElse(0L);
+    var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
+    if (published != null) {
+      return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
+    }
+    return new KeyResult(copy, record.withElements(elements()), head.summary,
+        isTrimmed() ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
+  }
+
+  /**
+   * The same as plain writes. A collection that has lost its last element is not deleted, so a concurrent add stays.
+   */
+  MergedRun.Write merged() {
+    var root = root();
+    var writes = elements().stream().map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content()))
+        .toList();
+    if (head.layer == null && (root.isPresent() || writes.isEmpty())) {
+      return new MergedRun.OfKey(copy.key,
+          root.map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE));
+    }
+    long expiresAtMillis = root.map(Root::expiresAtMillis).orElse(Root.NEVER);
+    boolean replaces = head.layer != null && isCleared()
+        && (copy.root.isLive(nowMillis) || expiresAtMillis != Root.NEVER);
+    return new MergedRun.OfElements(copy.key, head.layer == null ? copy.type : type(), writes, replaces,
+        expiresAtMillis);
+  }
+
+  /** The copy's elements that were removed before the key get tombstones too, which frees their space at once. */
+  private List<Element> elements() {
+    var elements = new ArrayList<Element>();
+    if (head.layer != null) {
+      head.layer.changes.forEach((id, change) -> {
+        if (change.now.isPresent() || change.old.isPresent()) {
+          elements.add(new Element(id, change.record));
+        }
+      });
+    }
+    if (head.first != null && head.first != head.layer) {
+      head.first.changes.forEach((id, change) -> {
+        if (change.now.isEmpty() && change.old.isPresent()
+            && (head.layer == null || !head.layer.changes.containsKey(id))) {
+          elements.add(new Element(id, change.record));
+        }
+      });
+      elements.sort(Comparator.comparing(Element::id));
+    }
+    return elements;
+  }
+}

@@ -1,0 +1,146 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.commands.keyspace.Keyspace;
+import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.collection.ValueType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A command on the merged path. It runs on what reads at its level have found, and its writes go out as plain ones. So
+ * it needs no majority, and is not atomic. The command runs again after each round of reads, until it lacks nothing.
+ */
+public final class MergedRun {
+  /** A collection that is replaced more often while it is read is taken as it was found. */
+  private static final int MOST_RESTARTS = 3;
+  private static final Survey NOTHING = new Survey(true, 0, 0, List.of(), Optional.empty(), List.of());
+
+  /** What the command has done to one key. */
+  public sealed interface Write {
+    Key key();
+  }
+
+  /** A string, or a tombstone. */
+  public record OfKey(Key key, Content content) implements Write {}
+
+  /** @param replaces whether the elements replace the key, which then gets the expiry */
+  public record OfElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, long expiresAtMillis)
+      implements
+        Write {}
+
+  private final long nowMillis;
+  private final long nameSalt;
+  private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
+  private final List<Need> needs = new ArrayList<>();
+  private BatchKeyspace keyspace;
+  private int restarts;
+
+  /** @param nameSalt a random number, which tells the items of concurrent pushes apart */
+  public MergedRun(long nowMillis, long nameSalt) {
+    this.nowMillis = nowMillis;
+    this.nameSalt = nameSalt;
+  }
+
+  /** Empty if the command has {@link #needs}. */
+  public <R> Optional<R> run(Function<Keyspace, R> command) {
+    needs.clear();
+    keyspace = new BatchKeyspace(new Found(), nowMillis, 0, nameSalt);
+    keyspace.begin(0, earlier -> {});
+    try {
+      var result = command.apply(keyspace);
+      return needs.isEmpty() ? Optional.of(result) : Optional.empty();
+    } catch (RuntimeException ended) {
+      if (needs.isEmpty()) {
+        throw ended;
+      }
+      return Optional.empty();
+    }
+  }
+
+  /** What must be read before the next run. */
+  public List<Need.Look> needs() {
+    return Need.together(needs).stream().map(Need.Look.class::cast).toList();
+  }
+
+  /** Returns what to read next, before the next run. */
+  public Optional<Need.Look> onFound(Need.Look look, Outcome.Found found) {
+    var copy = copies.get(look.key());
+    if (copy == null || !copy.deleted.equals(found.record().deleted(0)) && restarts++ < MOST_RESTARTS) {
+      copy = new KeyCopy(look.key(), KeyCopy.Origin.MERGED, found.record(), Summary.NONE, false);
+      copies.put(look.key(), copy);
+    }
+    var survey = found.surveys().isEmpty() ? NOTHING : found.surveys().getFirst();
+    var seen = new StoreAnswer.Seen(found.record(), Summary.NONE, found.lastPlace(), survey);
+    copy.add(look.selected(), seen);
+    return look.pagesAhead() == 0
+        ? Optional.empty()
+        : Need.Look.after(look.selected(), seen).map(next -> new Need.Look(look.key(), next, look.pagesAhead() - 1));
+  }
+
+  /** No replica can count the collection. A write needs the number only for its reply, so it uses 0. */
+  public void onUncounted(Need.Look look) {
+    var copy = copies.get(look.key());
+    copy.add(look.selected(), new StoreAnswer.Seen(copy.root, Summary.NONE));
+  }
+
+  /** The writes of the last run. Those that add come first, so a member that is moved is never in neither set. */
+  public List<Write> writes() {
+    var writes = new ArrayList<Write>();
+    keyspace.states().stream().filter(KeyState::isWritten).map(KeyState::merged).forEach(writes::add);
+    writes.sort(Comparator.comparing(write -> write instanceof OfElements it
+        && it.writes.stream().allMatch(element -> element.content().isTombstone())));
+    return writes;
+  }
+
+  /** All keys that were read. */
+  public List<Work.Publish.Source> sources() {
+    return copies.values().stream().map(copy -> new Work.Publish.Source(copy.key, copy.root.version())).toList();
+  }
+
+  /** The writes must get later dots than this, because the names of new items are made from it. */
+  public long greatestHlc() {
+    return keyspace.states().stream().filter(KeyState::isWritten).mapToLong(KeyState::tick).max().orElse(0);
+  }
+
+  private final class Found implements Reads {
+    @Override
+    public KeyCopy copy(Key key) {
+      var known = copies.get(key);
+      if (known == null) {
+        needs.add(new Need.Look(key, Selected.NONE, 0));
+      }
+      return known == null ? new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE, false) : known;
+    }
+
+    @Override
+    public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
+      needs.add(new Need.Look(copy.key, selected, copy.pages()));
+      return Optional.empty();
+    }
+
+    @Override
+    public Unavailable lack(Need need) {
+      throw new IllegalStateException("a merged command lists no keys");
+    }
+
+    @Override
+    public Fetched fetched() {
+      return new Fetched();
+    }
+  }
+}

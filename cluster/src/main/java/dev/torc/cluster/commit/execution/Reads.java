@@ -1,0 +1,27 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.commands.keyspace.Unavailable;
+import java.util.Optional;
+
+/** Where a keyspace gets what it does not have. */
+interface Reads {
+
+  /** The key's record. If that must be fetched, it is a guess, and the need is noted. */
+  KeyCopy copy(Key key);
+
+  /**
+   * Reads a part of the key in the state of this copy. Empty if it must be fetched; the need is noted then.
+   *
+   * @throws Unavailable if the key has another state by now
+   */
+  Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected);
+
+  /** Notes a need. Returns the exception that ends the run. */
+  Unavailable lack(Need need);
+
+  /** For the request that runs now. */
+  Fetched fetched();
+}

@@ -1,0 +1,75 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+
+/**
+ * The reply to {@link Work.OnRecord} and {@link Work.Publish}.
+ *
+ * @param isWritten whether the value was replaced
+ * @param existed whether the key had a value before
+ * @param record as it was found; after a write only its version
+ */
+public record RecordReply(boolean isWritten, boolean existed, StoredRecord record) {
+
+  public static RecordReply decode(Bytes encoded) {
+    var in = new ByteReader(encoded.array());
+    return new RecordReply(in.bool(), in.bool(), RecordCodec.read(in));
+  }
+
+  /** A compare-and-swap does not replace a collection. */
+  static Bytes of(Work.OnRecord work, Key key, BatchKeyspace keyspace, long nowMillis) {
+    var state = keyspace.state(key);
+    var held = state.record().latestLive(nowMillis).map(Sibling::content);
+    boolean isExpected = work.expected().isEmpty() || held.filter(Content::isCollection).isEmpty()
+        && state.record().siblings().stream().allMatch(sibling -> work.expected().get().isNothing()
+            ? !sibling.content().isLive(nowMillis)
+            : work.expected().get().covers(sibling.dot()));
+    if (work.content().isEmpty() || !isExpected) {
+      return new RecordReply(false, held.isPresent(), keyspace.record(state)).encoded();
+    }
+    var content = work.content().get();
+    state.replace(work.keepsExpiry()
+        ? Content.of(content.value(), held.map(Content::expiresAtMillis).orElse(Content.NEVER))
+        : content);
+    return new RecordReply(true, held.isPresent(), new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  /** If the key has no value and is not written, a source has changed. */
+  static Bytes of(Work.Publish work, Key key, BatchKeyspace keyspace, long nowMillis) {
+    var state = keyspace.state(key);
+    boolean isInTheWay = work.onlyIfAbsent() && state.record().isLive(nowMillis);
+    boolean isWritten = !isInTheWay && publish(work, state, keyspace, nowMillis);
+    if (isWritten && work.copy().filter(Work.Publish.Copy::moves).isPresent()) {
+      keyspace.state(work.sources().getFirst().key()).replace(Content.TOMBSTONE);
+    }
+    return new RecordReply(isWritten, isInTheWay, new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  private static boolean publish(Work.Publish work, KeyState to, BatchKeyspace keyspace, long nowMillis) {
+    if (work.sources().stream().allMatch(it -> keyspace.state(it.key()).record().version().equals(it.version()))) {
+      to.publish(work, work.expiresAtMillis(), List.of(), 0);
+      return true;
+    }
+    var source = keyspace.state(work.sources().getFirst().key());
+    var root = source.root().filter(it -> source.record().isLive(nowMillis));
+    var difference = root.flatMap(it -> work.copy())
+        .flatMap(it -> CopyDifference.of(source, work.type(), it, keyspace));
+    difference.ifPresent(it -> to.publish(work, root.get().expiresAtMillis(), it, source.tick()));
+    return difference.isPresent();
+  }
+
+  private Bytes encoded() {
+    var out = new ByteWriter(64 + (int) record.valueBytes()).bool(isWritten).bool(existed);
+    RecordCodec.write(record, out);
+    return Bytes.of(out.toArray());
+  }
+}

@@ -1,0 +1,285 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Requests that an executor runs one after the other. It is made on the event loop, runs on the executor's thread, and
+ * is then read on the event loop again.
+ *
+ * <p>
+ * Requests that touch a common key form a {@link Group}, which is committed as a whole. Keys of the own store are read
+ * when they are needed. Any other key is taken for absent until it is fetched, and its group runs again then.
+ *
+ * @param <J> identifies a request
+ */
+public final class Round<J> {
+  /** After so many bytes of writes and replies, the other requests are left to the next round. */
+  private static final long ENOUGH_BYTES = 1 << 20;
+
+  /** A run that lacks more ends, because a wrong guess could cause an endless loop. */
+  private static final int MOST_NEEDS = 20_000;
+
+  /** A larger value of the own store is not kept while the round runs. */
+  private static final int LARGE_BYTES = 64 << 10;
+
+  /**
+   * @param keys those that the request declares, or has touched before
+   * @param first the key that is in its batch if its reply is kept
+   * @param isKept whether the reply is kept even if the request writes nothing
+   * @param guesses whether further keys of other nodes count as absent, and are not fetched
+   */
+  public record Job<J>(J id, Work work, List<Key> keys, Key first, boolean isKept, long mostBytes, Fetched fetched,
+      boolean guesses) {}
+
+  /** @param keys that it has touched */
+  public record Done<J>(J id, Bytes reply, boolean hasWritten, List<Key> keys) {}
+
+  /**
+   * @param needs if there are any, the run does not count
+   * @param torn keys that have changed while they were read. If there are any, the run does not count
+   */
+  public record Group<J>(List<Done<J>> jobs, List<KeyResult> keys, List<Need> needs, List<Key> torn) {}
+
+  /**
+   * @param leastHlc all dots are above it
+   * @param rankLagMillis how far the rank of a value may be behind its dot
+   * @param isLocal whether the own store is asked for a key. The executor's thread calls it
+   */
+  public record Setting(long nowMillis, long leastHlc, long rankLagMillis, Predicate<Key> isLocal) {}
+
+  private final List<Job<J>> jobs;
+  private final Setting setting;
+  private final CopyCache cache;
+  private final List<CopyCache.Change> changes;
+  private final List<Done<J>> done = new ArrayList<>();
+
+  /** For each request that has run: an earlier one of its group, or itself. */
+  private final int[] joined;
+  private final Map<Integer, List<Need>> needs = new TreeMap<>();
+  private final Map<Integer, List<Key>> torn = new TreeMap<>();
+  private List<Group<J>> groups = List.of();
+
+  public Round(List<Job<J>> jobs, Setting setting, CopyCache cache) {
+    this.jobs = jobs;
+    this.setting = setting;
+    this.cache = cache;
+    this.changes = cache.takeChanges();
+    this.joined = new int[jobs.size()];
+  }
+
+  /**
+   * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it
+   * @param isOver whether the round has taken long, so that further requests are left to the next one
+   */
+  public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
+    cache.apply(changes);
+    var reads = new StoreReads(store);
+    var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
+    long bytes = 0;
+    while (done.size() < jobs.size() && (done.isEmpty() || bytes < ENOUGH_BYTES && !isOver.getAsBoolean())) {
+      int number = done.size();
+      var job = jobs.get(number);
+      joined[number] = number;
+      keyspace.begin(number, earlier -> join(number, earlier));
+      reads.begin(job.fetched);
+      var reply = run(job, interpreter, keyspace, reads);
+      var keys = new ArrayList<Key>(keyspace.touched().size());
+      keyspace.touched().forEach(state -> keys.add(state.copy.key));
+      done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
+      bytes += job.work instanceof Work.Publish ? ENOUGH_BYTES : keyspace.writtenBytes() + reply.size();
+    }
+    groups = groups(keyspace);
+  }
+
+  private Bytes run(Job<J> job, Interpreter interpreter, BatchKeyspace keyspace, StoreReads reads) {
+    try {
+      if (lacksDeclaredKeys(job, keyspace)) {
+        return Bytes.EMPTY;
+      }
+      reads.guesses = job.guesses;
+      var reply = switch (job.work) {
+        case Work.Program it -> interpreter.run(it.encoded(), keyspace, setting.nowMillis, job.mostBytes);
+        case Work.Publish it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
+        case Work.OnRecord it -> RecordReply.of(it, job.first, keyspace, setting.nowMillis);
+      };
+      if (job.isKept || keyspace.hasWritten()) {
+        keyspace.state(job.first);
+      }
+      return reply;
+    } catch (RuntimeException ended) {
+      // After a guess, the keyspace may contradict itself.
+      if (!isTainted(done.size())) {
+        throw ended;
+      }
+      keyspace.rollBack(0);
+      return Bytes.EMPTY;
+    }
+  }
+
+  /** A run without these keys would be wasted. */
+  private boolean lacksDeclaredKeys(Job<J> job, BatchKeyspace keyspace) {
+    for (var key : job.keys) {
+      if (!setting.isLocal.test(key) && !job.fetched.copies().containsKey(key) && cache.find(key) == null) {
+        keyspace.state(key);
+      }
+    }
+    return needs.containsKey(done.size());
+  }
+
+  private boolean isTainted(int number) {
+    return Stream.concat(needs.keySet().stream(), torn.keySet().stream())
+        .anyMatch(other -> first(other) == first(number));
+  }
+
+  /** The groups, in the order of their first requests. */
+  public List<Group<J>> groups() {
+    return groups;
+  }
+
+  /** The requests that have not run. */
+  public List<J> left() {
+    return jobs.subList(done.size(), jobs.size()).stream().map(Job::id).toList();
+  }
+
+  public List<J> all() {
+    return jobs.stream().map(Job::id).toList();
+  }
+
+  private void join(int one, int other) {
+    int mine = first(one);
+    int theirs = first(other);
+    joined[Math.max(mine, theirs)] = Math.min(mine, theirs);
+  }
+
+  private int first(int number) {
+    int first = number;
+    while (joined[first] != first) {
+      first = joined[first];
+    }
+    return first;
+  }
+
+  private List<Group<J>> groups(BatchKeyspace keyspace) {
+    var all = new ArrayList<Group<J>>();
+    var ofJob = new ArrayList<Group<J>>(done.size());
+    for (int i = 0; i < done.size(); i++) {
+      if (first(i) == i) {
+        all.add(new Group<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(0), new ArrayList<>(0)));
+      }
+      var group = first(i) == i ? all.getLast() : ofJob.get(first(i));
+      ofJob.add(group);
+      group.jobs.add(done.get(i));
+    }
+    needs.forEach((number, lacked) -> ofJob.get(number).needs.addAll(lacked));
+    torn.forEach((number, keys) -> ofJob.get(number).torn.addAll(keys));
+    keyspace.states().forEach(state -> ofJob.get(state.lastUser).keys.add(state.result(setting.rankLagMillis)));
+    return all;
+  }
+
+  /** Reads from the own store, or from what was fetched. */
+  private final class StoreReads implements Reads {
+    private final Function<StoreStep.Look, StoreAnswer> store;
+    private Fetched fetched;
+    private boolean guesses;
+
+    /** The last record with a large value. A command reads its key several times. */
+    private StoreAnswer.Seen large;
+    private KeyCopy largeCopy;
+
+    private StoreReads(Function<StoreStep.Look, StoreAnswer> store) {
+      this.store = store;
+    }
+
+    private void begin(Fetched next) {
+      fetched = next;
+      guesses = false;
+      next.takeIn(cache::find,
+          (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary(), false))
+          .forEach(this::onTorn);
+    }
+
+    @Override
+    public KeyCopy copy(Key key) {
+      var known = fetched.copies().get(key);
+      if (known == null && setting.isLocal.test(key)
+          && store.apply(new StoreStep.Look(key, Selected.NONE)) instanceof StoreAnswer.Seen seen) {
+        boolean isLarge = seen.record().isPlain() && seen.record().valueBytes() > LARGE_BYTES;
+        var copy = new KeyCopy(key, KeyCopy.Origin.LOCAL, seen.record(), seen.summary(), isLarge);
+        large = isLarge ? seen : large;
+        largeCopy = isLarge ? copy : largeCopy;
+        return copy;
+      }
+      known = known == null ? cache.find(key) : known;
+      if (known == null && guesses && !setting.isLocal.test(key)) {
+        return new KeyCopy(key, KeyCopy.Origin.REMOTE, StoredRecord.EMPTY, Summary.NONE, false);
+      }
+      if (known == null) {
+        note(new Need.Look(key, Selected.NONE, 0));
+        return new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE, false);
+      }
+      return known;
+    }
+
+    @Override
+    public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
+      if (copy == largeCopy) {
+        return Optional.of(large);
+      }
+      if (copy.origin != KeyCopy.Origin.LOCAL) {
+        note(new Need.Look(copy.key, selected, copy.pages()));
+        return Optional.empty();
+      }
+      if (!(store.apply(new StoreStep.Look(copy.key, selected)) instanceof StoreAnswer.Seen seen) || !copy.fits(seen)) {
+        onTorn(copy.key);
+        throw new Unavailable();
+      }
+      if (copy.isOutline) {
+        large = seen;
+        largeCopy = copy;
+      } else {
+        copy.add(selected, seen);
+      }
+      return Optional.of(seen);
+    }
+
+    @Override
+    public Unavailable lack(Need need) {
+      note(need);
+      return new Unavailable();
+    }
+
+    @Override
+    public Fetched fetched() {
+      return fetched;
+    }
+
+    private void note(Need need) {
+      var lacked = needs.computeIfAbsent(done.size(), number -> new ArrayList<>());
+      lacked.add(need);
+      if (lacked.size() > MOST_NEEDS) {
+        throw new Unavailable();
+      }
+    }
+
+    private void onTorn(Key key) {
+      torn.computeIfAbsent(done.size(), number -> new ArrayList<>()).add(key);
+    }
+  }
+}

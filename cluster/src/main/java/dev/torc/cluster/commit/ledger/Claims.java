@@ -1,0 +1,46 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The keys that this replica keeps for requests that starve. A slow request finds its keys changed each time if another
+ * executor writes them quickly. Anchors do not help it: both executors may have the same one.
+ *
+ * <p>
+ * This only guides requests, so it is bounded and not stored.
+ */
+final class Claims {
+  private static final int MOST = 64;
+  private static final long LONGEST_MILLIS = 60_000;
+  private static final Comparator<BatchStep.Claim> OLDEST_FIRST = Comparator
+      .comparingLong(BatchStep.Claim::deadlineMillis).thenComparingLong(BatchStep.Claim::request);
+
+  private record Held(BatchStep.Claim claim, long untilMillis) {}
+
+  /** The oldest first. */
+  private final List<Held> held = new ArrayList<>();
+
+  void put(BatchStep.Claim claim, Moment now) {
+    held.removeIf(it -> it.claim.request() == claim.request() || it.untilMillis <= now.steadyMillis());
+    if (!claim.keys().isEmpty() && held.size() < MOST) {
+      held.add(new Held(claim, now.steadyMillis() + Math.min(claim.millis(), LONGEST_MILLIS)));
+      held.sort(Comparator.comparing(Held::claim, OLDEST_FIRST));
+    }
+  }
+
+  /** Whether another executor claims the key, for an older request than any for which this one has a claim. */
+  boolean keepFrom(int executor, Key key, Moment now) {
+    for (int i = 0; i < held.size(); i++) {
+      var it = held.get(i);
+      if (it.untilMillis > now.steadyMillis() && (it.claim.executor() == executor || it.claim.keys().contains(key))) {
+        return it.claim.executor() != executor;
+      }
+    }
+    return false;
+  }
+}

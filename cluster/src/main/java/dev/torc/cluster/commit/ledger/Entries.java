@@ -1,0 +1,258 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.table.LongTable;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.BigEndian;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The rows of a ledger, and their indexes in memory. Changes take effect at once, and {@link #write} stores them or
+ * takes them back. An ended batch stays for some seconds, so memory holds little of it, and its replies only on disk.
+ *
+ * <pre>
+ * row = 'b' id (8) to an entry | 'f' to the fence (8) | 's' slot (2) to the stamp up to which the slot was copied (8)
+ * </pre>
+ */
+final class Entries {
+  private static final byte BATCH = 'b';
+  private static final byte FENCE = 'f';
+  private static final byte SLOT = 's';
+  private static final long[] NO_REQUESTS = {};
+
+  /** What memory holds of each batch. */
+  static final class Kept {
+    final long id;
+    final long keepMillis;
+    final List<NodeId> voters;
+    final Optional<Verdict> verdict;
+
+    /** Null once the outcome is known. */
+    final Entry open;
+    private final char[] slots;
+
+    /** Those that are applied, or may be. */
+    private final long[] requests;
+
+    private Kept(Entry entry, List<NodeId> voters) {
+      var header = entry.header();
+      this.id = header.id();
+      this.keepMillis = header.keepMillis();
+      this.voters = voters;
+      this.verdict = entry.verdict();
+      this.open = verdict.isEmpty() ? entry : null;
+      this.slots = new char[header.places().size()];
+      for (int i = 0; i < slots.length; i++) {
+        slots[i] = (char) header.places().get(i).slot();
+      }
+      var replies = entry.batch().replies();
+      this.requests = entry.isLocking() || entry.isCommitted() ? new long[replies.size()] : NO_REQUESTS;
+      Arrays.setAll(requests, i -> replies.get(i).request());
+    }
+
+    boolean isLocking() { return open != null && open.isLocking(); }
+
+    boolean hasReplies() {
+      return requests.length > 0;
+    }
+
+    boolean isIn(SlotRange range) {
+      for (char slot : slots) {
+        if (range.covers(slot)) {
+          return true;
+        }
+      }
+      return false;
+    }
+  }
+
+  /** A batch that locks keys here. */
+  record Locking(BatchHeader header, long overdueAtMillis) {}
+
+  private interface Undo {
+    void run();
+  }
+
+  private final LedgerStore store;
+  private final KeyLocks locks;
+  private final LongTable<Kept> byId = new LongTable<>();
+  private final LongTable<Kept> byRequest = new LongTable<>();
+  private final Map<Long, Locking> locking = new LinkedHashMap<>();
+  private final Map<Integer, Long> copiedUpTo = new TreeMap<>();
+  private long fenceMillis;
+
+  /** Most batches have the voters of the one before, and share its list. */
+  private List<NodeId> lastVoters = List.of();
+  private final List<LedgerStore.Row> unwritten = new ArrayList<>();
+  private final List<Undo> undos = new ArrayList<>();
+
+  Entries(LedgerStore store, KeyLocks locks) {
+    this.store = store;
+    this.locks = locks;
+  }
+
+  /** @throws MalformedException if the row is damaged */
+  void load(Bytes name, Bytes value, Moment now) {
+    var in = new ByteReader(name.array());
+    int kind = in.u8();
+    switch (kind) {
+      case BATCH -> {
+        var entry = Entry.decode(value);
+        replace(entry.header().id(), new Kept(entry, entry.header().voters()), now);
+      }
+      case FENCE -> fenceMillis = new ByteReader(value.array()).i64();
+      case SLOT -> copiedUpTo.put(in.u16(), new ByteReader(value.array()).i64());
+      default -> throw new MalformedException("a row of kind " + kind);
+    }
+  }
+
+  /** Null if the batch is unknown. */
+  Kept find(long id) {
+    return byId.find(id);
+  }
+
+  /** The committed or locking batch that has the request; null if there is none. */
+  Kept findByRequest(long request) {
+    return byRequest.find(request);
+  }
+
+  List<Kept> all() {
+    return byId.values();
+  }
+
+  boolean isEmpty() { return byId.size() == 0; }
+
+  Collection<Locking> locking() {
+    return locking.values();
+  }
+
+  boolean isLocking(long id) {
+    return locking.containsKey(id);
+  }
+
+  /** The row of a batch; empty if it cannot be read. */
+  Optional<Bytes> row(long id) {
+    var name = name(id);
+    for (var row : unwritten.reversed()) {
+      if (row.name().equals(name)) {
+        return row.value();
+      }
+    }
+    return store.read(name);
+  }
+
+  long fenceMillis() {
+    return fenceMillis;
+  }
+
+  /** The replica takes no part in batches of the slot up to this stamp. */
+  long copiedUpToMillis(int slot) {
+    return copiedUpTo.isEmpty() ? 0 : copiedUpTo.getOrDefault(slot, 0L);
+  }
+
+  void put(Entry entry, Moment now) {
+    long id = entry.header().id();
+    lastVoters = lastVoters.equals(entry.header().voters()) ? lastVoters : entry.header().voters();
+    var before = replace(id, new Kept(entry, lastVoters), now);
+    note(name(id), Optional.of(entry.encoded()), () -> replace(id, before, now));
+  }
+
+  void remove(long id, Moment now) {
+    var before = replace(id, null, now);
+    note(name(id), Optional.empty(), () -> replace(id, before, now));
+  }
+
+  void raiseFence(long stampMillis) {
+    long before = fenceMillis;
+    if (stampMillis > before) {
+      fenceMillis = stampMillis;
+      note(Bytes.of(new byte[] {FENCE}), Optional.of(BigEndian.of(stampMillis)), () -> fenceMillis = before);
+    }
+  }
+
+  void onCopied(int slot, long stampMillis) {
+    long before = copiedUpToMillis(slot);
+    if (stampMillis > before) {
+      copiedUpTo.put(slot, stampMillis);
+      note(Bytes.of(new ByteWriter(3).u8(SLOT).u16(slot).toArray()), Optional.of(BigEndian.of(stampMillis)),
+          () -> copiedUpTo.put(slot, before));
+    }
+  }
+
+  /** Stores the changes since the last call. If that fails, they are taken back. */
+  Optional<StoreAnswer.Failed> write() {
+    if (unwritten.isEmpty()) {
+      return Optional.empty();
+    }
+    var failure = store.write(unwritten);
+    if (failure.isPresent()) {
+      undos.reversed().forEach(Undo::run);
+    }
+    unwritten.clear();
+    undos.clear();
+    return failure;
+  }
+
+  private void note(Bytes name, Optional<Bytes> value, Undo undo) {
+    unwritten.add(new LedgerStore.Row(name, value));
+    undos.add(undo);
+  }
+
+  /** Returns what was kept before. Null stands for nothing. */
+  private Kept replace(long id, Kept next, Moment now) {
+    var before = byId.remove(id);
+    if (before != null) {
+      for (long request : before.requests) {
+        if (byRequest.find(request) == before) {
+          byRequest.remove(request);
+        }
+      }
+    }
+    if (next != null) {
+      byId.put(id, next);
+      for (long request : next.requests) {
+        var other = byRequest.find(request);
+        if (other == null || other.verdict.isEmpty()) {
+          byRequest.put(request, next);
+        }
+      }
+    }
+    if (next != null && next.isLocking()) {
+      var header = next.open.header();
+      locks.lock(id, next.open.batch().keys());
+      locking.putIfAbsent(id, new Locking(header, now.steadyMillis() + patienceMillis(header)));
+    } else if (before != null && before.isLocking()) {
+      locks.unlock(id, before.open.batch().keys());
+      locking.remove(id);
+    }
+    return before;
+  }
+
+  /** The voters start their recoveries one after the other, so that the first one is not preempted. */
+  private long patienceMillis(BatchHeader header) {
+    return header.patienceMillis()
+        + header.patienceMillis() / 4 * Math.clamp(header.voters().indexOf(store.self()), 0, 4);
+  }
+
+  private static Bytes name(long id) {
+    var name = new byte[1 + Long.BYTES];
+    name[0] = BATCH;
+    BigEndian.put(id, name, 1);
+    return Bytes.of(name);
+  }
+}

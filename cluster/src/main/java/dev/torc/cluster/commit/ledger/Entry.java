@@ -1,0 +1,74 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.cluster.wire.bytes.ByteReader;
+import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.Bytes;
+import java.util.Optional;
+
+/**
+ * What a replica stores of a batch. It is one row.
+ *
+ * @param batch with its keys only while it is {@link #isLocking}
+ * @param promised no proposal below this ballot is accepted
+ * @param verdict the outcome, once it is known here
+ */
+record Entry(Batch batch, boolean hasVotedYes, long promised, Optional<Proposal> accepted, Optional<Verdict> verdict) {
+  private static final int FORM = 1;
+
+  /** Of a batch for which the replica has not voted yes, and never will. */
+  static Entry of(Batch batch) {
+    return new Entry(batch.withoutKeys(), false, Proposal.EXECUTOR, Optional.empty(), Optional.empty());
+  }
+
+  static Entry voted(Batch batch) {
+    return new Entry(batch, true, Proposal.EXECUTOR, Optional.empty(), Optional.empty());
+  }
+
+  BatchHeader header() {
+    return batch.header();
+  }
+
+  boolean isLocking() { return hasVotedYes && verdict.isEmpty(); }
+
+  boolean isCommitted() { return verdict.isPresent() && verdict.get() == Verdict.COMMITTED; }
+
+  Entry promising(long ballot) {
+    return new Entry(batch, hasVotedYes, ballot, accepted, verdict);
+  }
+
+  Entry accepting(Proposal proposal) {
+    return new Entry(batch, hasVotedYes, proposal.ballot(), Optional.of(proposal), verdict);
+  }
+
+  /** Only a committed batch keeps its replies. */
+  Entry ended(Verdict outcome) {
+    var kept = outcome == Verdict.COMMITTED ? batch.withoutKeys() : Batch.of(header());
+    return new Entry(kept, hasVotedYes, promised, Optional.empty(), Optional.of(outcome));
+  }
+
+  Bytes encoded() {
+    var out = new ByteWriter((int) batch.bytes() + 96 * (2 + batch.keys().size())).u8(FORM);
+    BatchCodec.write(batch, out).bool(hasVotedYes).varint(promised).optional(accepted, BatchCodec::write)
+        .optional(verdict, (outcome, to) -> to.u8(outcome.ordinal()));
+    return Bytes.of(out.toArray());
+  }
+
+  /** @throws MalformedException if the bytes are no entry */
+  static Entry decode(Bytes row) {
+    var in = new ByteReader(row.array());
+    int form = in.u8();
+    if (form != FORM) {
+      throw new MalformedException("an entry of form " + form);
+    }
+    var entry = new Entry(BatchCodec.readBatch(in), in.bool(), in.varint(), in.optional(BatchCodec::readProposal),
+        in.optional(from -> from.oneOf(Verdict.values())));
+    in.end();
+    return entry;
+  }
+}

@@ -1,0 +1,127 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * The keys that batches lock at this replica. A batch may be committed and acknowledged while its writes are not in the
+ * records yet. So the answer to a plain step names the locks that the step has found ({@link #beside}), and its
+ * coordinator waits for their end.
+ *
+ * <p>
+ * The ledger takes a lock before it compares the fingerprint, and releases it after the writes are merged. So a plain
+ * write either finds the lock, or makes the vote fail.
+ */
+public final class KeyLocks {
+  private static final long CONTENDED_MILLIS = 3_000;
+  private static final int MOST_CONTENDED = 1_024;
+
+  /** Immutable. Several batches hold a key only if all of them just read it, at one fingerprint. */
+  public record Lock(List<Long> batches, boolean isShared, long fingerprint) {}
+
+  private final Map<Key, Lock> locks;
+
+  /** Until when plain writes of a key are to be sent as ordered requests, in steady time. */
+  private final Map<Key, Long> contended;
+
+  /** Both maps are empty. If other threads than the ledger's call {@link #beside}, they must be concurrent maps. */
+  public KeyLocks(Map<Key, Lock> locks, Map<Key, Long> contended) {
+    this.locks = locks;
+    this.contended = contended;
+  }
+
+  /** False while {@link #beside} changes no answer. */
+  public boolean matter() {
+    return !locks.isEmpty() || !contended.isEmpty();
+  }
+
+  /** The answer to a step, with the locks of its keys. No other step on these keys may run between the two. */
+  public StoreAnswer beside(StoreStep step, StoreAnswer answer, Moment now) {
+    if (answer instanceof StoreAnswer.Failed || answer instanceof StoreAnswer.Moved) {
+      return answer;
+    }
+    return switch (EpochStep.within(step)) {
+      case StoreStep.OnKey it -> marked(answer, batches(it.key()), !it.isReadOnly() && isContended(it.key(), now));
+      case StoreStep.Look it -> marked(answer, batches(it.key()), false);
+      case StoreStep.FetchPage it -> marked(answer, batches(it.key()), false);
+      case StoreStep.FetchRange it -> marked(answer, batches(it.key()), false);
+      case StoreStep.Scan it -> marked(answer, batches(it.ranges()), false);
+      case StoreStep.Count it -> marked(answer, batches(it.ranges()), false);
+      default -> answer;
+    };
+  }
+
+  private static StoreAnswer marked(StoreAnswer answer, List<Long> batches, boolean isContended) {
+    return batches.isEmpty() && !isContended ? answer : new StoreAnswer.Locked(answer, batches, isContended);
+  }
+
+  private List<Long> batches(Key key) {
+    var lock = locks.get(key);
+    return lock == null ? List.of() : lock.batches();
+  }
+
+  private List<Long> batches(List<SlotRange> ranges) {
+    return locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
+        .flatMap(it -> it.getValue().batches().stream()).distinct().sorted().toList();
+  }
+
+  private boolean isContended(Key key, Moment now) {
+    return !contended.isEmpty() && contended.getOrDefault(key, Long.MIN_VALUE) > now.steadyMillis();
+  }
+
+  /** Whether no lock is in the way of a batch that uses the key like this. */
+  boolean isFreeFor(KeyPart part) {
+    var lock = locks.get(part.key());
+    return lock == null || lock.isShared() && !part.isWritten() && lock.fingerprint() == part.fingerprint();
+  }
+
+  /** Changes nothing where the batch holds the lock already. */
+  void lock(long batch, List<KeyPart> parts) {
+    List<Long> alone = List.of(batch);
+    for (var part : parts) {
+      var held = locks.get(part.key());
+      if (held == null) {
+        locks.put(part.key(), new Lock(alone, !part.isWritten(), part.fingerprint()));
+      } else if (!held.batches().contains(batch)) {
+        locks.put(part.key(), new Lock(Stream.concat(held.batches().stream(), alone.stream()).toList(),
+            held.isShared() && isFreeFor(part), held.fingerprint()));
+      }
+    }
+  }
+
+  void unlock(long batch, List<KeyPart> parts) {
+    for (var part : parts) {
+      var held = locks.get(part.key());
+      if (held != null && held.batches().size() == 1 && held.batches().getFirst() == batch) {
+        locks.remove(part.key());
+      } else if (held != null) {
+        locks.put(part.key(), new Lock(held.batches().stream().filter(other -> other != batch).toList(),
+            held.isShared(), held.fingerprint()));
+      }
+    }
+  }
+
+  /** Batches fail again and again, because the key changes before their vote. */
+  void onContended(Key key, Moment now) {
+    if (contended.size() < MOST_CONTENDED || contended.containsKey(key)) {
+      contended.put(key, now.steadyMillis() + CONTENDED_MILLIS);
+    }
+  }
+
+  void dropExpired(Moment now) {
+    contended.values().removeIf(until -> until <= now.steadyMillis());
+  }
+
+  void clear() {
+    locks.clear();
+    contended.clear();
+  }
+}

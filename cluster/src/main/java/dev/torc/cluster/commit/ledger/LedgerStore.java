@@ -1,0 +1,42 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/** What a {@link Ledger} needs of its node: the records, and a table of rows in the same log as these. */
+public interface LedgerStore {
+
+  /** @param value empty to delete the row */
+  record Row(Bytes name, Optional<Bytes> value) {}
+
+  /** Performs {@link StoreStep.Look} and {@link StoreStep.Commit} steps, each atomically and in this order. */
+  List<StoreAnswer> perform(List<StoreStep> steps);
+
+  /** Writes all rows or none, without a sync. Returns why it has written none. */
+  Optional<StoreAnswer.Failed> write(List<Row> rows);
+
+  /** Empty if the row does not exist or cannot be read. */
+  Optional<Bytes> read(Bytes name);
+
+  /** Why the disk takes no writes of this kind. */
+  Optional<String> refusal(boolean storesValue);
+
+  /** The ring by which the store refuses steps of earlier epochs. */
+  Ring ring();
+
+  NodeId self();
+
+  Wholeness wholeness(int slot);
+
+  /** Whether the rows may be those of an older copy of the disk. */
+  boolean isInDoubt();
+
+  /** As {@link StepContext#keepsAll}. */
+  boolean keepsAll();
+}

@@ -1,0 +1,244 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.ByteTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Commits one batch: optimistic validation with a fast path, as in TAPIR (Zhang et al., 2015).
+ *
+ * <ol>
+ * <li><b>Prepare.</b> Each replica that is not down votes.
+ * <li><b>Fast path.</b> If all replicas of all keys vote yes, the batch is committed. No recovery can abort it, because
+ * a recovery aborts only if a replica has not voted yes, or if an abort was accepted.
+ * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
+ * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
+ * <li><b>End.</b> All voters get the outcome. A replica that has not voted yes gets the writes with it, and one that is
+ * down or silent gets hints.
+ * </ol>
+ *
+ * <p>
+ * If ballot 0 is refused, a recovery decides. The requests then run again under their ids, and the votes find them if
+ * this batch was committed.
+ */
+final class CommitCoordination extends Coordination {
+  /** The slow path takes about this long, so the last vote is awaited no longer. */
+  private static final long LAST_VOTE_MILLIS = 10;
+  private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
+
+  private final Draft draft;
+  private final BatchHeader header;
+  private final List<KeptReply> replies = new ArrayList<>();
+  private final Executor executor;
+  private final Votes votes;
+  private long begunMillis;
+  private boolean isWaiting;
+
+  /** Null until the executor has proposed an outcome. */
+  private Verdict proposed;
+  private Votes acceptances;
+  private boolean isDecided;
+
+  /** The replicas that have got the writes with the outcome, and have not confirmed them. */
+  private final List<NodeId> unconfirmed = new ArrayList<>(0);
+
+  CommitCoordination(Draft draft, BatchHeader header, Executor executor, long timeoutMillis) {
+    super(new ReplyTarget.None(), timeoutMillis);
+    this.draft = draft;
+    this.header = header;
+    this.executor = executor;
+    this.votes = new Votes(draft.places);
+  }
+
+  @Override
+  public void start(EventContext context) {
+    boolean isRepeated = false;
+    for (var job : draft.jobs) {
+      isRepeated |= job.id().differences > 0;
+      if (!job.id().request.onlyReads() && (job.hasWritten() || job.id().needsBatch())) {
+        job.id().stage = Execution.Stage.IN_BATCH;
+        replies.add(KeptReply.of(job.id().request.id(), job.reply()));
+      }
+    }
+    begunMillis = context.now().steadyMillis();
+    for (var voter : header.voters()) {
+      votes.onAsked(voter);
+      context.ask(this, voter, new BatchStep.Prepare(batchOf(voter), isRepeated));
+    }
+  }
+
+  /** Clients wait for the votes, although this operation has no outcome of its own. */
+  @Override
+  public boolean isAwaited() { return !isDecided; }
+
+  private Batch batchOf(NodeId replica) {
+    return new Batch(header, draft.partsOf(replica), replies);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (isDecided) {
+      if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && unconfirmed.isEmpty()) {
+        context.end(this);
+      }
+    } else if (answer instanceof BatchAnswer.Decided decided) {
+      end(decided.verdict(), context);
+    } else {
+      // A failure does not say which step it answers. If it is taken for the wrong one, that step counts as refused.
+      boolean isOfPaxos = answer instanceof BatchAnswer.Accepted || answer instanceof BatchAnswer.Preempted
+          || answer instanceof BatchAnswer.Outside
+          || !(answer instanceof BatchAnswer) && !votes.awaited().contains(replica);
+      (isOfPaxos && acceptances != null ? acceptances : votes).onAnswer(replica, answer);
+      goOn(false, context);
+    }
+  }
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    onAnswer(replica, LOST, context);
+  }
+
+  /** @param isLate whether the answers that are missing are not awaited any more, if others decide without them */
+  private void goOn(boolean isLate, EventContext context) {
+    if (proposed != Verdict.ABORTED && draft.replicas.stream().allMatch(votes::isYes)) {
+      executor.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
+      end(Verdict.COMMITTED, context);
+    } else if (proposed != null) {
+      if (acceptances.hasMajorities()) {
+        end(proposed, context);
+      } else if (!acceptances.isPossible() || acceptances.hasNo() && isLeftToRecovery(context)) {
+        isDecided = true;
+        context.end(this);
+        executor.onUndecided(draft, votes, context);
+      }
+    } else if (!votes.isPossible() || (votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context)) {
+      propose(votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
+    }
+  }
+
+  /** The keys stay locked until a recovery begins. So a slow acceptor is worth waiting for until then. */
+  private boolean isLeftToRecovery(EventContext context) {
+    long leftMillis = begunMillis + header.patienceMillis() - context.now().steadyMillis();
+    if (leftMillis > 0) {
+      context.lateAfter(this, leftMillis);
+    }
+    return leftMillis <= 0;
+  }
+
+  /** Whether a missing vote is worth a short wait. One of a replica that is known to be late is not. */
+  private boolean awaitsVotes(boolean isLate, EventContext context) {
+    var routes = executor.routes();
+    if (isLate) {
+      votes.awaited().forEach(node -> routes.onLate(node, begunMillis));
+    }
+    if (votes.awaited().stream().allMatch(node -> routes.silentMillis(node, context.now()) > 0)) {
+      return false;
+    }
+    if (!isWaiting) {
+      isWaiting = true;
+      long tookMillis = context.now().steadyMillis() - begunMillis;
+      // After a stall, the slow path is faster than the votes were.
+      context.lateAfter(this, Math.max(LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)));
+    }
+    return true;
+  }
+
+  @Override
+  public void onLate(EventContext context) {
+    isWaiting = false;
+    if (!isDecided) {
+      goOn(true, context);
+    }
+  }
+
+  private void propose(Verdict verdict, EventContext context) {
+    proposed = verdict;
+    // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort
+    // does not wait for next owners that still copy the slot.
+    var home = verdict == Verdict.ABORTED
+        ? new Place(header.home().slot(), header.home().replicas(), header.home().nodes().owned())
+        : header.home();
+    acceptances = new Votes(List.of(home));
+    var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, verdict), header.keepMillis());
+    for (var acceptor : home.nodes().nodes()) {
+      if (context.isLive(acceptor)) {
+        acceptances.onAsked(acceptor);
+        context.ask(this, acceptor, accept);
+      }
+    }
+    goOn(false, context);
+  }
+
+  private void end(Verdict verdict, EventContext context) {
+    isDecided = true;
+    for (var replica : draft.replicas) {
+      if (votes.isYes(replica) && context.isLive(replica)) {
+        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
+      } else if (verdict == Verdict.ABORTED && context.isLive(replica)) {
+        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
+      } else if (verdict == Verdict.COMMITTED && context.isLive(replica)) {
+        unconfirmed.add(replica);
+        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
+      } else if (verdict == Verdict.COMMITTED) {
+        keepHints(replica, context);
+      }
+    }
+    if (unconfirmed.isEmpty()) {
+      context.end(this);
+    } else {
+      context.wakeAfter(this, context.config().hintAfterMillis() + ByteTime.millis(draft.bytes));
+    }
+    if (verdict == Verdict.COMMITTED) {
+      draft.jobs.forEach(job -> job.id().spend(spent()));
+      executor.onCommitted(draft, votes, context);
+    } else {
+      executor.onAborted(draft, votes, context);
+    }
+  }
+
+  private void keepHints(NodeId replica, EventContext context) {
+    for (var part : draft.partsOf(replica)) {
+      if (part.isWritten() && !replica.equals(context.self())) {
+        keeperOf(part.key(), context)
+            .ifPresent(keeper -> context.tell(keeper, new HintStep.Keep(replica, part.key(), part.writes())));
+      }
+    }
+  }
+
+  /** The executor may be far from the replicas of a key. Then one of them holds the hint. */
+  private static Optional<NodeId> keeperOf(Key key, EventContext context) {
+    return context.ring().isKeeper(context.self(), key.slot(), 0)
+        ? Optional.of(context.self())
+        : context.ring().preferenceList(key.slot()).nodes().stream().filter(context::isLive).findFirst();
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    onTimeout(context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    context.end(this);
+    unconfirmed.forEach(replica -> keepHints(replica, context));
+    if (!isDecided) {
+      executor.onUndecided(draft, votes, context);
+    }
+  }
+}

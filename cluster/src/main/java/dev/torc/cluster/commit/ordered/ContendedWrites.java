@@ -1,0 +1,107 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Causality;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/**
+ * Plain writes of a key can change it so often that no batch finds the state that it has read. The replicas then say so
+ * in their answers, and for some seconds the plain writes of that key are sent as ordered requests.
+ *
+ * <p>
+ * A client may send several writes without waiting, and their order must hold. So one such request of a key is open at
+ * a time, and a quorum read first brings the earlier writes of this replica to a majority. Of the writes that wait,
+ * only the last one is performed, and answers for all.
+ */
+public final class ContendedWrites {
+  private static final long CONTENDED_MILLIS = 3_000;
+  private static final int MOST_KEYS = 4_096;
+
+  private record Waiting(Request.Write write, ReplyTarget target) {}
+
+  /** Until when, in steady time. */
+  private final SequencedMap<Key, Long> contended = new LinkedHashMap<>();
+  private final Map<Key, Line> lines = new LinkedHashMap<>();
+
+  public void onContended(Key key, Moment now) {
+    contended.putLast(key, now.steadyMillis() + CONTENDED_MILLIS);
+    if (contended.size() > MOST_KEYS) {
+      contended.pollFirstEntry();
+    }
+  }
+
+  /** Whether the write must be {@linkplain #add added}. While a slot moves, a batch may have to wait for its copy. */
+  public boolean takes(Request.Write write, EventContext context) {
+    while (!contended.isEmpty() && contended.firstEntry().getValue() <= context.now().steadyMillis()) {
+      contended.pollFirstEntry();
+    }
+    if (contended.isEmpty() && lines.isEmpty() || !write.isPlain()) {
+      return false;
+    }
+    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+    return lines.containsKey(write.key()) || contended.containsKey(write.key())
+        && (write.level() == Level.QUORUM || write.level() == Level.SLOPPY)
+        && !replicas.isMoving() && new Place(write.key().slot(), 0, replicas).hasMajority(context::isLive);
+  }
+
+  public void add(Request.Write write, ReplyTarget target, EventContext context) {
+    var line = lines.get(write.key());
+    if (line == null) {
+      line = new Line(write.key(), write.terms());
+      lines.put(write.key(), line);
+      line.waiting.add(new Waiting(write, target));
+      context.open(line);
+    } else {
+      line.waiting.add(new Waiting(write, target));
+    }
+  }
+
+  private final class Line extends CompositeCoordination {
+    private final Key key;
+    private final Terms terms;
+    private List<Waiting> waiting = new ArrayList<>();
+    private List<Waiting> sent = List.of();
+
+    private Line(Key key, Terms terms) {
+      super(new ReplyTarget.None());
+      this.key = key;
+      this.terms = terms;
+    }
+
+    @Override
+    public void start(EventContext context) {
+      context.open(new Request.Read(key, terms.at(Level.QUORUM), ReadBound.NONE), new ReplyTarget.Part(this));
+    }
+
+    @Override
+    public void onPart(Outcome outcome, EventContext context) {
+      var answered = sent;
+      sent = waiting;
+      waiting = new ArrayList<>();
+      if (sent.isEmpty()) {
+        lines.remove(key);
+        context.end(this);
+      }
+      answered.forEach(it -> context.reply(it.target, outcome));
+      if (!sent.isEmpty()) {
+        var last = sent.getLast().write;
+        context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
+            new ReplyTarget.Part(this));
+      }
+    }
+  }
+}

@@ -1,0 +1,125 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.ring.NodeId;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Function;
+
+/** Groups of a round that are committed, or checked, together. */
+final class Draft {
+  private static final int MOST_VERSIONS = 128;
+
+  final List<Round.Done<Execution>> jobs = new ArrayList<>();
+  final List<KeyResult> keys = new ArrayList<>();
+  final List<KeyPart> parts = new ArrayList<>();
+
+  /** Each once. The first one has the executor as a replica, if any has. */
+  final List<Place> places = new ArrayList<>();
+
+  /** Of each of the {@link #parts}. */
+  private final List<Place> placeOf = new ArrayList<>();
+  final List<NodeId> replicas;
+  long bytes;
+
+  Draft(Round.Group<Execution> group, Function<Key, Place> placed, NodeId self) {
+    jobs.addAll(group.jobs());
+    keys.addAll(group.keys());
+    int anchor = Slot.COUNT - 1;
+    for (var job : jobs) {
+      anchor = Math.min(anchor, job.id().request.anchor());
+      bytes += job.reply().size();
+    }
+    var distinct = new LinkedHashSet<Place>();
+    for (var key : keys) {
+      parts.add(new KeyPart(key.key(), key.fingerprint(), anchor, key.writes()));
+      placeOf.add(placed.apply(key.key()));
+      distinct.add(placeOf.getLast());
+      bytes += parts.getLast().bytes() + Executor.BYTES_OF_A_KEY * (1L + key.writes().elements().size());
+    }
+    places.addAll(distinct);
+    for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
+      Collections.swap(places, 0, i);
+    }
+    replicas = BatchHeader.replicas(places);
+  }
+
+  /** Whether it needs locks and a sync. Otherwise a check is enough. */
+  boolean needsBatch() {
+    for (var job : jobs) {
+      if (job.hasWritten() || job.id().needsBatch()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The most failures of its requests. */
+  int failures() {
+    int most = 0;
+    for (var job : jobs) {
+      most = Math.max(most, job.id().failures);
+    }
+    return most;
+  }
+
+  /** Takes over a draft without a common key. */
+  void add(Draft other) {
+    jobs.addAll(other.jobs);
+    keys.addAll(other.keys);
+    parts.addAll(other.parts);
+    places.addAll(other.places);
+    placeOf.addAll(other.placeOf);
+    bytes += other.bytes;
+  }
+
+  /** The keys of which the node is a replica. */
+  List<KeyPart> partsOf(NodeId node) {
+    var own = new ArrayList<KeyPart>(parts.size());
+    for (int i = 0; i < parts.size(); i++) {
+      if (placeOf.get(i).nodes().contains(node)) {
+        own.add(parts.get(i));
+      }
+    }
+    return own;
+  }
+
+  long leftMillis(EventContext context) {
+    long most = 1;
+    for (var job : jobs) {
+      most = Math.max(most, job.id().leftMillis(context));
+    }
+    return most;
+  }
+
+  /** Answers all requests, because the batch is committed or the check has passed. */
+  void answer(int holders, EventContext context) {
+    var byKey = new LinkedHashMap<Key, KeyResult>();
+    keys.forEach(key -> byKey.put(key.key(), key));
+    for (var job : jobs) {
+      var versions = new ArrayList<Outcome.Executed.Version>();
+      boolean isWhole = true;
+      for (var key : job.keys()) {
+        var result = byKey.get(key);
+        boolean isWritten = job.hasWritten() && !result.writes().isEmpty();
+        boolean isWanted = isWritten || job.id().request.wantsVersions();
+        isWhole &= !isWanted || versions.size() < MOST_VERSIONS;
+        if (isWanted && isWhole) {
+          versions.add(new Outcome.Executed.Version(key, result.version(), isWritten));
+        }
+      }
+      job.id().answer(new Outcome.Executed(job.reply(), versions, isWhole, holders), context);
+    }
+  }
+}

@@ -1,0 +1,201 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.storage.BatchStep;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One request at its executor, from its arrival to its answer. It may run several times, and is applied once at most.
+ */
+final class Execution extends CompositeCoordination {
+  /** A request whose former executor was lost may have ended that node. So it gets little memory on this one. */
+  private static final long BYTES_AFTER_LOSS = 4 << 20;
+  /** More than any request gets time for. */
+  private static final long ANY_BYTES = 1L << 40;
+  private static final long LONGEST_PAUSE_MILLIS = 100;
+
+  private static final int MOST_CLAIMED = 64;
+
+  enum Stage {
+    /** In the executor's queue, a round or a fetch. */
+    UNDER_WAY,
+    PAUSED,
+    /** In a batch that may commit it. */
+    IN_BATCH,
+    ANSWERED
+  }
+
+  final Request.Execute request;
+  private final Executor executor;
+  Stage stage = Stage.UNDER_WAY;
+
+  /** Those that it declares, or has touched in its last run. */
+  List<Key> keys;
+  Fetched fetched = new Fetched();
+
+  /** Whether its last run lacked something. Then it runs again without newcomers, which could lack more. */
+  boolean hasFetched;
+
+  /** How many of its batches have failed. */
+  int failures;
+
+  /** How often its keys have changed before the vote, or while they were read. */
+  int differences;
+
+  /** Whether a batch of this executor has it whose outcome is not known. */
+  boolean mayBeApplied;
+
+  /** Why its last batch has failed. */
+  Outcome.Refused trouble;
+
+  /** The executor's {@link Executor#ranMillis} when the request arrived. */
+  private long ranBeforeMillis;
+
+  /** When it has arrived, or has failed last, in steady time. */
+  private long triedSinceMillis;
+
+  /** The keys that their replicas keep for it. */
+  private List<Key> claimed = List.of();
+  private long arrivedMillis;
+  /** When it has arrived, or its last round has ended. */
+  private long queuedMillis;
+
+  Execution(Request.Execute request, Executor executor, ReplyTarget target) {
+    super(target, request.leftMillis());
+    this.request = request;
+    this.executor = executor;
+    this.keys = request.keys();
+  }
+
+  /** Whether another batch may have the request. Then its reply is kept even if it writes nothing. */
+  boolean needsBatch() {
+    return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
+  }
+
+  /** Whether its client's node may send it again with a later deadline. */
+  boolean mayTakeLonger() {
+    return request.mayTakeLonger() && !mayBeApplied;
+  }
+
+  Round.Job<Execution> job() {
+    long mostBytes = request.sending() == Request.Sending.AFTER_LOSS
+        ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
+        : Long.MAX_VALUE;
+    return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
+        failures == 0 && executor.absence.isWorthIt());
+  }
+
+  @Override
+  public void start(EventContext context) {
+    ranBeforeMillis = executor.ranMillis(context);
+    triedSinceMillis = context.now().steadyMillis();
+    arrivedMillis = triedSinceMillis;
+    queuedMillis = triedSinceMillis;
+    executor.onArrived(this, context);
+  }
+
+  /** A round has run it between these times. The wait before a further attempt counts as a part of the one before. */
+  void onRan(long fromMillis, long toMillis) {
+    if (failures > spent().retries()) {
+      onRetry(fromMillis - arrivedMillis);
+    } else if (!hasFetched) {
+      spend(Spent.inQueue(fromMillis - queuedMillis));
+    }
+    spend(Spent.executing(toMillis - fromMillis));
+    queuedMillis = toMillis;
+  }
+
+  /**
+   * Other batches were in the way at these keys. If that happens again, or after a slow attempt, the replicas keep the
+   * keys for the time of two more attempts.
+   */
+  void onOvertaken(List<Key> lost, EventContext context) {
+    long tookMillis = context.now().steadyMillis() - triedSinceMillis;
+    triedSinceMillis += tookMillis;
+    if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+      claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
+      claim(claimed, Math.min(leftMillis(context), 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
+    }
+  }
+
+  private void claim(List<Key> wanted, long millis, EventContext context) {
+    var claim = new BatchStep.Claim(request.id(), request.deadlineMillis(), executor.name(), wanted,
+        Math.max(0, millis));
+    BatchHeader.replicas(claimed.stream().map(key -> executor.place(key, context)).toList()).stream()
+        .filter(context::isLive).forEach(replica -> context.tell(replica, claim));
+  }
+
+  void forgetFetched() {
+    fetched = new Fetched();
+    hasFetched = false;
+  }
+
+  /** Runs again after a random time, which grows with its failures. */
+  void pause(long random, EventContext context) {
+    stage = Stage.PAUSED;
+    context.wakeAfter(this, Math.floorMod(random, Math.min(LONGEST_PAUSE_MILLIS, 1L << Math.min(failures, 10))));
+  }
+
+  @Override
+  public void onWake(EventContext context) {
+    if (stage == Stage.PAUSED) {
+      executor.repeat(List.of(this));
+    }
+  }
+
+  /** Only the first outcome counts. */
+  void answer(Outcome outcome, EventContext context) {
+    if (stage != Stage.ANSWERED) {
+      stage = Stage.ANSWERED;
+      executor.onAnswered(this);
+      if (!claimed.isEmpty()) {
+        claim(List.of(), 0, context);
+      }
+      context.end(this);
+      context.reply(this, outcome);
+    }
+  }
+
+  void refuse(Outcome.Refused refused, EventContext context) {
+    if (refused.reason() == Outcome.Reason.CONTENTION) {
+      context.announce(Effect.Event.STRONG_CONTENTION);
+    }
+    answer(mayBeApplied || stage == Stage.IN_BATCH
+        ? new Outcome.Uncertain("no majority has confirmed the command, it may be applied; " + refused.detail())
+        : new Outcome.Refused(refused.reason(), refused.detail() + Executor.NOTHING_APPLIED), context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    if (stage == Stage.UNDER_WAY && trouble == null && failures == 0
+        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2) {
+      onRanTooLong(context);
+      return;
+    }
+    var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
+    refuse(trouble != null
+        ? new Outcome.Refused(trouble.reason(), trouble.detail() + within(context))
+        : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within(context)), context);
+  }
+
+  /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
+  private void onRanTooLong(EventContext context) {
+    if (mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+    } else {
+      refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),
+          context);
+    }
+  }
+}

@@ -1,0 +1,615 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Conflict;
+import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.commit.execution.CopyCache;
+import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.execution.Round;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.time.ByteTime;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.ToIntFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Runs ordered requests in rounds, and has their writes committed as batches. An event loop has one. Safety does not
+ * depend on which executor runs a request, because the votes of the replicas check all that it has read.
+ *
+ * <p>
+ * <b>One batch for each key.</b> A key is held while its batch is open. Requests that need it wait in their order, and
+ * form the next batch. So the more requests meet at a key, the larger the batches are.
+ *
+ * <p>
+ * <b>Requests without a common key</b> are independent. Those with the same replicas still share a batch at first,
+ * because that costs less. If it fails, each group tries alone.
+ */
+public final class Executor {
+  /** Batches exist from this format of the cluster on. */
+  public static final int FORMAT = 3;
+
+  /** What a key or an element adds to the time of a request, as so many bytes of values do. */
+  static final int BYTES_OF_A_KEY = 100;
+  static final String NOTHING_APPLIED = "; nothing was applied";
+  static final Outcome.Refused UPGRADING = new Outcome.Refused(Outcome.Reason.UPGRADING,
+      "this command needs format 3 on all nodes, and a member has an older release; upgrade it first");
+
+  private static final int MOST_OF_A_ROUND = 512;
+  private static final int ENOUGH_GATHERED = 32;
+
+  /** No round begins while the open batches have more bytes. */
+  private static final long MOST_OPEN_BYTES = 16 << 20;
+  private static final long MOST_COMBINED_BYTES = 256 << 10;
+  private static final long LEAST_PATIENCE_MILLIS = 150;
+  private static final int MOST_REPAIRS = 256;
+
+  /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
+  static final int QUICK_FAILURES = 2;
+
+  private final RandomGenerator random;
+  private final Routes routes = new Routes();
+  final AbsenceGuess absence = new AbsenceGuess();
+  private final CopyCache cache = new CopyCache();
+  private ToIntFunction<Key> replicasOf = key -> 0;
+  private int number;
+  private int count = 1;
+  private long mostFetchedBytes = 64 << 20;
+  private long nextId;
+  private long fenceMillis;
+
+  /** How long the slowest votes have taken recently. */
+  private long voteMillis;
+
+  private final Map<Long, Execution> byId = new LinkedHashMap<>();
+  private Deque<Execution> waiting = new ArrayDeque<>();
+  private final Set<Key> held = new LinkedHashSet<>();
+  private long openBytes;
+  /**
+   * Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one.
+   */
+  private boolean isGathering;
+  private OptionalInt expected = OptionalInt.empty();
+
+  /** Whether a request may be able to run that could not at the last look. */
+  private boolean hasNews;
+
+  /** Null while no round runs. */
+  private Round<Execution> round;
+
+  private long roundBegunMillis;
+  /** How long all ended rounds have taken. */
+  private long ranMillis;
+  /** The round may have read these keys before the end of their batches. */
+  private final Set<Key> releasedInRound = new LinkedHashSet<>();
+
+  /** The keys whose replicas are being repaired, with the requests that wait for it. */
+  private final Map<Key, List<Execution>> repairs = new LinkedHashMap<>();
+
+  /** Those of them in which this node's store differs from the majority. It is replaced, because a round reads it. */
+  private Set<Key> behind = new LinkedHashSet<>();
+
+  public Executor(RandomGenerator random) {
+    this.random = random;
+    this.nextId = random.nextLong();
+  }
+
+  /** @param replicas N of a key; 0 for the ring's. Any thread may call it */
+  public void onPolicies(ToIntFunction<Key> replicas) {
+    replicasOf = replicas;
+  }
+
+  /**
+   * This is one of several executors of its node. It gets the anchors with this remainder.
+   *
+   * @param fetchedBytes how much one request may fetch from other nodes
+   */
+  public void share(int remainder, int executors, long fetchedBytes) {
+    number = remainder;
+    count = executors;
+    mostFetchedBytes = fetchedBytes;
+  }
+
+  public Routes routes() {
+    return routes;
+  }
+
+  /** For requests and batches. Ids start at a random number, so those of two processes differ. */
+  long nextId() {
+    return nextId++;
+  }
+
+  int name() {
+    return BatchHeader.executor(nextId);
+  }
+
+  long mostFetchedBytes() {
+    return mostFetchedBytes;
+  }
+
+  boolean isBehindIn(Key key) {
+    return behind.contains(key);
+  }
+
+  Place place(Key key, EventContext context) {
+    int replicas = replicasOf.applyAsInt(key);
+    return new Place(key.slot(), replicas, context.ring().preferenceList(key.slot(), replicas));
+  }
+
+  /** The refusal if too few replicas are up for a majority, or for a level above it. */
+  static Optional<Outcome.Refused> unreachable(Place place, Level level, boolean onlyReads, EventContext context) {
+    int live = ReplicaOrder.live(place.nodes(), context);
+    if (live == place.nodes().size()) {
+      return Optional.empty();
+    }
+    int owners = place.nodes().owners();
+    var needed = level.required(owners) > Level.QUORUM.required(owners) ? level : Level.STRONG;
+    int liveOwners = ReplicaOrder.live(place.nodes().owned(), context);
+    if (place.hasMajority(context::isLive) && liveOwners >= Math.min(owners, needed.required(owners))) {
+      return Optional.empty();
+    }
+    return Optional.of((Outcome.Refused) (onlyReads
+        ? Refusals.readLevel(needed, needed.required(owners), liveOwners, owners)
+        : Refusals.writeLevel(needed, needed.required(owners), liveOwners, owners)));
+  }
+
+  // ---- The queue.
+
+  public Coordination of(Request.Execute request, ReplyTarget target) {
+    return request.anchor() % count == number || request.sending() == Request.Sending.NEARBY
+        ? new Execution(request, this, target)
+        : new RelayCoordination(request, target);
+  }
+
+  /** An executor holds each id once. A second send takes the place of the first one. */
+  void onArrived(Execution execution, EventContext context) {
+    var first = byId.get(execution.request.id());
+    if (first != null) {
+      execution.mayBeApplied = first.mayBeApplied || first.stage == Execution.Stage.IN_BATCH;
+      first.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
+    }
+    byId.put(execution.request.id(), execution);
+    context.announce(Effect.Event.STRONG);
+    waiting.add(execution);
+    hasNews = true;
+  }
+
+  void onAnswered(Execution execution) {
+    byId.remove(execution.request.id());
+  }
+
+  /** The requests run again, before those that wait. */
+  void repeat(List<Execution> executions) {
+    for (var execution : executions.reversed()) {
+      if (execution.stage != Execution.Stage.ANSWERED) {
+        execution.stage = Execution.Stage.UNDER_WAY;
+        waiting.addFirst(execution);
+        hasNews = true;
+      }
+    }
+  }
+
+  /** Whether {@link #beginRound} may find requests. */
+  public boolean wantsRound() {
+    return hasNews && round == null && openBytes < MOST_OPEN_BYTES
+        && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
+  }
+
+  public int waiting() {
+    return waiting.size();
+  }
+
+  /** Once after a commit: how many requests are worth waiting for, because the clients of the batch send again. */
+  public OptionalInt takeExpected() {
+    var taken = expected;
+    expected = OptionalInt.empty();
+    return taken;
+  }
+
+  public void onTick() {
+    isGathering = false;
+  }
+
+  /**
+   * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
+   */
+  public Optional<Round<?>> beginRound(EventContext context) {
+    if (!wantsRound()) {
+      return Optional.empty();
+    }
+    var jobs = new ArrayList<Round.Job<Execution>>();
+    var left = new ArrayDeque<Execution>();
+    var reserved = new LinkedHashSet<Key>();
+    var fetchedFor = new LinkedHashSet<Key>();
+    for (var execution : waiting) {
+      if (execution.stage == Execution.Stage.ANSWERED || execution.endsAtMillis() <= context.now().steadyMillis()) {
+        continue;
+      }
+      var keys = execution.keys;
+      if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
+          || !execution.hasFetched && hasAny(fetchedFor, keys)) {
+        left.add(execution);
+        reserved.addAll(keys);
+      } else {
+        jobs.add(execution.job());
+        fetchedFor.addAll(execution.hasFetched ? keys : List.of());
+      }
+    }
+    waiting = left;
+    hasNews = !jobs.isEmpty();
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache);
+    roundBegunMillis = context.now().steadyMillis();
+    return Optional.ofNullable(round);
+  }
+
+  /** How long rounds have run so far. */
+  long ranMillis(EventContext context) {
+    return ranMillis + (round == null ? 0 : context.now().steadyMillis() - roundBegunMillis);
+  }
+
+  /** A plain write that is within its time outranks a batch that has not seen it, whatever the clocks say. */
+  private Round.Setting setting(EventContext context) {
+    var ring = context.ring();
+    var self = context.self();
+    var replicas = replicasOf;
+    var stale = behind;
+    return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
+        context.config().timeoutMillis() + context.config().maxSkewMillis(),
+        key -> ring.preferenceList(key.slot(), replicas.applyAsInt(key)).isOwner(self) && !stale.contains(key));
+  }
+
+  private static boolean hasAny(Set<Key> set, List<Key> keys) {
+    for (int i = 0; i < keys.size() && !set.isEmpty(); i++) {
+      if (set.contains(keys.get(i))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void hold(List<KeyResult> keys) {
+    keys.forEach(key -> held.add(key.key()));
+  }
+
+  private void release(List<KeyResult> keys) {
+    for (var key : keys) {
+      held.remove(key.key());
+      if (round != null) {
+        releasedInRound.add(key.key());
+      }
+    }
+    hasNews = true;
+  }
+
+  // ---- After a round.
+
+  /** @param fault the exception that has ended the round, if any. Then nothing of it counts */
+  public void onRound(Optional<String> fault, EventContext context) {
+    var ended = round;
+    round = null;
+    ranMillis += context.now().steadyMillis() - roundBegunMillis;
+    if (fault.isPresent()) {
+      ended.all().forEach(
+          it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
+    } else {
+      repeat(ended.left());
+      var drafts = new ArrayList<Draft>();
+      ended.groups().forEach(group -> take(group, drafts, context));
+      drafts.forEach(draft -> send(draft, context));
+    }
+    releasedInRound.clear();
+  }
+
+  private void take(Round.Group<Execution> group, List<Draft> drafts, EventContext context) {
+    var executions = new ArrayList<Execution>(group.jobs().size());
+    boolean isStale = false;
+    for (var job : group.jobs()) {
+      var execution = job.id();
+      executions.add(execution);
+      execution.onRan(roundBegunMillis, context.now().steadyMillis());
+      execution.keys = group.needs().isEmpty() && group.torn().isEmpty()
+          ? job.keys()
+          : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
+      isStale |= hasAny(held, job.keys()) || hasAny(releasedInRound, job.keys())
+          || execution.stage == Execution.Stage.ANSWERED;
+    }
+    if (isStale) {
+      executions.forEach(Execution::forgetFetched);
+      repeat(executions);
+    } else if (group.keys().isEmpty() && group.needs().isEmpty()) {
+      group.jobs().forEach(job -> job.id().answer(new Outcome.Executed(job.reply(), List.of(), true, 0), context));
+    } else if (refusesAny(group, context)) {
+      repeat(executions);
+    } else if (!group.torn().isEmpty()) {
+      onTorn(group, executions, context);
+    } else if (!group.needs().isEmpty()) {
+      fetch(group, executions, context);
+    } else {
+      var draft = draft(group, context);
+      if (lacksTime(draft, context)) {
+        repeat(executions);
+      } else {
+        combine(draft, drafts);
+      }
+    }
+  }
+
+  /** A short request may write much. Its client's node then sends it again, with the time for that. */
+  private static boolean lacksTime(Draft draft, EventContext context) {
+    long millis = ByteTime.millis(draft.bytes);
+    var execution = draft.jobs.getLast().id();
+    boolean lacks = millis > context.config().timeoutMillis() / 2 && millis > execution.leftMillis(context)
+        && execution.mayTakeLonger() && draft.needsBatch();
+    if (lacks) {
+      execution.answer(new Outcome.LacksTime(draft.bytes), context);
+    }
+    return lacks;
+  }
+
+  private Draft draft(Round.Group<Execution> group, EventContext context) {
+    return new Draft(group, key -> place(key, context), context.self());
+  }
+
+  /** Refuses the requests with a key that has no majority. The others have seen their writes, and run again. */
+  private boolean refusesAny(Round.Group<Execution> group, EventContext context) {
+    boolean any = false;
+    for (var job : group.jobs()) {
+      Optional<Outcome.Refused> refusal = context.format() < FORMAT ? Optional.of(UPGRADING) : Optional.empty();
+      for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
+        refusal = unreachable(place(job.keys().get(i), context), Level.STRONG, job.id().request.onlyReads(), context);
+      }
+      refusal.ifPresent(refused -> job.id().refuse(refused, context));
+      any |= refusal.isPresent();
+    }
+    return any;
+  }
+
+  /** If a key keeps changing while it is read, a check finds the executor that writes it. */
+  private void onTorn(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
+    group.torn().forEach(cache::drop);
+    executions.forEach(Execution::forgetFetched);
+    if (executions.getFirst().differences++ == 0 || group.keys().isEmpty()) {
+      repeat(executions);
+    } else {
+      var draft = draft(group, context);
+      context.open(new CheckCoordination(draft, true, this, draft.leftMillis(context)));
+    }
+  }
+
+  private void fetch(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
+    var fetched = executions.getFirst().fetched;
+    hold(group.keys());
+    long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
+    context.open(new FetchCoordination(group.needs(), fetched, this, left, (failure, later) -> {
+      release(group.keys());
+      for (var execution : executions) {
+        execution.fetched = fetched;
+        execution.hasFetched = true;
+      }
+      if (failure.isEmpty()) {
+        repeat(executions);
+      } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
+        executions.forEach(Execution::forgetFetched);
+        executions.getFirst().refuse(failure.get(), later);
+        repeat(executions);
+      } else {
+        executions.forEach(it -> pause(it, failure.get(), later));
+      }
+    }));
+  }
+
+  private static void combine(Draft draft, List<Draft> drafts) {
+    for (var other : draft.failures() == 0 ? drafts : List.<Draft>of()) {
+      if (other.bytes + draft.bytes < MOST_COMBINED_BYTES && other.failures() == 0
+          && other.needsBatch() == draft.needsBatch() && other.replicas.size() == draft.replicas.size()
+          && other.replicas.containsAll(draft.replicas)) {
+        other.add(draft);
+        return;
+      }
+    }
+    drafts.add(draft);
+  }
+
+  private void send(Draft draft, EventContext context) {
+    for (var job : draft.jobs) {
+      job.id().forgetFetched();
+    }
+    if (!draft.needsBatch()) {
+      context.open(new CheckCoordination(draft, false, this, draft.leftMillis(context)));
+      return;
+    }
+    hold(draft.keys);
+    openBytes += draft.bytes;
+    isGathering = true;
+    for (int i = 1; i < draft.jobs.size(); i++) {
+      context.announce(Effect.Event.STRONG_JOINED);
+    }
+    var header = header(draft, context);
+    // A batch that ended with its requests would lock its keys until a recovery.
+    long leastMillis = Math.min(header.patienceMillis(), context.config().timeoutMillis());
+    context.open(new CommitCoordination(draft, header, this, Math.max(leastMillis, draft.leftMillis(context))));
+  }
+
+  /** A recovery aborts a batch that has not reached all replicas. So large, slow and repeated batches get more time. */
+  private BatchHeader header(Draft draft, EventContext context) {
+    long deadline = Long.MAX_VALUE;
+    long keep = 0;
+    for (var job : draft.jobs) {
+      deadline = Math.min(deadline, job.id().request.deadlineMillis());
+      keep = Math.max(keep, job.id().request.deadlineMillis());
+    }
+    long patience = Math.max(LEAST_PATIENCE_MILLIS, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
+    patience <<= Math.clamp(draft.failures() - QUICK_FAILURES, 0, 2);
+    return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1),
+        deadline,
+        keep, patience, draft.places, draft.replicas.stream().filter(context::isLive).toList());
+  }
+
+  // ---- After the votes.
+
+  /** All replicas have voted yes within this time. */
+  void onVoted(long millis, long bytes) {
+    long usual = Math.min(millis - ByteTime.millis(bytes) / 4, 2 * voteMillis + LEAST_PATIENCE_MILLIS / 3);
+    voteMillis = Math.max(usual, voteMillis - voteMillis / 8 - 1);
+  }
+
+  void onCommitted(Draft draft, Votes votes, EventContext context) {
+    end(draft);
+    expected = OptionalInt.of(Math.min(ENOUGH_GATHERED, waiting.size() + draft.jobs.size()));
+    cache.onCommitted(draft.keys);
+    learn(votes, context);
+    draft.answer(Math.max(votes.holders(), Level.QUORUM.required(draft.places.getFirst().nodes().owners())), context);
+  }
+
+  /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
+  void onChecked(Draft draft, Votes votes, EventContext context) {
+    context.announce(Effect.Event.STRONG_READ_AT_ONCE);
+    learn(votes, context);
+    draft.answer(votes.holders(), context);
+  }
+
+  void onAborted(Draft draft, Votes votes, EventContext context) {
+    end(draft);
+    onFailed(draft, votes, context);
+  }
+
+  /** A recovery decides the batch. It may commit it, so the copies of its keys may be stale. */
+  void onUndecided(Draft draft, Votes votes, EventContext context) {
+    draft.jobs.forEach(job -> job.id().mayBeApplied |= job.id().stage == Execution.Stage.IN_BATCH);
+    draft.keys.forEach(key -> cache.drop(key.key()));
+    onAborted(draft, votes, context);
+  }
+
+  private void end(Draft draft) {
+    release(draft.keys);
+    openBytes -= draft.bytes;
+    isGathering = false;
+  }
+
+  private void learn(Votes votes, EventContext context) {
+    // The other replicas would refuse the stamp above a fence that a wrong clock has set.
+    long furthestMillis = context.now().wallMillis() + 2 * context.config().maxSkewMillis();
+    fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
+        votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
+    for (var conflict : votes.conflicts) {
+      if (conflict.kind() == Conflict.Kind.DIFFERS && !repairs.containsKey(conflict.key())
+          && repairs.size() < MOST_REPAIRS) {
+        repairs.put(conflict.key(), new ArrayList<>(0));
+        context.open(new RepairCoordination(conflict.key(), this, context.config().maxTimeoutMillis()));
+      }
+    }
+  }
+
+  /** Nothing of the draft was applied by this attempt. */
+  void onFailed(Draft draft, Votes votes, EventContext context) {
+    context.announce(Effect.Event.STRONG_AGAIN);
+    learn(votes, context);
+    if (!votes.conflicts.isEmpty()) {
+      // A vote names only some of the keys.
+      draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
+    }
+    if (absence.isWorthIt() && votes.conflicts.stream().anyMatch(it -> it.kind() == Conflict.Kind.DIFFERS)) {
+      absence.onWrong();
+    }
+    if (votes.isYes(context.self())) {
+      Set<Key> stale = new LinkedHashSet<>(behind);
+      votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).forEach(stale::add);
+      behind = stale;
+    }
+    var atOnce = new ArrayList<Execution>();
+    for (var job : draft.jobs) {
+      var execution = job.id();
+      if (execution.stage != Execution.Stage.ANSWERED) {
+        execution.stage = Execution.Stage.UNDER_WAY;
+        execution.failures++;
+        if (!answers(execution, votes, context) && !waits(execution, job.keys(), votes, context)) {
+          atOnce.add(execution);
+        }
+      }
+    }
+    repeat(atOnce);
+  }
+
+  private boolean answers(Execution execution, Votes votes, EventContext context) {
+    var done = votes.done.stream().filter(kept -> kept.request() == execution.request.id()).findFirst();
+    if (done.isPresent()) {
+      int majority = Level.QUORUM.required(place(execution.request.key(), context).nodes().owners());
+      execution.answer(done.get().reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
+          .orElse(
+              new Outcome.Uncertain("the command was applied, but its reply was lost with its executor; replicas keep "
+                  + KeptReply.MOST_BYTES + " bytes of a reply")),
+          context);
+    } else if (votes.lacksDisks() && execution.failures > 1) {
+      execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
+    }
+    return execution.stage == Execution.Stage.ANSWERED;
+  }
+
+  /** Whether the request goes to another executor, or waits here before it runs again. */
+  private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
+    var own = votes.conflicts.stream().filter(conflict -> keys.contains(conflict.key())).toList();
+    int anchor = execution.request.anchor();
+    int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
+    boolean isNearby = execution.request.sending() == Request.Sending.NEARBY;
+    if (!own.isEmpty() && (least < anchor || isNearby) && !execution.mayBeApplied) {
+      execution.answer(
+          new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
+          context);
+      return true;
+    }
+    var trouble = own.isEmpty() && votes.failure.isPresent()
+        ? new Outcome.Refused(execution.request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
+            "no majority has voted for the command (" + votes.failure.get().reason() + ")")
+        : new Outcome.Refused(Outcome.Reason.CONTENTION,
+            "no batch was committed, because other commands changed its keys");
+    execution.trouble = trouble;
+    execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
+    var repaired = own.stream().map(Conflict::key).filter(repairs::containsKey).findFirst();
+    if (repaired.isPresent()) {
+      execution.differences++;
+      execution.stage = Execution.Stage.PAUSED;
+      repairs.get(repaired.get()).add(execution);
+      context.wakeAfter(execution, context.config().speculateAfterMillis());
+    } else if (execution.failures > QUICK_FAILURES) {
+      execution.pause(random.nextLong(), context);
+    }
+    return execution.stage == Execution.Stage.PAUSED;
+  }
+
+  private void pause(Execution execution, Outcome.Refused trouble, EventContext context) {
+    if (execution.stage != Execution.Stage.ANSWERED) {
+      execution.failures++;
+      execution.trouble = trouble;
+      execution.forgetFetched();
+      execution.pause(random.nextLong(), context);
+    }
+  }
+
+  void onRepaired(Key key) {
+    if (behind.contains(key)) {
+      behind = new LinkedHashSet<>(behind);
+      behind.remove(key);
+      cache.drop(key);
+    }
+    repeat(repairs.remove(key).stream().filter(it -> it.stage == Execution.Stage.PAUSED).distinct().toList());
+  }
+}

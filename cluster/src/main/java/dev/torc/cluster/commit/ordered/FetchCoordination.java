@@ -1,0 +1,187 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.execution.Fetched;
+import dev.torc.cluster.commit.execution.Need;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Fetches what a run has lacked. Each part comes from one replica, because the votes check it later. */
+final class FetchCoordination extends CompositeCoordination {
+  /** Each part may be a value of the greatest size, so only the size of the first ones allows more at once. */
+  private static final int FIRST_AT_ONCE = 16;
+  private static final int MOST_AT_ONCE = 256;
+  private static final int KEYS_OF_A_PAGE = 1_000;
+
+  /** A smaller collection is fetched whole with its key. */
+  private static final int SMALL = 64;
+
+  /** Gets the end of a fetch. */
+  interface Ended {
+    /** @param failure why something is missing */
+    void on(Optional<Outcome.Refused> failure, EventContext context);
+  }
+
+  private final Deque<Need> waiting;
+  private final List<Need> asked = new ArrayList<>();
+  private final Fetched into;
+  private final Executor executor;
+  private final Ended ended;
+  private int open;
+
+  FetchCoordination(List<Need> needs, Fetched into, Executor executor, long timeoutMillis, Ended ended) {
+    super(new ReplyTarget.None(), timeoutMillis);
+    this.waiting = new ArrayDeque<>(Need.together(needs));
+    this.into = into;
+    this.executor = executor;
+    this.ended = ended;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    long each = into.bytes() / Math.max(1, asked.size() - open);
+    long atOnce = asked.size() == open ? FIRST_AT_ONCE : Math.clamp((1 << 20) / Math.max(1, each), 2, MOST_AT_ONCE);
+    if (into.bytes() > executor.mostFetchedBytes()) {
+      finish(Optional.of(new Outcome.Refused(Outcome.Reason.TOO_LARGE, "the command reads more than "
+          + executor.mostFetchedBytes() + " bytes from other nodes (client.reply-limit)")), context);
+    } else if (open == 0 && waiting.isEmpty()) {
+      finish(Optional.empty(), context);
+    }
+    while (open < atOnce && !waiting.isEmpty()) {
+      open++;
+      asked.add(waiting.poll());
+      var target = new ReplyTarget.Part(this, asked.size() - 1);
+      switch (asked.getLast()) {
+        case Need.Look look -> context.open(new Look(look));
+        case Need.Keys keys -> context.open(
+            new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE),
+            target);
+        case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
+      }
+    }
+  }
+
+  @Override
+  public void onPart(int number, Outcome outcome, EventContext context) {
+    open--;
+    if (outcome instanceof Outcome.Listed page && asked.get(number) instanceof Need.Keys keys) {
+      into.onListed(keys.database(), keys.cursor(), page);
+      // A page of a sparse database is short, so the next one is cheap.
+      int ahead = keys.pagesAhead() - (page.keys().size() < KEYS_OF_A_PAGE / 2 ? 0 : 1);
+      if (ahead >= 0 && !page.next().isEnd()) {
+        waiting.add(new Need.Keys(keys.database(), page.next().cursor(), ahead));
+      }
+      start(context);
+    } else if (outcome instanceof Outcome.Counted counted && asked.get(number) instanceof Need.Size size) {
+      into.onCounted(size.database(), counted.keys());
+      start(context);
+    } else {
+      finish(Optional.of(outcome instanceof Outcome.Refused refused ? refused : unanswered()), context);
+    }
+  }
+
+  private void onSeen(Need.Look look, StoreAnswer.Seen seen, EventContext context) {
+    open--;
+    into.onSeen(look.key(), look.selected(), seen);
+    if (look.selected().equals(Selected.NONE)) {
+      executor.absence.onFetched(seen.record().isEmpty());
+    }
+    if (look.selected().equals(Selected.NONE) && seen.summary().count() > 0 && seen.summary().count() <= SMALL) {
+      waiting.add(new Need.Look(look.key(), new Selected.Page(Summary.typeOf(seen.record()), 0, 2 * SMALL), 0));
+    } else if (look.pagesAhead() > 0) {
+      Need.Look.after(look.selected(), seen)
+          .ifPresent(next -> waiting.add(new Need.Look(look.key(), next, look.pagesAhead() - 1)));
+    }
+    start(context);
+  }
+
+  private static Outcome.Refused unanswered() {
+    return new Outcome.Refused(Outcome.Reason.READ_LEVEL, "no replica of a key has answered");
+  }
+
+  private void finish(Optional<Outcome.Refused> failure, EventContext context) {
+    if (context.isOpen(this)) {
+      waiting.clear();
+      context.end(this);
+      ended.on(failure, context);
+    }
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    finish(Optional.of(unanswered()), context);
+  }
+
+  /** Asks one replica after the other for a part of a key. */
+  private final class Look extends Coordination {
+    private final Need.Look look;
+    private ReplicaOrder order;
+    private int next;
+
+    private Look(Need.Look look) {
+      super(new ReplyTarget.None());
+      this.look = look;
+    }
+
+    @Override
+    public void start(EventContext context) {
+      var replicas = executor.place(look.key(), context).nodes().owned();
+      order = ReplicaOrder.of(replicas, context);
+      order = replicas.contains(context.self()) && executor.isBehindIn(look.key()) ? order.selfLast(context) : order;
+      onLate(context);
+    }
+
+    @Override
+    public void onLate(EventContext context) {
+      if (next < order.live()) {
+        context.lateAfter(this, context.config().speculateAfterMillis());
+        ask(order.at(next++), context);
+      } else if (openCalls() == 0) {
+        onTimeout(context);
+      }
+    }
+
+    private void ask(NodeId replica, EventContext context) {
+      context.ask(this, replica, new StoreStep.Look(look.key(), look.selected()));
+    }
+
+    @Override
+    public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+      if (answer instanceof StoreAnswer.Seen seen) {
+        context.end(this);
+        onSeen(look, seen, context);
+      } else if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
+        ask(replica, context);
+      } else {
+        onLate(context);
+      }
+    }
+
+    @Override
+    public void onFailure(NodeId replica, Failure failure, EventContext context) {
+      onLate(context);
+    }
+
+    @Override
+    public void onTimeout(EventContext context) {
+      context.end(this);
+      FetchCoordination.this.finish(Optional.of(unanswered()), context);
+    }
+  }
+}

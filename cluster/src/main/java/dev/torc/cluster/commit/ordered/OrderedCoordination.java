@@ -1,0 +1,381 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.commit.execution.RecordReply;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/**
+ * An ordered request at its client's node. It goes to the executor of its <em>anchor</em>, which is a slot. So requests
+ * that share keys meet at one executor, and are committed together.
+ *
+ * <p>
+ * <b>Exactly once.</b> If the executor is lost or silent, the request goes to the next replica under the same id. The
+ * replicas of its first key keep the reply of a committed batch, so the votes find a duplicate. The first executor may
+ * still commit it. So from then on only a committed batch answers, and no error says that nothing was applied. A client
+ * that gives the id itself continues this through another node: {@link Request.Once}.
+ */
+public final class OrderedCoordination extends Coordination {
+  /** After this time without an answer, a question finds out whether the executor's node answers at all. */
+  private static final long PROBE_MILLIS = 100;
+  private static final long SILENT_MILLIS = 2 * PROBE_MILLIS;
+
+  /** The executor ends earlier by this part of the time, so that its answer arrives. */
+  private static final int MARGIN_PARTS = 10;
+
+  private final List<Key> keys;
+  private final Work work;
+  private final Terms terms;
+  private final boolean onlyReads;
+  private final boolean wantsVersions;
+  private final UnaryOperator<Outcome> shaped;
+  private final Executor own;
+  private final Routes routes;
+  /** Null unless the client gives id and deadline. */
+  private Request.Once once;
+  private long requestId;
+  private long deadlineMillis;
+  private int anchor;
+  private boolean isNearby;
+  private boolean isProlonged;
+  private Request.Sending sending = Request.Sending.FIRST;
+  private final List<NodeId> passedOver = new ArrayList<>(0);
+
+  // Of the last send.
+  private int sends;
+  private long firstAskedMillis;
+  private NodeId executor;
+  private long askedMillis;
+  private boolean isProbing;
+
+  /** The outcome while the level is being confirmed; null before. */
+  private Outcome.Executed executed;
+
+  private OrderedCoordination(List<Key> keys, Work work, Terms terms, boolean onlyReads, boolean wantsVersions,
+      UnaryOperator<Outcome> shaped, Executor own, ReplyTarget target) {
+    super(target, terms.timeoutMillis());
+    this.keys = keys;
+    this.work = work;
+    this.terms = terms;
+    this.onlyReads = onlyReads;
+    this.wantsVersions = wantsVersions;
+    this.shaped = shaped;
+    this.own = own;
+    this.routes = own.routes();
+  }
+
+  public static OrderedCoordination of(Request.Ordered asked, Executor own, ReplyTarget target) {
+    return new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.terms(), asked.onlyReads(),
+        asked.wantsVersions(), outcome -> outcome, own, target);
+  }
+
+  public static Coordination of(Request.Read read, Executor own, ReplyTarget target) {
+    return onRecord(read.key(), Work.OnRecord.READ, read.terms(), own, target, (reply, replicas) -> new Outcome.Found(
+        read.bound().latestOnly() ? reply.record().latestOnly() : reply.record(), replicas, 0));
+  }
+
+  public static OrderedCoordination of(Request.Write write, Executor own, ReplyTarget target) {
+    var work = new Work.OnRecord(Optional.empty(), Optional.of(write.content()), write.keepsExpiry());
+    return onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
+      var version = reply.record().version();
+      return new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas);
+    });
+  }
+
+  public static OrderedCoordination of(Request.Swap swap, Executor own, ReplyTarget target, long nowMillis) {
+    var work = new Work.OnRecord(Optional.of(swap.expected()), Optional.of(swap.content()), swap.keepsExpiry());
+    return onRecord(swap.key(), work, swap.terms(), own, target, (reply, replicas) -> {
+      var held = reply.record().latestLive(nowMillis).map(Sibling::content);
+      return held.filter(Content::isCollection).isPresent()
+          ? Refusals.wrongType()
+          : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), reply.record().version());
+    });
+  }
+
+  public static Coordination of(Request.Once once, Executor own, ReplyTarget target, long nowMillis) {
+    var coordination = switch (once.request()) {
+      case Request.Ordered it -> of(it, own, target);
+      case Request.Swap it -> of(it, own, target, nowMillis);
+      case Request.Write it -> of(it, own, target);
+      default -> throw new IllegalArgumentException("it is not ordered: " + once.request());
+    };
+    coordination.once = once;
+    coordination.sending = once.sending();
+    return coordination;
+  }
+
+  /** @param changed the outcome if a source has changed */
+  static Coordination of(Key to, Work.Publish work, Executor own, ReplyTarget target, Outcome changed,
+      EventContext context) {
+    var keys = Stream.concat(Stream.of(to), work.sources().stream().map(Work.Publish.Source::key)).distinct().toList();
+    var terms = new Terms(Level.STRONG, 0, context.config().maxTimeoutMillis());
+    return new OrderedCoordination(keys, work, terms, false, false, outcome -> {
+      if (!(outcome instanceof Outcome.Executed executed)) {
+        return outcome;
+      }
+      var reply = RecordReply.decode(executed.reply());
+      return reply.isWritten() || reply.existed()
+          ? new Outcome.Swapped(reply.isWritten(), Optional.empty(), reply.record().version())
+          : changed;
+    }, own, target);
+  }
+
+  private static OrderedCoordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own,
+      ReplyTarget target,
+      BiFunction<RecordReply, Integer, Outcome> shaped) {
+    return new OrderedCoordination(List.of(key), work, terms, work.content().isEmpty(), false,
+        outcome -> outcome instanceof Outcome.Executed it
+            ? shaped.apply(RecordReply.decode(it.reply()), it.replicas())
+            : outcome,
+        own, target);
+  }
+
+  @Override
+  public void start(EventContext context) {
+    var refusal = refusal(context);
+    if (refusal.isPresent()) {
+      refuse(refusal.get(), context);
+      return;
+    }
+    allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
+    requestId = once == null ? own.nextId() : once.id();
+    deadlineMillis = deadlineMillis(context);
+    var noted = routes.anchor(keys, context.now());
+    anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
+    routes.onBegun(this, context.now());
+    // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
+    // they stay here, unless they meet the locks of another executor.
+    isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
+        && own.place(mainKey(), context).nodes().isOwner(context.self()));
+    send(context);
+  }
+
+  private long deadlineMillis(EventContext context) {
+    return once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
+  }
+
+  /** This node cannot know what has become of an earlier attempt of the client. */
+  private void refuse(Outcome refusal, EventContext context) {
+    finish(refusal instanceof Outcome.Refused it && mayBeApplied()
+        ? new Outcome.Uncertain("an earlier attempt may be applied; this one was refused: " + it.detail())
+        : refusal, context);
+  }
+
+  /** A publication may have to read all of its source, so it runs at a replica of that. */
+  private Key mainKey() {
+    return work instanceof Work.Publish ? keys.getLast() : keys.getFirst();
+  }
+
+  private Optional<Outcome> refusal(EventContext context) {
+    if (!keys.isEmpty() && context.format() < Executor.FORMAT) {
+      return Optional.of(Executor.UPGRADING);
+    }
+    if (once != null && once.deadlineMillis() <= context.now().wallMillis()) {
+      return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
+    }
+    for (var key : keys) {
+      var place = own.place(key, context);
+      var refusal = Refusals.badLevel(new Terms(terms.level(), place.replicas(), 0), false, context)
+          .or(() -> Executor.unreachable(place, terms.level(), onlyReads, context));
+      if (refusal.isPresent()) {
+        return refusal;
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void send(EventContext context) {
+    context.dropCalls(this);
+    executor = isNearby ? context.self() : choose(context);
+    long left = Math.min(leftMillis(context),
+        once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
+    var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
+        isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0);
+    askedMillis = context.now().steadyMillis();
+    if (sends++ == 0) {
+      firstAskedMillis = askedMillis;
+    } else {
+      onRetry(askedMillis - firstAskedMillis);
+    }
+    isProbing = false;
+    if (executor.equals(context.self())) {
+      context.openHere(request, new ReplyTarget.Part(this, sends));
+    } else {
+      context.forward(this, executor, request);
+      context.lateAfter(this, PROBE_MILLIS + ByteTime.millis(work.bytes()));
+    }
+  }
+
+  /** The first executor of the anchor that answers. Any node can execute, so this one is the last choice. */
+  private NodeId choose(EventContext context) {
+    for (var node : Routes.executors(context.ring().preferenceList(anchor))) {
+      if (context.isLive(node) && !passedOver.contains(node)
+          && (node.equals(context.self()) || routes.silentMillis(node, context.now()) < SILENT_MILLIS)) {
+        return node;
+      }
+    }
+    return context.self();
+  }
+
+  /** A request may take long because it is large. So only a node that answers nothing counts as silent. */
+  @Override
+  public void onLate(EventContext context) {
+    long now = context.now().steadyMillis();
+    if (executed != null || executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
+      return;
+    }
+    if (isProbing && routes.silentMillis(executor, context.now()) > 0) {
+      passOver(Request.Sending.AGAIN, context);
+      return;
+    }
+    isProbing = true;
+    routes.onLate(executor, now - PROBE_MILLIS);
+    askedMillis = now;
+    context.ask(this, executor, new BatchStep.Await(List.of(), 0));
+    context.lateAfter(this, PROBE_MILLIS);
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    isProbing = false;
+  }
+
+  /** It is not known whether the request or only a question was lost. */
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    boolean wasSent = failure == Failure.LOST || isProbing || openCalls() > 0;
+    passOver(!wasSent ? sending : failure == Failure.LOST ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN,
+        context);
+  }
+
+  private void passOver(Request.Sending next, EventContext context) {
+    sending = next.compareTo(sending) > 0 ? next : sending;
+    passedOver.add(executor);
+    context.announce(Effect.Event.STRONG_HANDED_ON);
+    send(context);
+  }
+
+  @Override
+  public void onPart(int number, Outcome outcome, EventContext context) {
+    if (executed != null) {
+      onConfirmed(outcome, context);
+    } else if (number == sends) {
+      onForwarded(outcome, context);
+    }
+  }
+
+  @Override
+  public void onForwarded(Outcome outcome, EventContext context) {
+    switch (outcome) {
+      case Outcome.Executed it -> confirm(it, context);
+      case Outcome.LacksTime it -> prolong(it.bytes(), context);
+      case Outcome.Redirected it -> follow(it, context);
+      case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
+          && !executor.equals(context.self()) && leftMillis(context) > timeoutMillis(context.config()) / 2 ->
+        passOver(sending, context);
+      case Outcome.Refused it when mayBeApplied() ->
+        finish(
+            new Outcome.Uncertain("an executor gave no answer, and the command may be applied; the next one answered: "
+                + it.detail().replace(Executor.NOTHING_APPLIED, "")),
+            context);
+      default -> finish(outcome, context);
+    }
+  }
+
+  private boolean mayBeApplied() {
+    return sending.isAgain() && !onlyReads;
+  }
+
+  /** Replicas keep a reply until the deadline. That of a node may move, because no batch has had the request. */
+  private void prolong(long bytes, EventContext context) {
+    isProlonged = true;
+    allowFor(bytes, context.config());
+    deadlineMillis = deadlineMillis(context);
+    send(context);
+  }
+
+  /** The next request with the same first key probably touches the same undeclared keys. */
+  private void follow(Outcome.Redirected redirected, EventContext context) {
+    for (var key : redirected.keys()) {
+      routes.note(keys.isEmpty() || keys.contains(key) ? key : keys.getFirst(), redirected.anchor(), context.now());
+    }
+    anchor = redirected.anchor();
+    isNearby = false;
+    send(context);
+  }
+
+  /** A level above a majority waits until so many replicas have the writes. */
+  private void confirm(Outcome.Executed outcome, EventContext context) {
+    var lacking = new ArrayList<Request.Confirm.Acknowledged>(0);
+    int required = 0;
+    for (var it : outcome.versions()) {
+      context.onSeen(it.version().greatestHlc());
+      if (it.isWritten() && (terms.level() == Level.ALL || terms.level() instanceof Level.Count)) {
+        var place = own.place(it.key(), context);
+        int wanted = Math.min(place.nodes().owners(), terms.level().required(place.nodes().owners()));
+        if (wanted > outcome.replicas()) {
+          lacking.add(new Request.Confirm.Acknowledged(it.key(), it.version(), place.replicas()));
+          required = Math.max(required, wanted);
+        }
+      }
+    }
+    if (lacking.isEmpty()) {
+      finish(outcome, context);
+      return;
+    }
+    executed = outcome;
+    context.dropCalls(this);
+    context.open(new Request.Confirm(lacking, required - 1, true, false, leftMillis(context)),
+        new ReplyTarget.Part(this));
+  }
+
+  private void onConfirmed(Outcome outcome, EventContext context) {
+    if (outcome instanceof Outcome.Confirmed confirmed && confirmed.isAll()) {
+      finish(new Outcome.Executed(executed.reply(), executed.versions(), executed.isWhole(), confirmed.others() + 1),
+          context);
+    } else {
+      onTimeout(context);
+    }
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    finish(executed != null
+        ? new Outcome.Uncertain(
+            "the command is applied on a majority, but level " + terms.level() + " was not reached" + within(context))
+        : onlyReads
+            ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
+            : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),
+        context);
+  }
+
+  @Override
+  protected void finish(Outcome outcome, EventContext context) {
+    routes.onEnded(this);
+    context.end(this);
+    context.reply(this, shaped.apply(outcome));
+  }
+}

@@ -1,0 +1,242 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Publication;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Replaces a key by a collection that is too large for a batch. Readers see the old value or all new elements
+ * ({@link Publication}).
+ *
+ * <ol>
+ * <li><b>Stage</b> the elements on a majority, one page after the other. Readers do not see them yet.
+ * <li><b>Publish</b> them by one ordered request, which also checks that no source has changed. For a copy, it writes
+ * what has changed instead. Each page is on a majority, so replicas with equal fingerprints have all of them.
+ * </ol>
+ *
+ * <p>
+ * Elements that are never published are removed by the {@code ElementSweep}.
+ */
+public final class PublicationCoordination extends CompositeCoordination {
+  private static final int SOURCE = 0;
+  private static final int DESTINATION = 1;
+  private static final int PAGE = 2;
+  private static final int PUBLISH = 3;
+
+  /** The first of {@link #MOST_WRITES} parts. */
+  private static final int STAGE = 4;
+  private static final int MOST_WRITES = 4;
+
+  /** A store performs no other request while it reads or writes a page. */
+  private static final int PAGE_ELEMENTS = 500;
+  private static final int PAGE_BYTES = 1 << 20;
+  private static final int MOST_SENDS = 5;
+  private static final Outcome CHANGED = new Outcome.Refused(Outcome.Reason.CONTENTION,
+      "the command is too large for one batch, and its source has changed while it was copied; nothing was applied");
+
+  private final Request.Publish asked;
+  private final Executor own;
+  private final Publications publications;
+  private List<Publication> completed;
+  private Publication publication;
+  private Request.Publish.Elements elements;
+  private final Deque<ElementWrite> unstaged = new ArrayDeque<>();
+
+  /** The record of a source that is copied, as it was at the beginning; null for given elements. */
+  private StoredRecord original;
+  private long staged;
+
+  /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
+  private int nextPlace = Key.LAST_PLACE + 1;
+  private boolean isReading;
+  private final Request.Write[] writes = new Request.Write[MOST_WRITES];
+
+  /** How often each of the open writes was sent; 0 if it is not open. */
+  private final int[] sent = new int[MOST_WRITES];
+
+  public PublicationCoordination(Request.Publish asked, Executor own, Publications publications, ReplyTarget target) {
+    super(target, Request.Publish.MOST_MILLIS);
+    this.asked = asked;
+    this.own = own;
+    this.publications = publications;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    completed = publications.completed();
+    switch (asked.source()) {
+      case Request.Publish.Copied copied -> read(copied.from(), Selected.NONE, SOURCE, context);
+      case Request.Publish.Elements given -> {
+        elements = given;
+        unstaged.addAll(given.writes());
+        read(asked.to(), Selected.NONE, DESTINATION, context);
+      }
+    }
+  }
+
+  private void read(Key key, Selected selected, int part, EventContext context) {
+    context.open(new Request.Read(key, terms(key, context), ReadBound.NONE, selected),
+        new ReplyTarget.Part(this, part));
+  }
+
+  private Terms terms(Key key, EventContext context) {
+    return new Terms(Level.QUORUM, own.place(key, context).replicas(), 0);
+  }
+
+  @Override
+  public void onPart(int part, Outcome outcome, EventContext context) {
+    if (part >= STAGE) {
+      onStaged(part - STAGE, outcome, context);
+    } else if (!(outcome instanceof Outcome.Found found)) {
+      onPublished(outcome, context);
+    } else if (part == SOURCE) {
+      onSource(((Request.Publish.Copied) asked.source()).from(), found.record(), context);
+    } else if (part == DESTINATION) {
+      onDestination(found.record(), context);
+    } else {
+      onPage(found, context);
+    }
+  }
+
+  private void onSource(Key from, StoredRecord source, EventContext context) {
+    var held = source.latestLive(context.now().wallMillis()).map(Sibling::content).filter(Content::isCollection);
+    if (held.isEmpty()) {
+      finish(CHANGED, context);
+      return;
+    }
+    elements = new Request.Publish.Elements(held.get().collection().type(), List.of(), held.get().expiresAtMillis(),
+        List.of(new Work.Publish.Source(from, source.version())));
+    original = source;
+    nextPlace = 0;
+    read(asked.to(), Selected.NONE, DESTINATION, context);
+  }
+
+  private void onDestination(StoredRecord destination, EventContext context) {
+    if (asked.onlyIfAbsent() && destination.isLive(context.now().wallMillis())) {
+      finish(new Outcome.Swapped(false, Optional.empty(), destination.version()), context);
+      return;
+    }
+    long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis()));
+    for (var source : elements.sources()) {
+      hlc = Math.max(hlc, source.version().greatestHlc());
+    }
+    publication = publications.begin(completed, destination, Publication.begin(asked.random(), hlc + 1));
+    goOn(context);
+  }
+
+  private void onPage(Outcome.Found found, EventContext context) {
+    var deleted = found.record().deleted(0);
+    if (!deleted.equals(original.deleted(0))) {
+      finish(CHANGED, context);
+      return;
+    }
+    isReading = false;
+    nextPlace = found.lastPlace() + 1;
+    var written = original.written();
+    for (var element : found.record().elements()) {
+      var live = element.live(deleted, 0).map(Sibling::content);
+      if (live.isPresent() && !element.hasChangedSince(written, deleted)) {
+        unstaged.add(new ElementWrite(element.id(), Content.of(live.get().value(), live.get().expiresAtMillis())));
+        staged++;
+      }
+    }
+    goOn(context);
+  }
+
+  /** Reads a page while those before it are written. */
+  private void goOn(EventContext context) {
+    for (int free = 0; free < MOST_WRITES && !unstaged.isEmpty(); free++) {
+      if (sent[free] == 0) {
+        writes[free] = new Request.Write(asked.to(), Content.of(publication.preparing(elements.type())), false,
+            Causality.BLIND, terms(asked.to(), context), Request.Write.NO_LINE, nextPage());
+        stage(free, context);
+      }
+    }
+    if (isReading || !unstaged.isEmpty() || !context.isOpen(this)) {
+      return;
+    }
+    if (nextPlace <= Key.LAST_PLACE) {
+      isReading = true;
+      read(elements.sources().getFirst().key(), new Selected.Page(elements.type(), nextPlace, PAGE_ELEMENTS), PAGE,
+          context);
+    } else if (Arrays.stream(sent).allMatch(times -> times == 0)) {
+      var copy = asked.source() instanceof Request.Publish.Copied copied
+          ? Optional.of(new Work.Publish.Copy(copied.moves(), original.deleted(0), original.written(), staged))
+          : Optional.<Work.Publish.Copy>empty();
+      var work = new Work.Publish(publication, elements.type(), elements.expiresAtMillis(), asked.onlyIfAbsent(),
+          elements.sources(), copy);
+      context
+          .open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
+    }
+  }
+
+  private List<ElementWrite> nextPage() {
+    var page = new ArrayList<ElementWrite>();
+    for (long bytes = 0; !unstaged.isEmpty() && page.size() < PAGE_ELEMENTS && bytes < PAGE_BYTES;) {
+      page.add(unstaged.poll());
+      bytes += page.getLast().id().size() + page.getLast().content().value().size();
+    }
+    page.sort(Comparator.comparing(ElementWrite::id));
+    return page;
+  }
+
+  private void stage(int write, EventContext context) {
+    sent[write]++;
+    context.open(writes[write], new ReplyTarget.Part(this, STAGE + write));
+  }
+
+  /** Readers do not see the elements yet. So the write can be repeated, and an uncertain one counts as not applied. */
+  private void onStaged(int write, Outcome outcome, EventContext context) {
+    switch (outcome) {
+      case Outcome.Written written -> {
+        sent[write] = 0;
+        goOn(context);
+      }
+      case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);
+      case Outcome.Uncertain uncertain ->
+        finish(new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the copy was not confirmed: " + uncertain.detail()),
+            context);
+      default -> finish(outcome, context);
+    }
+  }
+
+  private void onPublished(Outcome outcome, EventContext context) {
+    if (outcome instanceof Outcome.Swapped swapped && swapped.isDone()) {
+      publications.onShown(publication);
+    }
+    finish(outcome, context);
+  }
+
+  @Override
+  protected void finish(Outcome outcome, EventContext context) {
+    context.end(this);
+    context.reply(this, outcome);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    finish(new Outcome.Uncertain("the collection was not copied" + within(context)), context);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+
+/** What a node has learned about where requests go. None of it matters for safety. */
+public final class Routes {
+  private static final int MOST_NOTES = 16_384;
+  private static final long NOTE_MILLIS = 60_000;
+
+  /** A node that is not asked cannot answer. So it is tried again after this time. */
+  private static final long SILENCE_KEPT_MILLIS = 10_000;
+
+  /** After two requests have met, none counts as alone for this time. */
+  private static final long COMPANY_MILLIS = 1_000;
+
+  private record Note(int anchor, long untilMillis) {}
+
+  private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
+
+  /** Since when a node owes an answer and has sent none. */
+  private final Map<NodeId, Long> silentSince = new TreeMap<>();
+
+  /** The request that began last; null after its end. */
+  private Coordination latest;
+  private long aloneFromMillis = Long.MIN_VALUE;
+
+  /**
+   * The owners of a slot, in the order in which they execute its requests. The order depends only on the set of these
+   * nodes (rendezvous hashing). So all slots with the same owners have one executor, and their requests share batches.
+   */
+  public static List<NodeId> executors(PreferenceList replicas) {
+    var owners = new ArrayList<>(replicas.owned().nodes());
+    long sum = 0;
+    for (var owner : owners) {
+      sum += SplitMix64.mix(owner.value());
+    }
+    long ofSet = sum;
+    owners.sort(Comparator.comparingLong(owner -> SplitMix64.mix(ofSet ^ owner.value())));
+    return owners;
+  }
+
+  void onBegun(Coordination request, Moment now) {
+    if (latest != null) {
+      aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
+    }
+    latest = request;
+  }
+
+  void onEnded(Coordination request) {
+    latest = latest == request ? null : latest;
+  }
+
+  /** Whether requests have lately come one at a time, and have met none of another executor. */
+  boolean isAlone(Moment now) {
+    return now.steadyMillis() >= aloneFromMillis;
+  }
+
+  /** The least anchor that is noted for any of the keys. */
+  OptionalInt anchor(List<Key> keys, Moment now) {
+    int least = Integer.MAX_VALUE;
+    for (int i = 0; i < keys.size() && !notes.isEmpty(); i++) {
+      var note = notes.get(keys.get(i));
+      least = note != null && note.untilMillis > now.steadyMillis() ? Math.min(least, note.anchor) : least;
+    }
+    return least == Integer.MAX_VALUE ? OptionalInt.empty() : OptionalInt.of(least);
+  }
+
+  void note(Key key, int anchor, Moment now) {
+    aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
+    notes.putLast(key,
+        new Note(Math.min(anchor, anchor(List.of(key), now).orElse(anchor)), now.steadyMillis() + NOTE_MILLIS));
+    while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {
+      notes.pollFirstEntry();
+    }
+  }
+
+  void onLate(NodeId node, long askedMillis) {
+    silentSince.merge(node, askedMillis, Math::min);
+  }
+
+  public void onAnswer(NodeId node) {
+    if (!silentSince.isEmpty()) {
+      silentSince.remove(node);
+    }
+  }
+
+  /** For how long the node has been late; 0 if it is not. */
+  long silentMillis(NodeId node, Moment now) {
+    var since = silentSince.isEmpty() ? null : silentSince.get(node);
+    if (since != null && now.steadyMillis() - since > SILENCE_KEPT_MILLIS) {
+      silentSince.remove(node);
+      return 0;
+    }
+    return since == null ? 0 : Math.max(1, now.steadyMillis() - since);
+  }
+}

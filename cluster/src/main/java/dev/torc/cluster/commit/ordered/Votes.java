@@ -1,0 +1,107 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Conflict;
+import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.StoreAnswer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The answers of replicas to a batch or a check. */
+final class Votes {
+  private final List<Place> places;
+  private final List<NodeId> awaited = new ArrayList<>();
+  private final List<NodeId> yes = new ArrayList<>();
+  private final List<NodeId> no = new ArrayList<>(0);
+  private final List<NodeId> fullDisks = new ArrayList<>(0);
+  final List<Conflict> conflicts = new ArrayList<>(0);
+  final List<KeptReply> done = new ArrayList<>(0);
+  long fenceMillis;
+
+  /** Why a replica has not voted, if that was not for a key. */
+  Optional<StoreAnswer.Failed> failure = Optional.empty();
+
+  Votes(List<Place> places) {
+    this.places = places;
+  }
+
+  void onAsked(NodeId node) {
+    awaited.add(node);
+  }
+
+  /** Only the first answer of a node counts. */
+  void onAnswer(NodeId node, StoreAnswer answer) {
+    if (!awaited.remove(node)) {
+      return;
+    }
+    (answer instanceof BatchAnswer.Yes || answer instanceof BatchAnswer.Accepted ? yes : no).add(node);
+    switch (answer.content()) {
+      case BatchAnswer.Conflicting it -> conflicts.addAll(it.conflicts());
+      case BatchAnswer.Done it -> done.addAll(it.replies());
+      case BatchAnswer.Fenced it -> fenceMillis = Math.max(fenceMillis, it.stampMillis());
+      case StoreAnswer.Failed it -> {
+        failure = failure.filter(StoreAnswer.Failed::isOfDisk).or(() -> Optional.of(it));
+        fullDisks.addAll(it.cause() == StoreAnswer.Cause.DISK ? List.of(node) : List.of());
+      }
+      default -> {
+      }
+    }
+  }
+
+  boolean isYes(NodeId node) {
+    return yes.contains(node);
+  }
+
+  boolean wasAsked(NodeId node) {
+    return awaited.contains(node) || yes.contains(node) || no.contains(node);
+  }
+
+  boolean hasNo() {
+    return !no.isEmpty();
+  }
+
+  List<NodeId> awaited() {
+    return awaited;
+  }
+
+  /** Whether a majority of the replicas of each key has said yes. */
+  boolean hasMajorities() {
+    return hasMajorities(yes::contains);
+  }
+
+  /** Whether that can still happen. */
+  boolean isPossible() {
+    return hasMajorities(node -> yes.contains(node) || awaited.contains(node));
+  }
+
+  /** Whether the disks that take no writes prevent it. */
+  boolean lacksDisks() {
+    return !fullDisks.isEmpty() && !hasMajorities(node -> wasAsked(node) && !fullDisks.contains(node));
+  }
+
+  boolean hasMajorities(Predicate<NodeId> among) {
+    for (var place : places) {
+      if (!place.hasMajority(among)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The fewest owners of any key that have said yes. */
+  int holders() {
+    int fewest = Integer.MAX_VALUE;
+    for (var place : places) {
+      int count = 0;
+      for (int i = 0; i < place.nodes().owners(); i++) {
+        count += yes.contains(place.nodes().nodes().get(i)) ? 1 : 0;
+      }
+      fewest = Math.min(fewest, count);
+    }
+    return fewest;
+  }
+}

@@ -1,7 +1,0 @@
-/**
- * Ordered commands, from the client's node to their commit.
- * {@link dev.torc.cluster.coordination.ordered.OrderedCoordination} sends a request to its executor. The
- * {@link dev.torc.cluster.coordination.ordered.Executor} runs it with others, and {@code CommitCoordination} commits
- * their writes as one batch.
- */
-package dev.torc.cluster.coordination.ordered;

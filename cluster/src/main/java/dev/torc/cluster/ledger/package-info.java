@@ -1,6 +1,0 @@
-/**
- * A replica's side of the commit protocol: its votes, its locks, and the outcomes that it keeps. Read
- * {@link dev.torc.cluster.ledger.Ledger} first. {@link dev.torc.cluster.ledger.KeyLocks} is what plain reads and writes
- * see of it.
- */
-package dev.torc.cluster.ledger;

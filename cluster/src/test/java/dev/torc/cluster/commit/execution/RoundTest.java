@@ -1,0 +1,184 @@
+package dev.torc.cluster.commit.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.workload.RandomCommands;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
+import dev.torc.commands.keyspace.MemoryKeyspace;
+import dev.torc.commands.program.Program;
+import dev.torc.protocol.collection.ValueType;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Rounds of random commands on the records of a store must answer as the keyspace in memory does. */
+class RoundTest {
+  private static final int SEEDS = Integer.getInteger("round.seeds", 12);
+  private static final int ROUNDS = Integer.getInteger("round.rounds", 60);
+  private static final int MOST_RUNS = 60;
+  /** The order of these replies is not defined. */
+  private static final List<String> UNORDERED = List.of("SMEMBERS $e", "SINTER $e $e", "SUNION $e $e", "HKEYS $h");
+  private static final List<String> FURTHER = List.of("SET $s $v PX $t", "PEXPIRE $k $t", "SET $k $v KEEPTTL",
+      "RENAME $k $k", "COPY $k $k REPLACE", "SORT $l ALPHA STORE $l", "LINSERT $l AFTER $f $f");
+  private static final List<String> FILLING = List.of("RPUSH $l| $f", "HSET $h| $f $v", "SADD $e| $f",
+      "ZADD $z| $u $f");
+
+  @Test
+  void keysOfTheOwnStoreAnswerAsTheModel() {
+    LongStream.range(0, SEEDS).forEach(seed -> new Run(seed, key -> true).check());
+  }
+
+  @Test
+  void fetchedAndCachedCopiesAnswerAsTheModel() {
+    LongStream.range(0, SEEDS).forEach(seed -> new Run(seed, key -> false).check());
+  }
+
+  @Test
+  void bothKindsOfKeysInOneRequestAnswerAsTheModel() {
+    LongStream.range(0, SEEDS).forEach(seed -> new Run(SEEDS + seed, key -> key.bytes().text().endsWith("0")).check());
+  }
+
+  @Test
+  void streamsAnswerAsTheModel() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      boolean isLocal = seed % 2 == 0;
+      new Run(seed, key -> isLocal, "x").check();
+    }
+  }
+
+  private record Asked(List<Program> programs, String text, boolean isUnordered) {}
+
+  private static final class Run {
+    private final MemoryKeyspace model = new MemoryKeyspace();
+    private final CopyCache cache = new CopyCache();
+    private final long seed;
+    private final Predicate<Key> isLocal;
+    private final RandomGenerator random;
+    private final MemoryReplicaStore store;
+    private final int names;
+    private final RandomCommands commands;
+    private long nowMillis = 1_000_000;
+
+    Run(long seed, Predicate<Key> isLocal) {
+      this(seed, isLocal, List.of("snlhez", "nl", "h", "ez").get((int) (seed % 4)));
+    }
+
+    Run(long seed, Predicate<Key> isLocal, String kinds) {
+      this.seed = seed;
+      this.isLocal = isLocal;
+      this.random = new SplittableRandom(seed);
+      this.store = new MemoryReplicaStore(new HybridClock(0, 5_000), random);
+      this.names = new int[] {3, 8, 100}[(int) (seed % 3)];
+      this.commands = new RandomCommands(random, kinds, names);
+    }
+
+    void check() {
+      for (int i = 0; i < ROUNDS; i++) {
+        nowMillis += random.nextInt(4) == 0 ? 0 : random.nextInt(200);
+        store.sweepExpired(random.nextInt(2), now());
+        var groups = runAll(Stream.generate(this::job).limit(random.nextInt(1, 6)).toList());
+        // The other groups are aborted.
+        groups.stream().filter(group -> random.nextInt(8) > 0).forEach(this::commit);
+      }
+    }
+
+    private Round.Job<Asked> job() {
+      int dice = random.nextInt(20);
+      var lines = dice == 0
+          ? List.of(commands.filled(any(UNORDERED)))
+          : Stream.generate(this::line).limit(dice < 12 ? 1 : random.nextInt(2, 8)).toList();
+      var programs = dice < 16
+          ? lines.stream().map(SimPrograms::program).toList()
+          : List.of(Program.of(0, new Program.Transaction(List.of(), lines.stream().map(SimPrograms::step).toList())));
+      var request = SimPrograms.request(0, programs);
+      return new Round.Job<>(new Asked(programs, String.join("; ", lines), dice == 0),
+          new Work.Program(request.program()),
+          request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched(), false);
+    }
+
+    private String line() {
+      int dice = random.nextInt(20);
+      var parts = any(FILLING).split("\\|", 2);
+      return dice > 2 ? commands.next() : commands.filled(dice > 0 ? any(FURTHER) : parts[0] + parts[1].repeat(names));
+    }
+
+    private String any(List<String> forms) {
+      return forms.get(random.nextInt(forms.size()));
+    }
+
+    /** Runs the requests until they lack nothing. */
+    private List<Round.Group<Asked>> runAll(List<Round.Job<Asked>> jobs) {
+      for (int i = 0; i < MOST_RUNS; i++) {
+        var round = new Round<>(jobs, new Round.Setting(nowMillis, 0, 6_000, isLocal), cache);
+        round.run(SimPrograms::run, this::perform, () -> false);
+        assertThat(round.groups()).allMatch(group -> group.torn().isEmpty());
+        var needs = round.groups().stream().flatMap(group -> group.needs().stream()).toList();
+        if (needs.isEmpty()) {
+          return round.groups();
+        }
+        for (var need : Need.together(needs)) {
+          var look = (Need.Look) need;
+          var seen = (StoreAnswer.Seen) perform(new StoreStep.Look(look.key(), look.selected()));
+          jobs.forEach(job -> job.fetched().onSeen(look.key(), look.selected(), seen));
+        }
+      }
+      throw new AssertionError(
+          "seed " + seed + " still fetches for " + jobs.stream().map(job -> job.id().text).toList());
+    }
+
+    private void commit(Round.Group<Asked> group) {
+      for (var job : group.jobs()) {
+        model.beginRequest();
+        var expected = SimPrograms.text(SimPrograms.run(job.id().programs, model, nowMillis));
+        var reply = SimPrograms.Run.of(job.reply()).orElseThrow().text();
+        assertThat(job.id().isUnordered ? sorted(reply) : reply).as("seed %d at %d: %s", seed, nowMillis, job.id().text)
+            .isEqualTo(job.id().isUnordered ? sorted(expected) : expected);
+      }
+      for (var key : group.keys()) {
+        assertThat(key.fingerprint()).as("seed %d: what was read of %s", seed, key.key())
+            .isEqualTo(fingerprint(key.key()));
+        if (!key.writes().isEmpty()) {
+          perform(new StoreStep.Commit(key.key(), key.writes()));
+          var now = assertThat(fingerprint(key.key())).as("seed %d: %s after %s", seed, key.key(), group.jobs())
+              .isNotEqualTo(key.fingerprint());
+          if (key.copyAfter() == null) {
+            assertThat(key.writes().collectionType()).as("only a trimming leaves no copy").contains(ValueType.STREAM);
+          } else {
+            now.isEqualTo(key.copyAfter().fingerprint);
+          }
+        }
+      }
+      cache.onCommitted(group.keys());
+    }
+
+    private static String sorted(String reply) {
+      return Stream.of(reply.split(" ")).sorted().collect(Collectors.joining(" "));
+    }
+
+    private long fingerprint(Key key) {
+      var seen = (StoreAnswer.Seen) perform(new StoreStep.Look(key, Selected.NONE));
+      return seen.summary().fingerprint(key, seen.record());
+    }
+
+    private StoreAnswer perform(StoreStep step) {
+      return store.perform(List.of(step), now()).getFirst();
+    }
+
+    private Moment now() {
+      return new Moment(nowMillis, nowMillis);
+    }
+  }
+}

@@ -1,0 +1,364 @@
+package dev.torc.cluster.commit.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Conflict;
+import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+class LedgerTest {
+  private static final Key KEY = Key.of(Bytes.of("key"));
+  private static final SlotRange SLOT = new SlotRange(KEY.slot(), KEY.slot());
+  private static final long TIMEOUT_MILLIS = 1_000;
+  private static final int OTHER_EXECUTOR = 1;
+  private static final StoreAnswer YES = new BatchAnswer.Yes();
+  private static final Proposal COMMIT = new Proposal(Proposal.EXECUTOR, Verdict.COMMITTED);
+
+  private final MemoryLedger ledger = new MemoryLedger();
+  private long ids;
+
+  // ---- Votes.
+
+  @Test
+  void aVoteAndItsLockSurviveAPowerCut() {
+    var batch = voted(writing());
+    ledger.losePower();
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Promised(true, Optional.empty()));
+  }
+
+  @Test
+  void aClaimKeepsOtherExecutorsFromWritingUntilItEnds() {
+    ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading())))).isEqualTo(YES);
+    ledger.nowMillis += 300;
+    end(voted(writing()), Verdict.ABORTED);
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis, OTHER_EXECUTOR, List.of(), 0));
+    voted(writing());
+  }
+
+  @Test
+  void ofTwoClaimsThatOfTheOlderRequestCounts() {
+    ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
+    ledger.ask(new BatchStep.Claim(8, ledger.nowMillis + 1, BatchHeader.executor(ids), List.of(KEY), 300));
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+    ledger.ask(new BatchStep.Claim(9, ledger.nowMillis - 1, BatchHeader.executor(ids), List.of(KEY), 300));
+    voted(writing());
+  }
+
+  @Test
+  void aReplicaThatHasAnsweredARecoveryNeverVotesYes() {
+    var batch = batch(writing());
+    assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
+    ledger.losePower();
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.ask(accept(batch))).isEqualTo(new BatchAnswer.Preempted(1));
+  }
+
+  @Test
+  void aBatchThatComesAfterItsOutcomeGetsNoVote() {
+    var batch = batch(writing());
+    ledger.ask(new BatchStep.End(batch.header().id(), Verdict.ABORTED, Optional.of(Batch.of(batch.header()))));
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isEqualTo(new BatchAnswer.Decided(Verdict.ABORTED));
+  }
+
+  @Test
+  void anAcceptedProposalSurvivesAPowerCut() {
+    var batch = batch(writing());
+    assertThat(ledger.ask(accept(batch))).isEqualTo(new BatchAnswer.Accepted());
+    ledger.losePower();
+    assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Promised(false, Optional.of(COMMIT)));
+  }
+
+  @Test
+  void aReplicaThatIsAheadOrBehindVotesNo() {
+    var older = writing();
+    setPlainly();
+    var newer = writing();
+    assertThat(conflict(prepare(older))).isEqualTo(Conflict.Kind.DIFFERS);
+    ledger.records.records().clear();
+    assertThat(conflict(prepare(newer))).isEqualTo(Conflict.Kind.DIFFERS);
+    assertThat(ledger.locks.matter()).isFalse();
+  }
+
+  @Test
+  void aKeyThatIsOnlyReadIsLockedAgainstWriters() {
+    voted(reading());
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
+  }
+
+  @Test
+  void readersShareALockOnlyAtOneFingerprint() {
+    voted(reading());
+    voted(reading());
+    setPlainly();
+    assertThat(conflict(prepare(reading()))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()))))).isEqualTo(Conflict.Kind.BUSY);
+  }
+
+  @Test
+  void aCheckRespectsLocksAndTakesNone() {
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading())))).isEqualTo(YES);
+    voted(writing());
+    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()))))).isEqualTo(Conflict.Kind.BUSY);
+  }
+
+  @Test
+  void aKeyIsKeptForALesserAnchorThatWasRefused() {
+    var first = voted(writing());
+    assertThat(conflict(prepare(new KeyPart(KEY, fingerprint(), 1, StoredRecord.EMPTY)))).isEqualTo(Conflict.Kind.BUSY);
+    end(first, Verdict.ABORTED);
+    assertThat(prepare(writing()))
+        .isEqualTo(new BatchAnswer.Conflicting(List.of(new Conflict(KEY, Conflict.Kind.BUSY, 1))));
+    ledger.nowMillis += 100;
+    voted(writing());
+  }
+
+  @Test
+  void aVoteFindsARequestThatAnotherBatchHas() {
+    var first = voted(reading());
+    var again = new BatchStep.Prepare(new Batch(batch(reading()).header(), first.keys(), first.replies()), false);
+    assertThat(ledger.ask(again)).isInstanceOf(StoreAnswer.Failed.class);
+    end(first, Verdict.COMMITTED);
+    assertThat(ledger.ask(again)).isEqualTo(new BatchAnswer.Done(first.replies()));
+  }
+
+  @Test
+  void aBatchAfterItsDeadlineGetsNoVote() {
+    var batch = batch(writing());
+    ledger.nowMillis += TIMEOUT_MILLIS + MemoryLedger.SKEW_MILLIS + 1;
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isInstanceOf(StoreAnswer.Failed.class);
+  }
+
+  // ---- Plain steps.
+
+  @Test
+  void plainReadsAndWritesWaitOnlyForTheLocksThatTheyFound() {
+    var batch = voted(reading());
+    var found = List.of(batch.header().id());
+    var answer = new StoreAnswer.Confirmed(true);
+    for (var step : List.of(new StoreStep.Fetch(KEY, 1), new StoreStep.Merge(KEY, StoredRecord.EMPTY), put(),
+        new StoreStep.Count(0, List.of(SLOT)))) {
+      assertThat(ledger.locks.beside(step, answer, ledger.now()))
+          .isEqualTo(new StoreAnswer.Locked(answer, found, false));
+    }
+    assertThat(ledger.answers(new BatchStep.Await(found, TIMEOUT_MILLIS))).isEmpty();
+    voted(reading());
+    assertThat(end(batch, Verdict.COMMITTED)).containsExactly(answer, answer);
+  }
+
+  // ---- Forgetting.
+
+  @Test
+  void anOutcomeStaysUntilItsRequestsCannotBeSentAgain() {
+    end(voted(writing()), Verdict.COMMITTED);
+    var all = new BatchAnswer.Watermark(Long.MAX_VALUE, List.of());
+    ledger.nowMillis += TIMEOUT_MILLIS + 2 * MemoryLedger.SKEW_MILLIS;
+    assertThat(keepsAfter(all, all, all)).isTrue();
+    ledger.nowMillis++;
+    assertThat(keepsAfter(all, all, all)).isFalse();
+  }
+
+  @Test
+  void anOutcomeStaysUntilEachVoterHasSettledIt() {
+    var batch = voted(writing());
+    end(batch, Verdict.COMMITTED);
+    ledger.nowMillis += 10 * TIMEOUT_MILLIS;
+    var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of());
+    assertThat(keepsAfter(settled, settled)).isTrue();
+    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(batch.header().keepMillis(), List.of())))
+        .isTrue();
+    assertThat(keepsAfter(settled, settled, new BatchAnswer.Watermark(ledger.nowMillis, List.of(batch.header().id()))))
+        .isTrue();
+    assertThat(keepsAfter(settled, settled, settled)).isFalse();
+  }
+
+  @Test
+  void aWatermarkExceptsLocksAndRoundsOfRecoveriesAndSyncsTheOutcomes() {
+    var batch = voted(writing());
+    ledger.nowMillis += 10 * TIMEOUT_MILLIS;
+    assertThat(exceptions()).containsOnly(batch.header().id());
+    ledger.ask(recover(batch, 1));
+    end(batch, Verdict.COMMITTED);
+    assertThat(exceptions()).containsOnly(batch.header().id());
+    ledger.nowMillis += 10 * TIMEOUT_MILLIS;
+    assertThat(exceptions()).isEmpty();
+    ledger.losePower();
+    assertThat(ledger.locks.matter()).isFalse();
+  }
+
+  // ---- Copies of slots.
+
+  @Test
+  void aFenceSurvivesAPowerCut() {
+    long stamp = ledger.nowMillis;
+    ledger.ask(fence(stamp));
+    ledger.losePower();
+    assertThat(prepare(writing())).isEqualTo(new BatchAnswer.Fenced(stamp));
+    ledger.nowMillis++;
+    voted(writing());
+  }
+
+  @Test
+  void theFenceOfAClockThatIsFarAheadStopsNoBatch() {
+    assertThat(ledger.ask(fence(ledger.nowMillis + 3_600_000))).isInstanceOf(StoreAnswer.Failed.class);
+
+    voted(writing());
+  }
+
+  /** Otherwise a replica that has lost its votes would know no bound for their stamps. */
+  @Test
+  void aStampThatIsFurtherAheadThanClocksMayDifferGetsNoVote() {
+    var batch = batch(writing());
+    ledger.nowMillis -= MemoryLedger.SKEW_MILLIS + 1;
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isInstanceOf(StoreAnswer.Failed.class);
+  }
+
+  @Test
+  void aFenceWaitsForThePresentLocksAndItsCopyHasOutcomesAndReplies() {
+    var batch = voted(reading());
+    assertThat(ledger.answers(fence(ledger.nowMillis))).isEmpty();
+    var ended = (BatchAnswer.Ended) end(batch, Verdict.COMMITTED).getLast();
+
+    var copy = new MemoryLedger();
+    copy.ask(new BatchStep.Adopt(SLOT, ledger.nowMillis, ended.rows()));
+    assertThat(copy.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Decided(Verdict.COMMITTED));
+    ledger.nowMillis++;
+    assertThat(
+        copy.ask(new BatchStep.Prepare(new Batch(batch(reading()).header(), batch.keys(), batch.replies()), false)))
+        .isEqualTo(new BatchAnswer.Done(batch.replies()));
+  }
+
+  @Test
+  void aReplicaWithANewDiskTakesNoPartInOlderBatches() {
+    var batch = batch(writing());
+    ledger.wholeness = Wholeness.WHOLE.forget(2, true);
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isInstanceOf(StoreAnswer.CatchingUp.class);
+    assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Outside());
+    assertThat(ledger.ask(accept(batch))).isEqualTo(new BatchAnswer.Outside());
+
+    ledger.ask(new BatchStep.Adopt(SLOT, ledger.nowMillis, List.of()));
+    ledger.wholeness = Wholeness.WHOLE;
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isEqualTo(new BatchAnswer.Fenced(ledger.nowMillis));
+    assertThat(ledger.ask(recover(batch, 1))).isEqualTo(new BatchAnswer.Decided(Verdict.ABORTED));
+  }
+
+  @Test
+  void anOwnerOfOneKeyTakesPartWhileItCopiesTheSlotOfAnother() {
+    ledger.wholeness = Wholeness.WHOLE.forget(2, true);
+    ledger.wholeSlot = 0;
+    var it = batch(writing()).header();
+    var both = new BatchHeader(it.id(), it.epoch(), it.stampMillis(), it.deadlineMillis(), it.keepMillis(),
+        it.patienceMillis(),
+        List.of(it.home(), new Place(0, 0, it.home().nodes())), it.voters());
+    assertThat(ledger.ask(recover(Batch.of(both), 1))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
+  }
+
+  @Test
+  void aReplicaThatHasLostOnlyRecordsAnswersARecoveryButDoesNotVote() {
+    ledger.wholeness = Wholeness.WHOLE.forget(2, false);
+    assertThat(prepare(writing())).isInstanceOf(StoreAnswer.CatchingUp.class);
+    assertThat(ledger.ask(recover(batch(writing()), 1))).isInstanceOf(BatchAnswer.Promised.class);
+  }
+
+  private long fingerprint() {
+    return Summary.NONE.fingerprint(KEY, ledger.records.records().getOrDefault(KEY, StoredRecord.EMPTY));
+  }
+
+  private KeyPart reading() {
+    return new KeyPart(KEY, fingerprint(), KEY.slot(), StoredRecord.EMPTY);
+  }
+
+  private KeyPart writing() {
+    return new KeyPart(KEY, fingerprint(), KEY.slot(),
+        StoredRecord.EMPTY.replacedBy(Content.of(Bytes.of("ordered")), VersionVector.EMPTY, new Dot(Dot.BATCHES, 1)));
+  }
+
+  private static StoreStep put() {
+    return new StoreStep.Put(KEY, Content.of(Bytes.of("plain")), Causality.BLIND, 0);
+  }
+
+  private void setPlainly() {
+    ledger.perform(List.of(put()));
+  }
+
+  private Batch batch(KeyPart part) {
+    long deadline = ledger.nowMillis + TIMEOUT_MILLIS;
+    var place = new Place(KEY.slot(), 0, new PreferenceList(MemoryLedger.NODES));
+    return new Batch(
+        new BatchHeader(++ids, 1, ledger.nowMillis, deadline, deadline, 150, List.of(place), MemoryLedger.NODES),
+        List.of(part), List.of(KeptReply.of(ids, Bytes.of("reply"))));
+  }
+
+  private StoreAnswer prepare(KeyPart part) {
+    return ledger.ask(new BatchStep.Prepare(batch(part), false));
+  }
+
+  private Batch voted(KeyPart part) {
+    var batch = batch(part);
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isEqualTo(YES);
+    return batch;
+  }
+
+  private List<StoreAnswer> end(Batch batch, Verdict verdict) {
+    return ledger.answers(new BatchStep.End(batch.header().id(), verdict, Optional.empty()));
+  }
+
+  private BatchStep recover(Batch batch, long ballot) {
+    return new BatchStep.Recover(batch.header(), ballot, ledger.nowMillis + TIMEOUT_MILLIS);
+  }
+
+  private static BatchStep accept(Batch batch) {
+    return new BatchStep.Accept(batch.header(), COMMIT, batch.header().keepMillis());
+  }
+
+  private static BatchStep fence(long stampMillis) {
+    return new BatchStep.Fence(SLOT, stampMillis, OptionalLong.empty());
+  }
+
+  private static Conflict.Kind conflict(StoreAnswer answer) {
+    return ((BatchAnswer.Conflicting) answer).conflicts().getFirst().kind();
+  }
+
+  private List<Long> exceptions() {
+    return ((BatchAnswer.Watermark) ledger.ask(new BatchStep.AskWatermark())).exceptions();
+  }
+
+  /** @param watermarks of the first voters */
+  private boolean keepsAfter(BatchAnswer.Watermark... watermarks) {
+    var byVoter = new TreeMap<NodeId, BatchAnswer.Watermark>();
+    for (int i = 0; i < watermarks.length; i++) {
+      byVoter.put(MemoryLedger.NODES.get(i), watermarks[i]);
+    }
+    ledger.ask(new BatchStep.Forget(byVoter));
+    return ledger.hasEntries();
+  }
+}

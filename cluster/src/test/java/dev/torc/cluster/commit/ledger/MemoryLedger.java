@@ -1,0 +1,109 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/** A ledger with its rows and records in memory, and a clock that the test sets. */
+final class MemoryLedger implements LedgerStore {
+  static final long SKEW_MILLIS = 500;
+  static final List<NodeId> NODES = List.of(new NodeId(1), new NodeId(2), new NodeId(3));
+  private static final Ring RING = Ring
+      .of(NODES.stream().map(id -> new RingMember(id, NODES.indexOf(id), 1, "", "")).toList(), 3);
+
+  final MemoryReplicaStore records = new MemoryReplicaStore(new HybridClock(0, SKEW_MILLIS), new SplittableRandom(1));
+  final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
+  long nowMillis = 1_000_000;
+  Wholeness wholeness = Wholeness.WHOLE;
+  /** A slot that is whole in any case. */
+  int wholeSlot = -1;
+  private final Map<Bytes, Bytes> rows = new TreeMap<>();
+  private Map<Bytes, Bytes> synced = new TreeMap<>();
+  private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
+
+  /** All answers that the step causes, also those to steps that have waited. */
+  List<StoreAnswer> answers(BatchStep step) {
+    var answered = ledger.perform(List.of(new Ledger.Asked<>(step, step)), now());
+    if (answered.stream().anyMatch(Ledger.Answered::needsSync)) {
+      synced = new TreeMap<>(rows);
+    }
+    return answered.stream().map(Ledger.Answered::answer).toList();
+  }
+
+  StoreAnswer ask(BatchStep step) {
+    return answers(step).getFirst();
+  }
+
+  /** Only the rows stay that an answer has synced. */
+  void losePower() {
+    rows.clear();
+    rows.putAll(synced);
+    ledger = new Ledger<>(this, locks, SKEW_MILLIS);
+    rows.forEach((name, value) -> ledger.load(name, value, now()));
+  }
+
+  boolean hasEntries() {
+    return ledger.hasEntries();
+  }
+
+  Moment now() {
+    return new Moment(nowMillis, nowMillis);
+  }
+
+  @Override
+  public List<StoreAnswer> perform(List<StoreStep> steps) {
+    return records.perform(steps, now());
+  }
+
+  @Override
+  public Optional<StoreAnswer.Failed> write(List<Row> changed) {
+    changed.forEach(row -> rows.compute(row.name(), (name, before) -> row.value().orElse(null)));
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Bytes> read(Bytes name) {
+    return Optional.ofNullable(rows.get(name));
+  }
+
+  @Override
+  public Optional<String> refusal(boolean storesValue) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Ring ring() {
+    return RING;
+  }
+
+  @Override
+  public NodeId self() {
+    return NODES.getFirst();
+  }
+
+  @Override
+  public Wholeness wholeness(int slot) {
+    return slot == wholeSlot ? Wholeness.WHOLE : wholeness;
+  }
+
+  @Override
+  public boolean isInDoubt() { return false; }
+
+  @Override
+  public boolean keepsAll() {
+    return false;
+  }
+}
