@@ -36,7 +36,6 @@ record Architecture(String root) {
       "session", "notification", "commit.ledger", "commit.decision", "commit.ordered");
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table", "wire",
       "storage", "message", "migration",
-      "paxos",
       "policy", "version",
       "ring", "key", "time");
 

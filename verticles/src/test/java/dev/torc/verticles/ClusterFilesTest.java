@@ -2,8 +2,8 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
+import dev.torc.cluster.ring.AcceptorState;
+import dev.torc.cluster.ring.Ballot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;

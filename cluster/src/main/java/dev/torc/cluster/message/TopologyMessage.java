@@ -1,6 +1,6 @@
 package dev.torc.cluster.message;
 
-import dev.torc.cluster.paxos.Ballot;
+import dev.torc.cluster.ring.Ballot;
 import dev.torc.cluster.ring.Topology;
 import java.util.Optional;
 

@@ -1,7 +1,7 @@
 package dev.torc.cluster.migration;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.paxos.Ballot;
+import dev.torc.cluster.ring.Ballot;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;

@@ -1,7 +1,7 @@
 package dev.torc.cluster.topology;
 
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 

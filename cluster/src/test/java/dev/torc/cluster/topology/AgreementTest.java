@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;

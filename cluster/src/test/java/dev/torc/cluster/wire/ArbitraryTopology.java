@@ -2,8 +2,8 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.AcceptorState;
-import dev.torc.cluster.paxos.Ballot;
+import dev.torc.cluster.ring.AcceptorState;
+import dev.torc.cluster.ring.Ballot;
 import dev.torc.cluster.ring.ClusterUsers;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.Holders;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.paxos.AcceptorState;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import java.util.List;

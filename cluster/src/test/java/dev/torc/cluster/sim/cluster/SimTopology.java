@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.paxos.AcceptorState;
+import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;

@@ -1,4 +1,4 @@
-package dev.torc.cluster.paxos;
+package dev.torc.cluster.ring;
 
 /**
  * The number of a round of Paxos. Each ballot belongs to one proposer, which uses it once.

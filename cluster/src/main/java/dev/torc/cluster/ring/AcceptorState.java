@@ -1,7 +1,5 @@
-package dev.torc.cluster.paxos;
+package dev.torc.cluster.ring;
 
-import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.Topology;
 import java.util.Objects;
 import java.util.Optional;
 
