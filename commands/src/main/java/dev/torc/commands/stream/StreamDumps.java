@@ -5,7 +5,7 @@ import dev.torc.commands.run.CommandRun;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
-import dev.torc.protocol.value.DumpedStream;
+import dev.torc.protocol.rdb.DumpedStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

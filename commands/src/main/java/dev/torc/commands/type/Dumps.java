@@ -10,10 +10,10 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedElement;
+import dev.torc.protocol.rdb.DumpedStream;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.DumpPayload;
-import dev.torc.protocol.value.DumpedElement;
-import dev.torc.protocol.value.DumpedStream;
 import java.util.List;
 
 /** DUMP and RESTORE. */

@@ -2,8 +2,8 @@ package dev.torc.compat.extreme;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.value.DumpPayload;
-import dev.torc.protocol.value.DumpedElement;
+import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedElement;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,7 @@
 package dev.torc.protocol.value;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpPayload;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.torc.verticles.transfer;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.RdbFileWriter;
+import dev.torc.protocol.rdb.RdbFileWriter;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

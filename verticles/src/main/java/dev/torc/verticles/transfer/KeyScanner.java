@@ -3,11 +3,11 @@ package dev.torc.verticles.transfer;
 import static dev.torc.verticles.transfer.KeyServer.words;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.DumpPayload;
-import dev.torc.protocol.value.DumpedPart;
-import dev.torc.protocol.value.KeySink;
-import dev.torc.protocol.value.RdbFile;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.transfer;
 
-import dev.torc.protocol.value.DumpedPart;
-import dev.torc.protocol.value.KeySink;
-import dev.torc.protocol.value.RdbFileWriter;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.rdb.RdbFileWriter;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;

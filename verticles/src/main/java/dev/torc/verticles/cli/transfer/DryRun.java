@@ -2,8 +2,8 @@ package dev.torc.verticles.cli.transfer;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.value.DumpedPart;
-import dev.torc.protocol.value.KeySink;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.time.SystemClock;
 import java.util.HashSet;
 import java.util.Map;

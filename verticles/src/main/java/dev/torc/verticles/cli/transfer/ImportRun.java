@@ -1,8 +1,8 @@
 package dev.torc.verticles.cli.transfer;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.DumpedPart;
-import dev.torc.protocol.value.KeySink;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.transfer.TransferException;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.cli.transfer;
 
-import dev.torc.protocol.value.KeySink;
+import dev.torc.protocol.rdb.KeySink;
 
 /** A file or a server, as a dry run and a comparison read it. */
 interface KeySource {

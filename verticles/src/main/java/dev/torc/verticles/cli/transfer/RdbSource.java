@@ -1,8 +1,8 @@
 package dev.torc.verticles.cli.transfer;
 
-import dev.torc.protocol.value.DumpedPart;
-import dev.torc.protocol.value.KeySink;
-import dev.torc.protocol.value.RdbFile;
+import dev.torc.protocol.rdb.DumpedPart;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.TransferException;
 import java.io.IOException;

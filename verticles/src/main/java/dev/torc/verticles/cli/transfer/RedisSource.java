@@ -1,7 +1,7 @@
 package dev.torc.verticles.cli.transfer;
 
+import dev.torc.protocol.rdb.KeySink;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.KeySink;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.security.ClientTls;
 import dev.torc.verticles.transfer.Answers;

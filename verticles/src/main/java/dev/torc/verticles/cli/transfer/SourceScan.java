@@ -1,10 +1,10 @@
 package dev.torc.verticles.cli.transfer;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.protocol.value.KeySink;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
-import dev.torc.verticles.transfer.Answers;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;

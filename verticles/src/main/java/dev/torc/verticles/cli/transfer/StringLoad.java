@@ -4,8 +4,8 @@ import static dev.torc.verticles.transfer.KeyServer.words;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.DumpPayload;
-import dev.torc.protocol.value.DumpedPart;
+import dev.torc.protocol.rdb.DumpPayload;
+import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyServer;

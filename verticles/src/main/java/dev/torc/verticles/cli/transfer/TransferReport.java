@@ -1,6 +1,6 @@
 package dev.torc.verticles.cli.transfer;
 
-import dev.torc.protocol.value.DumpedPart;
+import dev.torc.protocol.rdb.DumpedPart;
 import java.io.PrintWriter;
 import java.util.ArrayDeque;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
-import dev.torc.protocol.value.DumpPayload;
 import dev.torc.script.FunctionLibraries;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.ScriptException;

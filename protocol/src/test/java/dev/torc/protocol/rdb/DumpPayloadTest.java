@@ -1,10 +1,10 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.DumpPayload.Content;
+import dev.torc.protocol.rdb.DumpPayload.Content;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;

@@ -1,11 +1,11 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.value.DumpPayload.Content.Elements;
+import dev.torc.protocol.rdb.DumpPayload.Content.Elements;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;

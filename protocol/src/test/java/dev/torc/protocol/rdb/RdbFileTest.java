@@ -1,4 +1,4 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

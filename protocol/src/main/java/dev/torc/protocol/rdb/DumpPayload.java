@@ -1,4 +1,4 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -93,7 +93,7 @@ public final class DumpPayload {
     return Bytes.of(content.little(Crc64.of(summed, summed.length), 8).toBytes());
   }
 
-  static long unsigned(byte[] in, int at, int bytes) {
+  public static long unsigned(byte[] in, int at, int bytes) {
     long number = 0;
     for (int i = bytes - 1; i >= 0; i--) {
       number = number << 8 | in[at + i] & 0xff;

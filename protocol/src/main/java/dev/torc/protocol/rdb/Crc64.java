@@ -1,4 +1,4 @@
-package dev.torc.protocol.value;
+package dev.torc.protocol.rdb;
 
 /** The checksum of Redis's dumps: CRC-64 with the Jones polynomial, reflected, with initial value 0. */
 final class Crc64 {
