@@ -34,7 +34,8 @@ record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
       "session", "notification", "commit.ledger", "commit.decision", "commit.ordered");
-  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table", "wire",
+  private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table",
+      "wire",
       "storage", "message", "migration",
       "policy", "version",
       "ring", "key", "time");
@@ -47,7 +48,8 @@ record Architecture(String root) {
       "protocol", List.of(List.of(""), List.of("resp"), List.of("rdb"), List.of("command.error"),
           List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
           List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl")),
-      "commands", List.of(List.of("keyspace"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
+      "commands",
+      List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
           List.of("program")),
       "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
           List.of("")),

@@ -1,5 +1,6 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.GeoArea;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandError;
@@ -36,7 +37,7 @@ public record GeoSets(CommandRun run) {
       case GeoCommand.Distance it -> {
         var set = run.view(it.key(), ValueType.SORTED_SET);
         var to = point(set, it.to());
-        yield point(set, it.from()).flatMap(from -> to.map(from::metersTo))
+        yield point(set, it.from()).flatMap(from -> to.map(end -> GeoArea.meters(from, end)))
             .map(meters -> distance(meters / it.unitMeters())).orElse(RespValue.NIL);
       }
       case GeoCommand.Search search -> search(search);
@@ -88,12 +89,13 @@ public record GeoSets(CommandRun run) {
     };
     long enough = search.takesAny() ? search.count() : Long.MAX_VALUE;
     var found = new ArrayList<Found>();
-    for (var cell : search.shape().cells(centre)) {
+    var area = new GeoArea(centre, search.shape());
+    for (var cell : area.cells()) {
       var members = set.between(before(cell.from()), before(cell.to()), false, 0).iterator();
       while (found.size() < enough && members.hasNext()) {
         var element = members.next();
         var member = element.asScored();
-        search.shape().metersWithin(centre, GeoPoint.ofScore(member.score())).ifPresent(meters -> {
+        area.metersWithin(GeoPoint.ofScore(member.score())).ifPresent(meters -> {
           if (found.size() < search.count()) {
             run.counted(element);
           }

@@ -1,12 +1,12 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.HyperLogLog;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.HyperLogLog;
 import java.util.List;
 
 /** Commands on strings that hold a {@link HyperLogLog}. PFCOUNT only reads, so it stores no count in the string. */

@@ -1,11 +1,11 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.Sorter;
 import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.collection.Sorting;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.error.Errors;
@@ -22,17 +22,19 @@ public record Sorts(CommandRun run) {
     var elements = run.collection(key, root, type).all().stream()
         .map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
     var sorting = sort.sorting(type, run.input().isInScript());
-    var sorted = sorting.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
+    var sorter = new Sorter(sorting);
+    var sorted = sorter.sort(elements, this::value).orElseThrow(() -> new CommandError(Errors.SORT_NUMBERS));
     long gets = sorting.gets().size();
     run.count(gets * sorted.size(), gets * sorted.stream().mapToLong(Bytes::size).sum());
-    var values = sorting.values(sorted, this::value);
+    var values = sorter.values(sorted, this::value);
     return sort.destination().map(destination -> run.store(destination, ValueType.LIST,
-        CollectionCommand.Sort.stored(values).stream().map(value -> KeyElement.item(Bytes.EMPTY, value)).toList(),
-        "sortstore")).orElseGet(() -> CollectionCommand.Sort.reply(values));
+        values.stream().map(value -> KeyElement.item(Bytes.EMPTY, value.orElse(Bytes.EMPTY))).toList(),
+        "sortstore")).orElseGet(() -> RespValue.array(
+            values.stream().map(value -> value.map(RespValue::bulk).orElse(RespValue.NIL)).toList()));
   }
 
   /** A key of another type has no value. */
-  private Optional<Bytes> value(Sorting.Reference reference) {
+  private Optional<Bytes> value(Sorter.Reference reference) {
     var key = run.key(run.counted(reference.key()));
     var type = reference.field().isPresent() ? ValueType.HASH : ValueType.STRING;
     var root = run.read(key).filter(it -> it.type() == type);

@@ -1,5 +1,8 @@
 package dev.torc.commands.type;
 
+import dev.torc.commands.algorithm.BitFields;
+import dev.torc.commands.algorithm.Bits;
+import dev.torc.commands.algorithm.CommonSubsequence;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
@@ -12,8 +15,6 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Condition;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.BitField;
-import dev.torc.protocol.value.Bits;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +46,14 @@ public record Strings(CommandRun run) {
       case DataCommand.MemoryUsage usage -> keys.memory(usage.key());
       case DataCommand.IdleTime idle -> keys.idleSeconds(idle.key());
       case DataCommand.ObjectEncoding encoding -> keys.encoding(encoding.key());
-      case DataCommand.ByExistence query -> query.reply(run.read(run.key(query.key())).map(Root::value));
+      case DataCommand.ByExistence query ->
+        run.read(run.key(query.key())).isPresent() ? query.present() : query.absent();
       case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());
-      case DataCommand.OfValue query -> query.reply(run.readString(query.key()).map(Root::value));
+      case DataCommand.GetBit it -> RespValue.integer(Bits.at(valueOf(run.readString(it.key())), it.offset()));
+      case DataCommand.BitCount it -> RespValue.integer(Bits.count(valueOf(run.readString(it.key())), it.range()));
+      case DataCommand.BitPos it -> RespValue.integer(run.readString(it.key())
+          .map(root -> Bits.position(root.value(), it.bit(), it.range(), it.isEndGiven())).orElse(-(long) it.bit()));
+      case DataCommand.GetBitFields it -> BitFields.apply(valueOf(run.readString(it.key())), it.steps()).reply();
     };
   }
 
@@ -90,7 +96,8 @@ public record Strings(CommandRun run) {
     var roots = lcs.keys().stream().map(key -> run.read(run.key(key))).toList();
     CommandError.unless(roots.stream().flatMap(Optional::stream).allMatch(it -> it.type() == ValueType.STRING),
         LCS_TYPE);
-    return lcs.reply(valueOf(roots.getFirst()), valueOf(roots.getLast()), run.limits().maxValueBytes());
+    return CommonSubsequence.reply(lcs, valueOf(roots.getFirst()), valueOf(roots.getLast()),
+        run.limits().maxValueBytes());
   }
 
   private static Bytes valueOf(Optional<Root> root) {
@@ -221,15 +228,15 @@ public record Strings(CommandRun run) {
     int maxBytes = run.limits().maxValueBytes();
     CommandError.unless(fields.steps().stream().allMatch(step -> step.field().offset() >>> 3 < maxBytes),
         Errors.BIT_OFFSET);
-    CommandError.unless(BitField.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
+    CommandError.unless(BitFields.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
     var old = run.findString(fields.key());
-    var result = BitField.apply(valueOf(old), fields.steps());
+    var result = BitFields.apply(valueOf(old), fields.steps());
     if (!result.value().equals(valueOf(old))) {
       change(fields.key(), old, result.value(), "setbit");
     }
     return fields.isSetBit()
         ? RespValue.integer(result.numbers().getFirst().getAsLong())
-        : DataCommand.GetBitFields.numbers(result.numbers());
+        : result.reply();
   }
 
   void change(Bytes key, Optional<Root> old, Bytes value, String event) {

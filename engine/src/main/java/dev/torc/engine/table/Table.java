@@ -38,7 +38,10 @@ public enum Table {
   OTHER_KEYS("other-keys"),
   /** The number of a commit to its small overwrites ({@link Journal}). The first such commit creates this table. */
   JOURNAL("journal"),
-  /** The votes and outcomes of batches ({@link dev.torc.cluster.commit.ledger.Ledger}). The first row creates this table. */
+  /**
+   * The votes and outcomes of batches ({@link dev.torc.cluster.commit.ledger.Ledger}). The first row creates this
+   * table.
+   */
   LEDGER("ledger");
 
   private final byte[] familyName;

@@ -2,16 +2,14 @@ package dev.torc.protocol.collection;
 
 /**
  * A place on Earth, in degrees. Its score in a sorted set is a geohash: the bits of its row and its column in a grid,
- * in turns. So the points of a cell have adjacent scores. The grid and the sphere are those of Redis.
+ * in turns. So the points of a cell have adjacent scores. The grid is that of Redis.
  */
 public record GeoPoint(double longitude, double latitude) {
   /** The bits of a row or a column in a score. */
-  static final int BITS = 26;
-  static final double MOST_LONGITUDE = 180;
+  public static final int BITS = 26;
+  public static final double MOST_LONGITUDE = 180;
   /** The grid ends where the square Mercator map ends. */
-  static final double MOST_LATITUDE = 85.05112878;
-  static final double EARTH_METERS = 6_372_797.560856;
-  static final double RADIANS = Math.PI / 180;
+  public static final double MOST_LATITUDE = 85.05112878;
   private static final double POLE = 90;
   private static final String DIGITS = "0123456789bcdefghjkmnpqrstuvwxyz";
   private static final int DIGIT_BITS = 5;
@@ -38,30 +36,14 @@ public record GeoPoint(double longitude, double latitude) {
     return text.append('0').toString();
   }
 
-  /** By the haversine formula. */
-  public double metersTo(GeoPoint other) {
-    double across = StrictMath.sin((other.longitude * RADIANS - longitude * RADIANS) / 2);
-    if (across == 0) {
-      return metersToLatitude(other.latitude);
-    }
-    double along = StrictMath.sin((other.latitude * RADIANS - latitude * RADIANS) / 2);
-    double haversine = along * along
-        + StrictMath.cos(latitude * RADIANS) * StrictMath.cos(other.latitude * RADIANS) * across * across;
-    return 2 * EARTH_METERS * StrictMath.asin(Math.min(1, Math.sqrt(haversine)));
-  }
-
-  double metersToLatitude(double other) {
-    return EARTH_METERS * Math.abs(other * RADIANS - latitude * RADIANS);
-  }
-
   // ---- one axis of a grid, which reaches from -most to most degrees
 
-  static long cell(double degrees, double most, int bits) {
+  public static long cell(double degrees, double most, int bits) {
     return (long) ((degrees + most) / (2 * most) * (1L << bits));
   }
 
   /** Where a cell begins. */
-  static double edge(long cell, double most, int bits) {
+  public static double edge(long cell, double most, int bits) {
     return -most + (double) cell / (1L << bits) * (2 * most);
   }
 
@@ -69,7 +51,7 @@ public record GeoPoint(double longitude, double latitude) {
     return Math.clamp((edge(cell, most, BITS) + edge(cell + 1, most, BITS)) / 2, -most, most);
   }
 
-  static long hash(long column, long row) {
+  public static long hash(long column, long row) {
     return Long.expand(column, 0xaaaa_aaaa_aaaa_aaaaL) | Long.expand(row, 0x5555_5555_5555_5555L);
   }
 

@@ -44,16 +44,6 @@ public sealed interface CollectionCommand extends Command
     public Sorting sorting(ValueType type, boolean isInScript) {
       return type == ValueType.SET && (destination.isPresent() || isInScript) ? sorting.reproducible() : sorting;
     }
-
-    /** The reply without a destination. */
-    public static RespValue reply(List<Optional<Bytes>> values) {
-      return RespValue.array(values.stream().map(value -> value.map(RespValue::bulk).orElse(RespValue.NIL)).toList());
-    }
-
-    /** The elements of the destination. A value that does not exist is stored as an empty one. */
-    public static List<Bytes> stored(List<Optional<Bytes>> values) {
-      return values.stream().map(value -> value.orElse(Bytes.EMPTY)).toList();
-    }
   }
 
   /**

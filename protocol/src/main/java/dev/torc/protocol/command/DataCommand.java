@@ -1,19 +1,12 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.BitField;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.TtlForm;
-import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.BitField;
-import dev.torc.protocol.value.Bits;
-import dev.torc.protocol.value.CommonSubsequence;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Commands on strings that name their keys. */
 public sealed interface DataCommand extends Command {
@@ -115,12 +108,6 @@ public sealed interface DataCommand extends Command {
   /** DIGEST: the value's {@link dev.torc.protocol.Xxh3} as 16 hexadecimal digits in lower case, or nil. */
   record Digest(Bytes key) implements OfOneKey {}
 
-  /** A command that reads one key, and whose reply depends only on the value. */
-  sealed interface OfValue extends OfOneKey {
-    /** @param value empty if the key does not exist */
-    RespValue reply(Optional<Bytes> value);
-  }
-
   /** OBJECT IDLETIME: the seconds since the last write. Reads are not recorded. */
   record IdleTime(Bytes key) implements OfOneKey {
     @Override
@@ -133,63 +120,36 @@ public sealed interface DataCommand extends Command {
    * A command whose reply depends only on whether the key exists. Redis looks the key up before it reads some
    * arguments. So it refuses a wrong argument only if the key exists.
    */
-  record ByExistence(Bytes key, RespValue present, RespValue absent) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return value.isPresent() ? present : absent;
-    }
-  }
+  record ByExistence(Bytes key, RespValue present, RespValue absent) implements OfOneKey {}
 
   /** GETBIT: 0 or 1. */
-  record GetBit(Bytes key, long offset) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return RespValue.integer(Bits.at(value.orElse(Bytes.EMPTY), offset));
-    }
+  record GetBit(Bytes key, long offset) implements OfOneKey {}
+
+  /**
+   * A range of a value in the form that clients send.
+   *
+   * @param start the first byte or bit; a negative number counts from the end
+   * @param end the last byte or bit, included; a negative number counts from the end
+   * @param isInBits whether both count bits, not bytes
+   */
+  record BitRange(long start, long end, boolean isInBits) {
+    public static final BitRange ALL = new BitRange(0, -1, false);
   }
 
   /** BITCOUNT: the number of bits in the range that are 1. */
-  record BitCount(Bytes key, Bits.Range range) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return RespValue.integer(Bits.count(value.orElse(Bytes.EMPTY), range));
-    }
-  }
+  record BitCount(Bytes key, BitRange range) implements OfOneKey {}
 
   /**
    * BITPOS: the position of the first bit in the range with this value, or -1. A key that does not exist counts as an
    * endless row of zeros.
    */
-  record BitPos(Bytes key, int bit, Bits.Range range, boolean isEndGiven) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return RespValue.integer(value.map(held -> Bits.position(held, bit, range, isEndGiven)).orElse(-(long) bit));
-    }
-  }
+  record BitPos(Bytes key, int bit, BitRange range, boolean isEndGiven) implements OfOneKey {}
 
   /** BITFIELD without writes, BITFIELD_RO: a number for each step. */
-  record GetBitFields(Bytes key, List<BitField.Step> steps) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return numbers(BitField.apply(value.orElse(Bytes.EMPTY), steps).numbers());
-    }
-
-    /** The reply of BITFIELD, with nil for each number that overflowed. */
-    public static RespValue numbers(List<OptionalLong> numbers) {
-      var replies = new ArrayList<RespValue>(numbers.size());
-      numbers.forEach(
-          number -> replies.add(number.isPresent() ? RespValue.integer(number.getAsLong()) : RespValue.NIL));
-      return RespValue.array(replies);
-    }
-  }
+  record GetBitFields(Bytes key, List<BitField.Step> steps) implements OfOneKey {}
 
   /** DUMP: the value in the format that RESTORE reads, or nil. */
-  record Dump(Bytes key) implements OfValue {
-    @Override
-    public RespValue reply(Optional<Bytes> value) {
-      return value.map(held -> RespValue.bulk(DumpPayload.of(held))).orElse(RespValue.NIL);
-    }
-  }
+  record Dump(Bytes key) implements OfOneKey {}
 
   /**
    * LCS: the longest common subsequence of two values.
@@ -208,41 +168,20 @@ public sealed interface DataCommand extends Command {
     public List<Bytes> keys() {
       return List.of(first, second);
     }
-
-    /** @param maxBytes the memory that the search may use */
-    public RespValue reply(Bytes a, Bytes b, long maxBytes) {
-      if (CommonSubsequence.memoryBytes(a, b) > maxBytes) {
-        return RespValue.error(Errors.LCS_MEMORY);
-      }
-      var common = CommonSubsequence.of(a, b);
-      return switch (form) {
-        case TEXT -> RespValue.bulk(common.text());
-        case LENGTH -> RespValue.integer(common.text().size());
-        case INDEXES -> RespValue.map(RespValue.bulk("matches"),
-            RespValue
-                .array(common.matches().stream().filter(match -> match.size() >= leastSize).map(this::match).toList()),
-            RespValue.bulk("len"), RespValue.integer(common.text().size()));
-      };
-    }
-
-    private RespValue match(CommonSubsequence.Match match) {
-      var places = new ArrayList<>(List.of(span(match.first(), match.size()), span(match.second(), match.size())));
-      if (withSizes) {
-        places.add(RespValue.integer(match.size()));
-      }
-      return RespValue.array(places);
-    }
-
-    private static RespValue span(int from, int size) {
-      return RespValue.array(RespValue.integer(from), RespValue.integer(from + size - 1L));
-    }
   }
 
   /**
    * BITOP: combines the sources and writes the result to the destination. An empty result deletes the destination. The
    * reply is the size of the result.
    */
-  record BitOp(Bits.Operation operation, Bytes destination, List<Bytes> sources) implements DataCommand {
+  record BitOp(Operation operation, Bytes destination, List<Bytes> sources) implements DataCommand {
+    public enum Operation {
+      AND,
+      OR,
+      XOR,
+      NOT
+    }
+
     @Override
     public Access access() {
       return Access.WRITE;

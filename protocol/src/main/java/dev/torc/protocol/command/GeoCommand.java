@@ -2,7 +2,6 @@ package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.GeoPoint;
-import dev.torc.protocol.collection.GeoShape;
 import java.util.List;
 
 /** Commands on sorted sets whose scores are {@link GeoPoint}s. GEOADD is a {@link SortedSetCommand.Add}. */
@@ -29,6 +28,14 @@ public sealed interface GeoCommand extends CollectionCommand {
 
   record AtPoint(GeoPoint point) implements Centre {}
 
+  /**
+   * A circle or a box.
+   *
+   * @param halfWidth in the unit; of a circle the radius, as is {@code halfHeight}
+   * @param unitMeters the length of the unit
+   */
+  record Shape(boolean isCircle, double halfWidth, double halfHeight, double unitMeters) {}
+
   record AtMember(Bytes member) implements Centre {}
 
   enum Order {
@@ -50,7 +57,7 @@ public sealed interface GeoCommand extends CollectionCommand {
    *
    * @param takesAny whether the search ends when it has found {@code count} members
    */
-  record Search(Bytes source, Centre centre, GeoShape shape, Order order, long count, boolean takesAny, Output output)
+  record Search(Bytes source, Centre centre, Shape shape, Order order, long count, boolean takesAny, Output output)
       implements
         GeoCommand {
     @Override

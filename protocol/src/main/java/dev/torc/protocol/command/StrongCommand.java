@@ -1,10 +1,10 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.BitField;
 import dev.torc.protocol.command.option.Condition;
 import dev.torc.protocol.command.option.ExpireRule;
 import dev.torc.protocol.command.option.Expiry;
-import dev.torc.protocol.value.BitField;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Optional;

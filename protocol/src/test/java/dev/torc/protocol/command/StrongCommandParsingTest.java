@@ -163,8 +163,8 @@ class StrongCommandParsingTest {
     var parts = line.split("\\|");
     var command = (DataCommand.ByExistence) parsed(parts[0]);
     assertThat(command.keys()).containsExactly(K);
-    assertThat(text(command.reply(Optional.of(V)))).isEqualTo(parts[1]);
-    assertThat(text(command.reply(Optional.empty()))).isEqualTo(parts[2]);
+    assertThat(text(command.present())).isEqualTo(parts[1]);
+    assertThat(text(command.absent())).isEqualTo(parts[2]);
   }
 
   private static String text(RespValue reply) {

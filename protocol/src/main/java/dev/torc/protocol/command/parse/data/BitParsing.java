@@ -4,19 +4,20 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.DataCommand.BitCount;
+import dev.torc.protocol.command.DataCommand.BitOp.Operation;
 import dev.torc.protocol.command.DataCommand.BitPos;
+import dev.torc.protocol.command.DataCommand.BitRange;
 import dev.torc.protocol.command.DataCommand.GetBitFields;
 import dev.torc.protocol.command.StrongCommand.SetBitFields;
 import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.BitField;
+import dev.torc.protocol.command.option.BitField.Kind;
+import dev.torc.protocol.command.option.BitField.Overflow;
+import dev.torc.protocol.command.option.BitField.Step;
 import dev.torc.protocol.command.parse.RefusedException;
 import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.protocol.value.BitField;
-import dev.torc.protocol.value.BitField.Kind;
-import dev.torc.protocol.value.BitField.Overflow;
-import dev.torc.protocol.value.BitField.Step;
-import dev.torc.protocol.value.Bits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -45,7 +46,7 @@ public final class BitParsing {
   public static Command bitCount(List<Bytes> words) {
     return Words.forExisting(words, RespValue.ZERO, () -> {
       if (words.size() == 2) {
-        return new BitCount(words.get(1), Bits.Range.ALL);
+        return new BitCount(words.get(1), BitRange.ALL);
       }
       if (words.size() != 4 && words.size() != 5) {
         throw Words.syntax();
@@ -53,7 +54,7 @@ public final class BitParsing {
       long start = Words.integer(words.get(2));
       long end = Words.integer(words.get(3));
       boolean empty = start < 0 && end < 0 && start > end;
-      return new BitCount(words.get(1), new Bits.Range(start, end, !empty && isInBits(words, 4)));
+      return new BitCount(words.get(1), new BitRange(start, end, !empty && isInBits(words, 4)));
     });
   }
 
@@ -69,7 +70,7 @@ public final class BitParsing {
       long start = words.size() > 3 ? Words.integer(words.get(3)) : 0;
       boolean inBits = isInBits(words, 5);
       long end = words.size() > 4 ? Words.integer(words.get(4)) : -1;
-      return new BitPos(words.get(1), (int) bit, new Bits.Range(start, end, inBits), words.size() > 4);
+      return new BitPos(words.get(1), (int) bit, new BitRange(start, end, inBits), words.size() > 4);
     });
   }
 
@@ -78,9 +79,9 @@ public final class BitParsing {
   }
 
   public static Command bitOp(List<Bytes> words) {
-    for (var operation : Bits.Operation.values()) {
+    for (var operation : Operation.values()) {
       if (words.get(1).isWord(operation.name())) {
-        if (operation == Bits.Operation.NOT && words.size() != 4) {
+        if (operation == Operation.NOT && words.size() != 4) {
           throw new RefusedException(Errors.BIT_NOT);
         }
         return new DataCommand.BitOp(operation, words.get(2), Words.from(words, 3));

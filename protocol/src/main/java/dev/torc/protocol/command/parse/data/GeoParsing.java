@@ -2,7 +2,6 @@ package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.GeoPoint;
-import dev.torc.protocol.collection.GeoShape;
 import dev.torc.protocol.collection.ScoreRule;
 import dev.torc.protocol.collection.ScoredMember;
 import dev.torc.protocol.collection.Scores;
@@ -98,17 +97,17 @@ public final class GeoParsing {
     };
   }
 
-  private static GeoShape circle(List<Bytes> words, int at) {
+  private static GeoCommand.Shape circle(List<Bytes> words, int at) {
     double radius = number(words.get(at), "ERR need numeric radius");
     Words.refuseIf(radius < 0, "ERR radius cannot be negative");
-    return new GeoShape(true, radius, radius, unitMeters(words.get(at + 1)));
+    return new GeoCommand.Shape(true, radius, radius, unitMeters(words.get(at + 1)));
   }
 
-  private static GeoShape box(List<Bytes> words, int at) {
+  private static GeoCommand.Shape box(List<Bytes> words, int at) {
     double width = number(words.get(at), "ERR need numeric width");
     double height = number(words.get(at + 1), "ERR need numeric height");
     Words.refuseIf(width < 0 || height < 0, "ERR height or width cannot be negative");
-    return new GeoShape(false, width / 2, height / 2, unitMeters(words.get(at + 2)));
+    return new GeoCommand.Shape(false, width / 2, height / 2, unitMeters(words.get(at + 2)));
   }
 
   /** Collects the options of a search. An option may be repeated, and the last one applies. */
@@ -117,7 +116,7 @@ public final class GeoParsing {
     private final boolean mayStore;
     /** Each of these three is null until it is named. */
     private GeoCommand.Centre centre;
-    private GeoShape shape;
+    private GeoCommand.Shape shape;
     private Bytes destination;
     private GeoCommand.Order order = GeoCommand.Order.NONE;
     private long count;

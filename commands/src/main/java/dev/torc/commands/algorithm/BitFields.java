@@ -1,40 +1,21 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.BitField;
+import dev.torc.protocol.command.option.BitField.Kind;
+import dev.torc.protocol.command.option.BitField.Overflow;
+import dev.torc.protocol.command.option.BitField.Step;
+import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
-/**
- * A field of BITFIELD or SETBIT: an integer of 1 to 64 bits that begins at any bit of a value.
- *
- * @param isSigned whether the integer is in two's complement; an unsigned one has at most 63 bits
- * @param bits its width
- * @param offset its first bit
- */
-public record BitField(boolean isSigned, int bits, long offset) {
-
-  /** How a number is handled that does not fit in the field. */
-  public enum Overflow {
-    WRAP,
-    SAT,
-    FAIL
-  }
-
-  /** One part of a command: its kind, its field and its number. */
-  public record Step(Kind kind, BitField field, long number, Overflow overflow) {
-    public boolean writes() {
-      return kind != Kind.GET;
-    }
-  }
-
-  /** GET returns the field, SET its old value, INCREMENT the sum. */
-  public enum Kind {
-    GET,
-    SET,
-    INCREMENT
-  }
+/** BITFIELD and SETBIT on values. An instance reads and writes one field. */
+public final class BitFields {
+  private final boolean isSigned;
+  private final int bits;
+  private final long offset;
 
   /**
    * The result of all steps.
@@ -42,7 +23,12 @@ public record BitField(boolean isSigned, int bits, long offset) {
    * @param value the same bytes if no step writes
    * @param numbers one for each step; empty if its number overflowed and was not written
    */
-  public record Result(Bytes value, List<OptionalLong> numbers) {}
+  public record Result(Bytes value, List<OptionalLong> numbers) {
+    public RespValue reply() {
+      return RespValue.array(
+          numbers.stream().map(it -> it.isPresent() ? RespValue.integer(it.getAsLong()) : RespValue.NIL).toList());
+    }
+  }
 
   /**
    * The number to store in a field.
@@ -51,10 +37,10 @@ public record BitField(boolean isSigned, int bits, long offset) {
    */
   private record Fitted(long number, boolean hasFailed) {}
 
-  public BitField {
-    if (bits < 1 || bits > (isSigned ? 64 : 63) || offset < 0) {
-      throw new IllegalArgumentException("a field of " + bits + " bits at " + offset);
-    }
+  private BitFields(BitField field) {
+    isSigned = field.isSigned();
+    bits = field.bits();
+    offset = field.offset();
   }
 
   /** The minimum size of a value in bytes after these steps. Steps that read do not extend it. */
@@ -62,7 +48,7 @@ public record BitField(boolean isSigned, int bits, long offset) {
     long size = 0;
     for (var step : steps) {
       if (step.writes()) {
-        size = Math.max(size, (step.field().offset + step.field().bits - 1 >>> 3) + 1);
+        size = Math.max(size, (step.field().offset() + step.field().bits() - 1 >>> 3) + 1);
       }
     }
     return size;
@@ -76,7 +62,7 @@ public record BitField(boolean isSigned, int bits, long offset) {
         : value.array();
     var numbers = new ArrayList<OptionalLong>(steps.size());
     for (var step : steps) {
-      numbers.add(step.field().perform(step, bytes));
+      numbers.add(new BitFields(step.field()).perform(step, bytes));
     }
     return new Result(writes ? Bytes.of(bytes) : value, numbers);
   }

@@ -1,5 +1,7 @@
-package dev.torc.protocol.collection;
+package dev.torc.commands.algorithm;
 
+import dev.torc.protocol.collection.GeoPoint;
+import dev.torc.protocol.command.GeoCommand;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.stream.Stream;
@@ -7,11 +9,10 @@ import java.util.stream.Stream;
 /**
  * A circle or a box around a point. Nine cells of a grid cover it: that of its centre, and their neighbours. They are
  * chosen and listed as in Redis, because that decides the order of an unsorted result.
- *
- * @param halfWidth in the unit; of a circle the radius, as is {@code halfHeight}
- * @param unitMeters the length of the unit
  */
-public record GeoShape(boolean isCircle, double halfWidth, double halfHeight, double unitMeters) {
+public record GeoArea(GeoPoint centre, GeoCommand.Shape shape) {
+  private static final double EARTH_METERS = 6_372_797.560856;
+  private static final double RADIANS = Math.PI / 180;
   private static final double HALF_EQUATOR_METERS = 20_037_726.37;
   /** The steps to each cell, east and north. */
   private static final int[][] AROUND = {{0, 0}, {0, 1}, {0, -1}, {1, 0}, {-1, 0}, {1, 1}, {-1, 1}, {1, -1}, {-1, -1}};
@@ -39,21 +40,40 @@ public record GeoShape(boolean isCircle, double halfWidth, double halfHeight, do
     }
   }
 
-  /** The distance of a point from the centre, in meters; empty if the point is outside. */
-  public OptionalDouble metersWithin(GeoPoint centre, GeoPoint point) {
-    if (!isCircle && (point.metersToLatitude(centre.latitude()) > halfHeight * unitMeters
-        || point.metersTo(new GeoPoint(centre.longitude(), point.latitude())) > halfWidth * unitMeters)) {
-      return OptionalDouble.empty();
+  /** By the haversine formula. */
+  public static double meters(GeoPoint from, GeoPoint to) {
+    double across = StrictMath.sin((to.longitude() * RADIANS - from.longitude() * RADIANS) / 2);
+    if (across == 0) {
+      return metersToLatitude(from, to.latitude());
     }
-    double meters = centre.metersTo(point);
-    return isCircle && meters > halfWidth * unitMeters ? OptionalDouble.empty() : OptionalDouble.of(meters);
+    double along = StrictMath.sin((to.latitude() * RADIANS - from.latitude() * RADIANS) / 2);
+    double haversine = along * along
+        + StrictMath.cos(from.latitude() * RADIANS) * StrictMath.cos(to.latitude() * RADIANS) * across * across;
+    return 2 * EARTH_METERS * StrictMath.asin(Math.min(1, Math.sqrt(haversine)));
   }
 
-  public List<Cell> cells(GeoPoint centre) {
-    double tall = unitMeters * halfHeight / GeoPoint.EARTH_METERS / GeoPoint.RADIANS;
+  private static double metersToLatitude(GeoPoint from, double other) {
+    return EARTH_METERS * Math.abs(other * RADIANS - from.latitude() * RADIANS);
+  }
+
+  /** The distance of a point from the centre, in meters; empty if the point is outside. */
+  public OptionalDouble metersWithin(GeoPoint point) {
+    if (!shape.isCircle() && (metersToLatitude(point, centre.latitude()) > shape.halfHeight() * shape.unitMeters()
+        || meters(point, new GeoPoint(centre.longitude(), point.latitude())) > shape.halfWidth()
+            * shape.unitMeters())) {
+      return OptionalDouble.empty();
+    }
+    double meters = meters(centre, point);
+    return shape.isCircle() && meters > shape.halfWidth() * shape.unitMeters()
+        ? OptionalDouble.empty()
+        : OptionalDouble.of(meters);
+  }
+
+  public List<Cell> cells() {
+    double tall = shape.unitMeters() * shape.halfHeight() / EARTH_METERS / RADIANS;
     double nearestToPole = centre.latitude() + (centre.latitude() < 0 ? -tall : tall);
-    double wide = unitMeters * halfWidth / GeoPoint.EARTH_METERS / StrictMath.cos(nearestToPole * GeoPoint.RADIANS)
-        / GeoPoint.RADIANS;
+    double wide = shape.unitMeters() * shape.halfWidth() / EARTH_METERS / StrictMath.cos(nearestToPole * RADIANS)
+        / RADIANS;
     var columns = new Extent(centre.longitude(), wide, GeoPoint.MOST_LONGITUDE);
     var rows = new Extent(centre.latitude(), tall, GeoPoint.MOST_LATITUDE);
     int estimate = bits(Math.abs(centre.latitude()));
@@ -68,7 +88,9 @@ public record GeoShape(boolean isCircle, double halfWidth, double halfHeight, do
 
   /** The grid whose cells are about as large as the shape. Cells are narrower near the poles. */
   private int bits(double latitude) {
-    double meters = unitMeters * (isCircle ? halfWidth : Math.sqrt(halfWidth * halfWidth + halfHeight * halfHeight));
+    double meters = shape.unitMeters() * (shape.isCircle()
+        ? shape.halfWidth()
+        : Math.sqrt(shape.halfWidth() * shape.halfWidth() + shape.halfHeight() * shape.halfHeight()));
     if (meters == 0) {
       return GeoPoint.BITS;
     }

@@ -1,4 +1,4 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;

@@ -1,10 +1,11 @@
-package dev.torc.protocol.collection;
+package dev.torc.commands.algorithm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.algorithm.Sorter.Reference;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.Sorting;
 import dev.torc.protocol.collection.Sorting.Pattern;
-import dev.torc.protocol.collection.Sorting.Reference;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,13 @@ class SortingTest {
       "3 1 2|nosort|false|false|3 1 2", "3 1 2|nosort|true|false|2 1 3", "b a|none*|false|false|a b"})
   void elementsAreSortedByNumbersOrBytes(String elements, String by, boolean descending, boolean alpha, String sorted) {
     var sorting = new Sorting(pattern(by), 0, -1, List.of(), descending, alpha);
-    assertThat(sorting.sort(words(elements), SortingTest::value)).contains(words(sorted));
+    assertThat(new Sorter(sorting).sort(words(elements), SortingTest::value)).contains(words(sorted));
   }
 
   @Test
   void aTextIsNoNumber() {
     var sorting = new Sorting(Optional.empty(), 0, -1, List.of(), false, false);
-    assertThat(sorting.sort(words("1 x"), SortingTest::value)).isEmpty();
+    assertThat(new Sorter(sorting).sort(words("1 x"), SortingTest::value)).isEmpty();
   }
 
   @ParameterizedTest
@@ -52,21 +53,21 @@ class SortingTest {
       "1,9223372036854775807,2 3"})
   void aLimitIsCutToTheElements(long offset, long count, String sorted) {
     var sorting = new Sorting(Optional.empty(), offset, count, List.of(), false, false);
-    assertThat(sorting.sort(words("3 1 2"), SortingTest::value)).contains(words(sorted));
+    assertThat(new Sorter(sorting).sort(words("3 1 2"), SortingTest::value)).contains(words(sorted));
   }
 
   @Test
   void eachGetReturnsAValueOfEachElement() {
     var gets = List.of(new Pattern(Bytes.of("#")), new Pattern(Bytes.of("o*->f")), new Pattern(Bytes.of("plain")));
     var sorting = new Sorting(pattern("w*"), 0, -1, gets, false, false);
-    assertThat(sorting.values(words("1 2"), SortingTest::value)).containsExactly(Optional.of(Bytes.of("1")),
+    assertThat(new Sorter(sorting).values(words("1 2"), SortingTest::value)).containsExactly(Optional.of(Bytes.of("1")),
         Optional.of(Bytes.of("x")), Optional.empty(), Optional.of(Bytes.of("2")), Optional.empty(), Optional.empty());
   }
 
   @ParameterizedTest
   @CsvSource({"a*b,a1b,", "a->*,a->1,", "a*->,a1->,", "a*->f,a1,f", "a*b->f->g,a1b,f->g"})
   void anArrowBehindTheStarNamesAField(String pattern, String key, String field) {
-    assertThat(new Pattern(Bytes.of(pattern)).of(Bytes.of("1")))
+    assertThat(Sorter.reference(new Pattern(Bytes.of(pattern)), Bytes.of("1")))
         .contains(new Reference(Bytes.of(key), Optional.ofNullable(field).map(Bytes::of)));
   }
 }

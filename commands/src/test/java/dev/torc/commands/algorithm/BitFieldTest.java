@@ -1,12 +1,13 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.BitField.Kind;
-import dev.torc.protocol.value.BitField.Overflow;
-import dev.torc.protocol.value.BitField.Step;
+import dev.torc.protocol.command.option.BitField;
+import dev.torc.protocol.command.option.BitField.Kind;
+import dev.torc.protocol.command.option.BitField.Overflow;
+import dev.torc.protocol.command.option.BitField.Step;
 import java.math.BigInteger;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,12 +18,12 @@ class BitFieldTest {
   private static final BitField BYTE = new BitField(false, 8, 0);
 
   private static OptionalLong only(Bytes value, Kind kind, BitField field, long number, Overflow overflow) {
-    return BitField.apply(value, List.of(new Step(kind, field, number, overflow))).numbers().getFirst();
+    return BitFields.apply(value, List.of(new Step(kind, field, number, overflow))).numbers().getFirst();
   }
 
   @Test
   void aStepSeesWhatTheEarlierOnesWrote() {
-    var result = BitField.apply(Bytes.EMPTY, List.of(new Step(Kind.SET, BYTE, 200, Overflow.WRAP),
+    var result = BitFields.apply(Bytes.EMPTY, List.of(new Step(Kind.SET, BYTE, 200, Overflow.WRAP),
         new Step(Kind.GET, new BitField(false, 4, 0), 0, Overflow.WRAP),
         new Step(Kind.INCREMENT, new BitField(true, 8, 0), 100, Overflow.WRAP)));
     assertThat(result.numbers()).containsExactly(OptionalLong.of(0), OptionalLong.of(12), OptionalLong.of(44));
@@ -34,16 +35,16 @@ class BitFieldTest {
     var far = new BitField(false, 2, 800);
     var steps = List.of(new Step(Kind.INCREMENT, far, 5, Overflow.FAIL),
         new Step(Kind.GET, new BitField(false, 8, 9_000), 0, Overflow.WRAP));
-    var result = BitField.apply(Bytes.of("x"), steps);
+    var result = BitFields.apply(Bytes.of("x"), steps);
     assertThat(result.numbers()).containsExactly(OptionalLong.empty(), OptionalLong.of(0));
     assertThat(result.value().size()).isEqualTo(101);
-    assertThat(BitField.sizeAfter(steps)).isEqualTo(101);
+    assertThat(BitFields.sizeAfter(steps)).isEqualTo(101);
   }
 
   @Test
   void whatOnlyReadsLeavesTheSameBytes() {
     var value = Bytes.of("abc");
-    assertThat(BitField.apply(value, List.of(new Step(Kind.GET, BYTE, 0, Overflow.WRAP))).value()).isSameAs(value);
+    assertThat(BitFields.apply(value, List.of(new Step(Kind.GET, BYTE, 0, Overflow.WRAP))).value()).isSameAs(value);
   }
 
   /** An integer of any width against Java's, which has no width. */

@@ -1,9 +1,9 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.algorithm.CommonSubsequence.Match;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.value.CommonSubsequence.Match;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

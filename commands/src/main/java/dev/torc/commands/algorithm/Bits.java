@@ -1,6 +1,8 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.DataCommand.BitOp.Operation;
+import dev.torc.protocol.command.DataCommand.BitRange;
 import java.util.Arrays;
 import java.util.List;
 
@@ -13,30 +15,11 @@ public final class Bits {
     boolean isEmpty() { return first > last; }
   }
 
-  /**
-   * A range of a value in the form that clients send.
-   *
-   * @param start the first byte or bit; a negative number counts from the end
-   * @param end the last byte or bit, included; a negative number counts from the end
-   * @param isInBits whether both count bits, not bytes
-   */
-  public record Range(long start, long end, boolean isInBits) {
-    public static final Range ALL = new Range(0, -1, false);
-
-    private Span in(Bytes value) {
-      long size = isInBits ? 8L * value.size() : value.size();
-      long first = Math.max(0, start < 0 ? size + start : start);
-      long last = Math.min(size - 1, Math.max(0, end < 0 ? size + end : end));
-      return first > last || isInBits ? new Span(first, last) : new Span(first * 8, last * 8 + 7);
-    }
-  }
-
-  /** The operation of BITOP. */
-  public enum Operation {
-    AND,
-    OR,
-    XOR,
-    NOT
+  private static Span span(Bytes value, BitRange range) {
+    long size = range.isInBits() ? 8L * value.size() : value.size();
+    long first = Math.max(0, range.start() < 0 ? size + range.start() : range.start());
+    long last = Math.min(size - 1, Math.max(0, range.end() < 0 ? size + range.end() : range.end()));
+    return first > last || range.isInBits() ? new Span(first, last) : new Span(first * 8, last * 8 + 7);
   }
 
   /** 0 beyond the end of the value. */
@@ -46,11 +29,11 @@ public final class Bits {
   }
 
   /** The number of bits that are 1. */
-  public static long count(Bytes value, Range range) {
+  public static long count(Bytes value, BitRange range) {
     if (range.start() < 0 && range.end() < 0 && range.start() > range.end()) {
       return 0;
     }
-    var span = range.in(value);
+    var span = span(value, range);
     long count = 0;
     for (long bit = span.first(); bit <= span.last();) {
       if ((bit & 7) == 0 && bit + 7 <= span.last()) {
@@ -68,8 +51,8 @@ public final class Bits {
    *
    * @param isEndGiven whether the client named the end of the range. If not, zeros follow the value.
    */
-  public static long position(Bytes value, int bit, Range range, boolean isEndGiven) {
-    var span = range.in(value);
+  public static long position(Bytes value, int bit, BitRange range, boolean isEndGiven) {
+    var span = span(value, range);
     int without = bit == 0 ? 0xff : 0;
     for (long at = span.first(); at <= span.last();) {
       if ((at & 7) == 0 && at + 7 <= span.last() && (value.at((int) (at >>> 3)) & 0xff) == without) {

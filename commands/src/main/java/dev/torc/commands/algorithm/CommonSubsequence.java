@@ -1,6 +1,9 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.DataCommand.Lcs;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,6 +17,34 @@ public record CommonSubsequence(Bytes text, List<Match> matches) {
 
   /** One piece: {@code size} bytes from {@code first} of the first value and from {@code second} of the second. */
   public record Match(int first, int second, int size) {}
+
+  /** @param maxBytes the memory that the search may use */
+  public static RespValue reply(Lcs lcs, Bytes a, Bytes b, long maxBytes) {
+    if (memoryBytes(a, b) > maxBytes) {
+      return RespValue.error(Errors.LCS_MEMORY);
+    }
+    var common = of(a, b);
+    return switch (lcs.form()) {
+      case TEXT -> RespValue.bulk(common.text());
+      case LENGTH -> RespValue.integer(common.text().size());
+      case INDEXES -> RespValue.map(RespValue.bulk("matches"),
+          RespValue.array(common.matches().stream().filter(match -> match.size() >= lcs.leastSize())
+              .map(match -> match(match, lcs.withSizes())).toList()),
+          RespValue.bulk("len"), RespValue.integer(common.text().size()));
+    };
+  }
+
+  private static RespValue match(Match match, boolean withSizes) {
+    var places = new ArrayList<>(List.of(span(match.first(), match.size()), span(match.second(), match.size())));
+    if (withSizes) {
+      places.add(RespValue.integer(match.size()));
+    }
+    return RespValue.array(places);
+  }
+
+  private static RespValue span(int from, int size) {
+    return RespValue.array(RespValue.integer(from), RespValue.integer(from + size - 1L));
+  }
 
   /** The memory for the search in bytes: 4 for each pair of prefixes, as in Redis. */
   public static long memoryBytes(Bytes a, Bytes b) {

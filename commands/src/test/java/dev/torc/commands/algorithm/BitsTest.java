@@ -1,8 +1,10 @@
-package dev.torc.protocol.value;
+package dev.torc.commands.algorithm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.DataCommand.BitOp.Operation;
+import dev.torc.protocol.command.DataCommand.BitRange;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -16,22 +18,22 @@ class BitsTest {
   @CsvSource({"0,-1,false,26", "1,1,false,6", "0,-5,false,10", "5,30,true,17", "-1,-2,false,0", "-100,-200,false,0",
       "-200,-100,false,4", "3,1,false,0", "100,200,false,0", "-9223372036854775808,9223372036854775807,true,26"})
   void bitsAreCountedInTheRangeThatRedisTakes(long start, long end, boolean inBits, long count) {
-    assertThat(Bits.count(FOOBAR, new Bits.Range(start, end, inBits))).isEqualTo(count);
+    assertThat(Bits.count(FOOBAR, new BitRange(start, end, inBits))).isEqualTo(count);
   }
 
   @ParameterizedTest
   @CsvSource({"1,0,-1,false,1", "0,0,-1,false,0", "1,2,3,true,2", "1,-1,-1,false,41", "1,100,-1,false,-1",
       "1,-100,-200,false,1"})
   void theFirstBitIsFoundInTheRange(int bit, long start, long end, boolean inBits, long position) {
-    assertThat(Bits.position(FOOBAR, bit, new Bits.Range(start, end, inBits), true)).isEqualTo(position);
+    assertThat(Bits.position(FOOBAR, bit, new BitRange(start, end, inBits), true)).isEqualTo(position);
   }
 
   @Test
   void zerosFollowAValueOnlyIfTheClientNamedNoEnd() {
     var ones = Bytes.of(new byte[] {-1, -1});
-    assertThat(Bits.position(ones, 0, Bits.Range.ALL, false)).isEqualTo(16);
-    assertThat(Bits.position(ones, 0, Bits.Range.ALL, true)).isEqualTo(-1);
-    assertThat(Bits.position(Bytes.EMPTY, 0, Bits.Range.ALL, false)).isEqualTo(-1);
+    assertThat(Bits.position(ones, 0, BitRange.ALL, false)).isEqualTo(16);
+    assertThat(Bits.position(ones, 0, BitRange.ALL, true)).isEqualTo(-1);
+    assertThat(Bits.position(Bytes.EMPTY, 0, BitRange.ALL, false)).isEqualTo(-1);
     assertThat(Bits.at(ones, 15)).isOne();
     assertThat(Bits.at(ones, 16)).isZero();
     assertThat(Bits.at(ones, 1L << 40)).isZero();
@@ -53,7 +55,7 @@ class BitsTest {
           position = bit;
         }
       }
-      var range = new Bits.Range(first, last, true);
+      var range = new BitRange(first, last, true);
       assertThat(Bits.count(Bytes.of(value), range)).isEqualTo(count);
       assertThat(Bits.position(Bytes.of(value), 1, range, true)).isEqualTo(position);
     }
@@ -63,10 +65,10 @@ class BitsTest {
   void aCombinationIsAsLongAsTheLongestSource() {
     var a = Bytes.of(new byte[] {0x0f, 0x33});
     var b = Bytes.of(new byte[] {0x3c});
-    assertThat(Bits.combine(Bits.Operation.AND, List.of(a, b))).isEqualTo(Bytes.of(new byte[] {0x0c, 0}));
-    assertThat(Bits.combine(Bits.Operation.OR, List.of(b, a))).isEqualTo(Bytes.of(new byte[] {0x3f, 0x33}));
-    assertThat(Bits.combine(Bits.Operation.XOR, List.of(a, b, b))).isEqualTo(a);
-    assertThat(Bits.combine(Bits.Operation.NOT, List.of(b))).isEqualTo(Bytes.of(new byte[] {(byte) 0xc3}));
-    assertThat(Bits.combine(Bits.Operation.AND, List.of(Bytes.EMPTY, Bytes.EMPTY))).isEqualTo(Bytes.EMPTY);
+    assertThat(Bits.combine(Operation.AND, List.of(a, b))).isEqualTo(Bytes.of(new byte[] {0x0c, 0}));
+    assertThat(Bits.combine(Operation.OR, List.of(b, a))).isEqualTo(Bytes.of(new byte[] {0x3f, 0x33}));
+    assertThat(Bits.combine(Operation.XOR, List.of(a, b, b))).isEqualTo(a);
+    assertThat(Bits.combine(Operation.NOT, List.of(b))).isEqualTo(Bytes.of(new byte[] {(byte) 0xc3}));
+    assertThat(Bits.combine(Operation.AND, List.of(Bytes.EMPTY, Bytes.EMPTY))).isEqualTo(Bytes.EMPTY);
   }
 }
