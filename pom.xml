@@ -23,6 +23,7 @@
     <module>engine</module>
     <module>client</module>
     <module>verticles</module>
+    <module>cli</module>
     <module>junit</module>
     <module>compat-tests</module>
   </modules>
@@ -139,6 +140,11 @@
       <dependency>
         <groupId>dev.torc</groupId>
         <artifactId>torc-verticles</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.torc</groupId>
+        <artifactId>torc-cli</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -12,7 +12,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.torc</groupId>
-      <artifactId>torc-verticles</artifactId>
+      <artifactId>torc-cli</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -90,7 +90,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- These tests run torc.jar with target/lib, which the module verticles makes in the phase package.
+        <!-- These tests run torc.jar with target/lib, which the module cli makes in the phase package.
           So mvn verify runs them, and mvn test does not. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>

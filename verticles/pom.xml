@@ -19,17 +19,6 @@
       <artifactId>torc-script</artifactId>
     </dependency>
     <dependency>
-      <!-- For torc status and the other commands. They store no JSON. -->
-      <groupId>dev.torc</groupId>
-      <artifactId>torc-client</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>jackson-databind</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
       <groupId>dev.torc</groupId>
       <artifactId>torc-cluster</artifactId>
       <type>test-jar</type>
@@ -100,10 +89,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.typesafe</groupId>
       <artifactId>config</artifactId>
     </dependency>
@@ -128,7 +113,6 @@
   </dependencies>
 
   <build>
-    <finalName>torc</finalName>
     <plugins>
       <plugin>
         <!-- Its tests wait for timers and sockets half of the time. -->
@@ -144,23 +128,20 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive>
+            <manifestEntries>
+              <Implementation-Version>${project.version}</Implementation-Version>
+            </manifestEntries>
+          </archive>
+        </configuration>
         <executions>
           <execution>
-            <id>default-jar</id>
-            <configuration>
-              <archive>
-                <manifest>
-                  <addClasspath>true</addClasspath>
-                  <classpathPrefix>lib/</classpathPrefix>
-                  <useUniqueVersions>false</useUniqueVersions>
-                </manifest>
-                <manifestEntries>
-                  <Main-Class>dev.torc.verticles.cli.Main</Main-Class>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                  <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
-                </manifestEntries>
-              </archive>
-            </configuration>
+            <!-- The tests of cli start nodes, too. -->
+            <id>tests</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
           </execution>
           <execution>
             <!-- For nodes inside another program, which has its own class path and its own logging. -->
@@ -173,48 +154,6 @@
               <excludes>
                 <exclude>logback*.xml</exclude>
               </excludes>
-              <archive>
-                <manifestEntries>
-                  <Implementation-Version>${project.version}</Implementation-Version>
-                </manifestEntries>
-              </archive>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- deploy/torc runs target/torc.jar with target/lib beside it. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <!-- torc profile loads it into a node. It is not on the class path. -->
-            <id>profiler</id>
-            <phase>process-classes</phase>
-            <goals>
-              <goal>unpack</goal>
-            </goals>
-            <configuration>
-              <artifactItems>
-                <artifactItem>
-                  <groupId>tools.profiler</groupId>
-                  <artifactId>async-profiler</artifactId>
-                  <version>${async-profiler.version}</version>
-                  <includes>**/libasyncProfiler.so</includes>
-                  <outputDirectory>${project.build.directory}/lib/profiler</outputDirectory>
-                </artifactItem>
-              </artifactItems>
-              <overWriteReleases>true</overWriteReleases>
-            </configuration>
-          </execution>
-          <execution>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
             </configuration>
           </execution>
         </executions>

@@ -25,7 +25,7 @@
     <dependency>
       <!-- The packages contain its torc.jar and target/lib. Jib would add the libraries of this module again. -->
       <groupId>dev.torc</groupId>
-      <artifactId>torc-verticles</artifactId>
+      <artifactId>torc-cli</artifactId>
       <scope>provided</scope>
       <exclusions>
         <exclusion>

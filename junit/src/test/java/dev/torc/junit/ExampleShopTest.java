@@ -71,7 +71,7 @@ class ExampleShopTest {
       var artifact = "torc-" + module;
       boolean isServer = module.equals("verticles");
       var ending = isServer ? "-embedded.jar" : ".jar";
-      var jar = (isServer ? "torc" : artifact + "-" + VERSION) + ending;
+      var jar = artifact + "-" + VERSION + ending;
       install(repository, artifact, HOME.resolve(module).resolve("pom.xml"), ".pom");
       install(repository, artifact, HOME.resolve(module).resolve("target").resolve(jar), ending);
     }

@@ -73,7 +73,7 @@ public final class Nodes implements AutoCloseable {
   }
 
   /** @param settings each as KEY=VALUE */
-  NodeConfig config(String name, String... settings) {
+  public NodeConfig config(String name, String... settings) {
     var own = ports(name);
     var keys = new HashMap<>(Map.of("name", name, "client.port", "" + own[0], "peer.port", "" + own[1], "http.port",
         "" + own[2], "client.cluster-port", "" + own[3], "event-loops", "1", "client.stop-delay", "0s",
@@ -105,7 +105,7 @@ public final class Nodes implements AutoCloseable {
   }
 
   /** The status code and the body. */
-  String http(String name, String path) {
+  public String http(String name, String path) {
     try {
       var http = (HttpURLConnection) URI.create("http://127.0.0.1:" + ports(name)[2] + path).toURL()
           .openConnection(Proxy.NO_PROXY);
@@ -118,13 +118,13 @@ public final class Nodes implements AutoCloseable {
     }
   }
 
-  void awaitUp(String asked, String password, int count) {
+  public void awaitUp(String asked, String password, int count) {
     await(asked + " sees " + count + " nodes",
         () -> ask(asked, password, "INFO torc").split("state=up").length == count + 1);
   }
 
   /** All that the nodes of this process have logged since this object was made. */
-  String log() {
+  public String log() {
     return String.join("\n", lines);
   }
 

@@ -1,0 +1,33 @@
+package dev.torc.cli;
+
+import dev.torc.cli.local.ClusterLayout;
+import dev.torc.cli.local.Partition;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** Ends a partition. Without a partition it changes nothing. */
+@Command(name = "heal", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Ends a partition of the cluster. Needs root and nft.")
+final class HealCommand implements Callable<Integer> {
+
+  @Spec
+  private CommandSpec spec;
+
+  @Option(names = "--data", paramLabel = "DIR", defaultValue = "data",
+      description = "The data directory of the cluster (default ./${DEFAULT-VALUE}).")
+  private Path data;
+
+  @Override
+  public Integer call() {
+    var layout = ClusterLayout.recorded(data);
+    new Partition(layout).heal();
+    var out = spec.commandLine().getOut();
+    out.println("All nodes of " + layout.data() + " reach each other.");
+    out.flush();
+    return 0;
+  }
+}

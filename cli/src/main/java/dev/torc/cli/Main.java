@@ -1,0 +1,142 @@
+package dev.torc.cli;
+
+import dev.torc.cli.local.NodeLauncher;
+import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.node.JoinCommand;
+import dev.torc.cli.node.NodeCommand;
+import dev.torc.cli.node.NodeStarter;
+import dev.torc.cli.node.RehearseCommand;
+import dev.torc.cli.node.ReplaceCommand;
+import dev.torc.cli.profile.ProfileCommand;
+import dev.torc.cli.remote.BackupCommand;
+import dev.torc.cli.remote.HotCommand;
+import dev.torc.cli.remote.LeaveCommand;
+import dev.torc.cli.remote.RemoveCommand;
+import dev.torc.cli.remote.ReplicasCommand;
+import dev.torc.cli.remote.StatusCommand;
+import dev.torc.cli.remote.TopologyCommand;
+import dev.torc.cli.remote.WeightCommand;
+import dev.torc.cli.transfer.ExportCommand;
+import dev.torc.cli.transfer.ImportCommand;
+import dev.torc.verticles.NodeLife;
+import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.transfer.TransferException;
+import java.security.Security;
+import java.util.Map;
+import java.util.stream.Collectors;
+import picocli.AutoComplete.GenerateCompletion;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.HelpCommand;
+import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/**
+ * The entry point of the process. A refused value or an expected failure is one line on standard error, with exit code
+ * 1.
+ */
+@Command(name = "torc", versionProvider = Main.Version.class, mixinStandardHelpOptions = true,
+    description = "A leaderless, durable key-value store for Redis clients.", subcommands = HelpCommand.class,
+    synopsisSubcommandLabel = "COMMAND", footer = {
+        "", "From a checkout, ${COMMAND-FULL-NAME} sim SEED replays one seed of the simulation and prints its trace."})
+public final class Main implements Runnable {
+
+  private static final NodeStarter NODE = config -> NodeLife.start(config).map(node -> node::stop);
+
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec;
+
+  private Main() {}
+
+  public static void main(String[] arguments) {
+    followHostNames();
+    Map<String, String> environment = System.getenv();
+    System.exit(commandLine(NODE, NodeLauncher.ofThisProcess(Main.class, environment), environment).execute(arguments));
+  }
+
+  /**
+   * By default, Java caches each address for 30 s and each failed lookup for 10 s. The system's resolver has its own
+   * cache, which follows the name server.
+   */
+  private static void followHostNames() {
+    Security.setProperty("networkaddress.cache.ttl", "0");
+    Security.setProperty("networkaddress.cache.negative.ttl", "0");
+  }
+
+  static CommandLine commandLine(NodeStarter starter, NodeLauncher launcher, Map<String, String> environment) {
+    return new CommandLine(new Main()).setCommandName(ProgramName.asCalled())
+        .addSubcommand(new UpCommand(launcher, environment))
+        .addSubcommand(new DownCommand())
+        .addSubcommand(new StatusCommand()).addSubcommand(new HotCommand()).addSubcommand(new PartitionCommand())
+        .addSubcommand(new HealCommand())
+        .addSubcommand(new NodeCommand(starter, environment)).addSubcommand(new RehearseCommand(starter))
+        .addSubcommand(new JoinCommand(starter, environment)).addSubcommand(new ReplaceCommand(starter, environment))
+        .addSubcommand(new LeaveCommand()).addSubcommand(new RemoveCommand()).addSubcommand(new WeightCommand())
+        .addSubcommand(new ReplicasCommand()).addSubcommand(new TopologyCommand())
+        .addSubcommand(new CertificatesCommand()).addSubcommand(new CheckConfigCommand())
+        .addSubcommand(new GenerateCompletion()).addSubcommand(new BackupCommand())
+        .addSubcommand(new RestoreCommand()).addSubcommand(new ImportCommand())
+        .addSubcommand(new ExportCommand(starter)).addSubcommand(new ProfileCommand())
+        .setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
+        .setExecutionExceptionHandler(Main::fail);
+  }
+
+  @Override
+  public void run() {
+    spec.commandLine().usage(spec.commandLine().getOut());
+  }
+
+  /** Picocli accepts an unknown command if --help is also given. */
+  private static int run(ParseResult parsed) {
+    if (!parsed.unmatched().isEmpty()) {
+      throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
+    }
+    return new CommandLine.RunLast().execute(parsed);
+  }
+
+  private static int refuse(ParameterException wrong, String[] arguments) {
+    CommandLine command = wrong.getCommandLine();
+    if (command.getParent() == null && wrong instanceof UnmatchedArgumentException unmatched
+        && !unmatched.isUnknownOption()) {
+      command.getErr().println("torc: COMMAND = " + oneLine(unmatched.getUnmatched().getFirst())
+          + " is not allowed; allowed: " + commands(command));
+      return 1;
+    }
+    command.getErr()
+        .println(
+            "torc: " + oneLine(wrong.getMessage()) + " (see " + command.getCommandSpec().qualifiedName() + " --help)");
+    return 1;
+  }
+
+  private static String commands(CommandLine root) {
+    return root.getSubcommands().entrySet().stream()
+        .filter(subcommand -> !subcommand.getValue().getCommandSpec().usageMessage().hidden()).map(Map.Entry::getKey)
+        .collect(Collectors.joining(", "));
+  }
+
+  private static int fail(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
+    if (failure instanceof ConfigException || failure instanceof StartException
+        || failure instanceof TransferException) {
+      command.getErr().println("torc: " + oneLine(failure.getMessage()));
+      return 1;
+    }
+    throw failure;
+  }
+
+  private static String oneLine(String text) {
+    return String.valueOf(text).replaceAll("\\s*\\R\\s*", " ");
+  }
+
+  /** Reads the version from the manifest of the jar. */
+  static final class Version implements IVersionProvider {
+
+    @Override
+    public String[] getVersion() {
+      String version = Main.class.getPackage().getImplementationVersion();
+      return new String[] {"torc " + (version == null ? "development" : version) + " on Java " + Runtime.version()};
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package dev.torc.cli;
+
+import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.engine.config.EngineException;
+import dev.torc.verticles.Restore;
+import dev.torc.verticles.config.Seed;
+import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Writes the data directories of a new cluster from the copies of a backup. */
+@Command(name = "restore", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Writes the data directories of a new cluster from the copies of a backup.", footer = {
+        "",
+        "The new cluster may have another number of nodes. Start each node with its directory as --data."})
+final class RestoreCommand implements Callable<Integer> {
+  @Spec
+  private CommandSpec spec;
+
+  @Option(names = "--nodes", paramLabel = "HOST:PORT,...", required = true, split = ",",
+      description = "The new nodes, with their client ports.")
+  private List<String> nodes;
+
+  @Option(names = "--to", paramLabel = "DIR", required = true,
+      description = "A new directory. It gets a directory for each node: n1, n2, ...")
+  private Path target;
+
+  @Option(names = "--force",
+      description = "Restore although acknowledged writes may be missing, or the times of older copies differ.")
+  private boolean force;
+
+  @Parameters(arity = "1..*", paramLabel = "COPY",
+      description = "The directories that torc backup made, one of each node.")
+  private List<Path> copies;
+
+  @Override
+  public Integer call() {
+    try {
+      var out = spec.commandLine().getOut();
+      new Restore(copies, addresses(), target, force).run()
+          .forEach(node -> out.println(node.directory() + "  for " + node.address().host() + ":"
+              + node.address().port() + ", " + node.keys() + " keys"));
+      out.println("Move each directory to its machine, as the data directory of the node, and start all nodes.");
+      out.flush();
+      return 0;
+    } catch (EngineException | MalformedException failed) {
+      throw new StartException(failed.getMessage(), failed);
+    }
+  }
+
+  private List<Seed> addresses() {
+    var addresses = new ArrayList<Seed>();
+    for (var text : nodes) {
+      var address = address(text);
+      if (addresses.contains(address)) {
+        throw new ConfigException("--nodes", text, "each node once");
+      }
+      addresses.add(address);
+    }
+    return addresses;
+  }
+
+  private static Seed address(String text) {
+    try {
+      return Seed.parse(text);
+    } catch (ConfigException wrong) {
+      throw new ConfigException("--nodes", text, Seed.ALLOWED);
+    }
+  }
+}

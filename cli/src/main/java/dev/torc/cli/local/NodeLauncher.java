@@ -1,0 +1,121 @@
+package dev.torc.cli.local;
+
+import dev.torc.verticles.config.memory.MemoryPlan;
+import dev.torc.verticles.config.memory.MemorySettings;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Builds the command line for the process of a node.
+ *
+ * @param java the Java command with its options
+ * @param program -jar torc.jar, or a class path and a class
+ * @param extra flags for every node; the keys of --set begin with torc.
+ */
+public record NodeLauncher(List<String> java, List<String> program, List<String> extra) {
+
+  /**
+   * Uses the same Java and program as this process. The property torc.jvm.options names a file of Java options, and
+   * TORC_JAVA_OPTS adds more. The property torc.class.archive names an archive of loaded classes.
+   */
+  public static NodeLauncher ofThisProcess(Class<?> main, Map<String, String> environment) {
+    var java = new ArrayList<String>();
+    java.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    String options = System.getProperty("torc.jvm.options");
+    if (options != null) {
+      java.add("@" + options);
+    }
+    String archive = System.getProperty("torc.class.archive");
+    if (archive != null) {
+      java.addAll(archive.endsWith(".aot")
+          ? List.of("-XX:AOTCache=" + archive, "-Xlog:aot=off", "-Xlog:cds=off")
+          : List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds=off", "-Xlog:cds+dynamic=off"));
+    }
+    Arrays.stream(environment.getOrDefault("TORC_JAVA_OPTS", "").split("\\s+")).filter(option -> !option.isEmpty())
+        .forEach(java::add);
+    String classPath = System.getProperty("java.class.path");
+    boolean jar = classPath.endsWith(".jar") && !classPath.contains(File.pathSeparator);
+    return new NodeLauncher(java, jar
+        ? List.of("-jar", Path.of(classPath).toAbsolutePath().toString())
+        : List.of("-cp", classPath, main.getName()), List.of());
+  }
+
+  public NodeLauncher with(List<String> flags) {
+    return new NodeLauncher(java, program, flags);
+  }
+
+  /** The options of the plan come first, so that those of jvm.options and TORC_JAVA_OPTS take precedence. */
+  public NodeLauncher with(MemoryPlan plan) {
+    var sized = new ArrayList<>(java);
+    sized.addAll((int) java.stream().takeWhile(word -> !word.startsWith("-") && !word.startsWith("@")).count(),
+        plan.javaOptions());
+    return new NodeLauncher(sized, program, extra).and("--set").and(MemorySettings.KEY + "=" + plan.bytes());
+  }
+
+  NodeLauncher and(String flag) {
+    return new NodeLauncher(java, program, Stream.concat(extra.stream(), Stream.of(flag)).toList());
+  }
+
+  List<String> commandLine(NodeHome home, ClusterLayout layout) {
+    var line = new ArrayList<>(java);
+    line.addAll(program);
+    line.addAll(List.of("server", "--name", home.name(), "--port", Integer.toString(home.port()), "--data",
+        home.directory().toString()));
+    // A node logs a warning for a key that has two values.
+    if (!isSet("cluster.seeds")) {
+      line.addAll(List.of("--seeds", layout.seeds()));
+    }
+    if (layout.isJoining(home)) {
+      line.addAll(List.of("--set", "topology.join=yes"));
+    }
+    if (!isSet("cluster.expect")) {
+      line.addAll(List.of("--expect", Integer.toString(layout.nodes())));
+    }
+    if (hasSourceOfItsOwn() && !isSet("peer.source")) {
+      line.addAll(List.of("--set", Partition.SOURCE_SETTING + Partition.source(home, layout)));
+    }
+    line.addAll(extra);
+    return line;
+  }
+
+  private boolean isSet(String key) {
+    return extra.stream().anyMatch(flag -> flag.startsWith("torc." + key + "="));
+  }
+
+  /**
+   * Whether the node can connect to its peers from its own address. On Linux every address 127.x.y.z belongs to this
+   * machine, so each node can have one. This works only if the nodes listen on the default address.
+   */
+  private boolean hasSourceOfItsOwn() {
+    return System.getProperty("os.name").equals("Linux") && !extra.contains("--config")
+        && !isSet("bind") && !isSet("announce.host");
+  }
+
+  /** Starts a node in its own session, so that neither Ctrl-C nor a closed terminal stops it. */
+  Process launch(NodeHome home, ClusterLayout layout) throws IOException {
+    Files.createDirectories(home.directory());
+    var line = commandLine(home, layout);
+    setsid().ifPresent(setsid -> line.addFirst(setsid));
+    var builder = new ProcessBuilder(line).redirectErrorStream(true)
+        .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(home.log().toFile()));
+    // These ports must differ between the nodes of one machine. By default they follow from the client port.
+    List.of("TORC_PEER_PORT", "TORC_HTTP_PORT").forEach(builder.environment()::remove);
+    Process process = builder.start();
+    Files.writeString(home.pidFile(), process.pid() + "\n");
+    return process;
+  }
+
+  private static Optional<String> setsid() {
+    return List.of("/usr/bin/setsid", "/bin/setsid").stream().filter(path -> Files.isExecutable(Path.of(path)))
+        .findFirst();
+  }
+}

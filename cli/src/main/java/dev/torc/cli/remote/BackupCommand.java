@@ -1,0 +1,131 @@
+package dev.torc.cli.remote;
+
+import dev.torc.cli.local.ProgramName;
+import dev.torc.cli.ring.NodeQuery;
+import dev.torc.engine.BackupSteps;
+import dev.torc.protocol.command.parse.server.BackupParsing;
+import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.time.SystemClock;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Has each node copy its database, while the nodes serve. */
+@Command(name = "backup", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Has each node copy its database, and prints where the copies are.", footer = {
+        "",
+        "The copies are hard links: they are made at once, and take space only when the data changes.",
+        "Copy them to another machine, and delete them. ${ROOT-COMMAND-NAME} restore founds a cluster from them."})
+public final class BackupCommand implements Callable<Integer> {
+  private static final int TIMEOUT_MILLIS = 5_000;
+  /** A node may have much to write to a slow disk before it is copied. */
+  private static final int PREPARE_MILLIS = 600_000;
+  private static final int COPY_MILLIS = (int) BackupSteps.HOLD_MILLIS;
+
+  @Spec
+  private CommandSpec spec;
+
+  @Parameters(paramLabel = "DIR", description = "The name of the new directories: backups/DIR, where each node has its"
+      + " data.")
+  private String name;
+
+  @Mixin
+  private AskedNode asked;
+
+  @Override
+  public Integer call() {
+    if (!BackupParsing.isName(name)) {
+      throw new ConfigException("DIR", name,
+          BackupParsing.ALLOWED + ". Each node makes this directory where it has its data");
+    }
+    var nodes = asked.answer(TIMEOUT_MILLIS, NodeQuery::ask).queries(TIMEOUT_MILLIS, asked.login());
+    var failures = new TreeMap<String, String>();
+    // Each step begins when all nodes have completed the one before.
+    askAll(nodes, PREPARE_MILLIS, List.of("KV.BACKUP", "PREPARE", name), failures);
+    long began = SystemClock.now().steadyMillis();
+    askAll(nodes, COPY_MILLIS, List.of("KV.BACKUP", "HOLD"), failures);
+    askAll(nodes, COPY_MILLIS, List.of("KV.BACKUP", "TAKE"), failures);
+    long tookMillis = SystemClock.now().steadyMillis() - began;
+    if (tookMillis >= BackupSteps.HOLD_MILLIS) {
+      throw new StartException("there is no backup: it took " + tookMillis + " ms to copy the nodes, allowed are "
+          + BackupSteps.HOLD_MILLIS + " ms. Try again when the disks have less work");
+    }
+    var id = UUID.randomUUID().toString();
+    var copies = askAll(nodes, node -> finish(node.within(PREPARE_MILLIS), id), failures);
+    var out = spec.commandLine().getOut();
+    copies.forEach((node, directory) -> out.println(node + "  " + nodes.get(node).host() + ":" + directory));
+    out.flush();
+    report(failures, copies.isEmpty());
+    out.println("Copy these directories to another machine, and then delete them. From the copies, "
+        + ProgramName.with("restore") + " founds a new cluster.");
+    out.flush();
+    return failures.isEmpty() ? 0 : 1;
+  }
+
+  /** A node of a release before format 3 takes no id. */
+  private String finish(NodeQuery node, String id) throws IOException {
+    try {
+      return node.text(List.of("KV.BACKUP", "FINISH", name, id));
+    } catch (StartException refused) {
+      if (!refused.getMessage().startsWith("wrong number of arguments")) {
+        throw refused;
+      }
+      return node.text(List.of("KV.BACKUP", "FINISH", name));
+    }
+  }
+
+  private interface Step {
+    String on(NodeQuery node) throws IOException;
+  }
+
+  private static void askAll(Map<String, NodeQuery> nodes, int millis, List<String> words,
+      Map<String, String> failures) {
+    askAll(nodes, node -> node.within(millis).text(words), failures);
+  }
+
+  /** Asks all nodes at once, and removes those that fail. Returns the answers. */
+  private static Map<String, String> askAll(Map<String, NodeQuery> nodes, Step step, Map<String, String> failures) {
+    var answers = new TreeMap<String, String>();
+    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      var asked = new TreeMap<String, Future<String>>();
+      nodes.forEach((node, query) -> asked.put(node, threads.submit(() -> step.on(query))));
+      asked.forEach((node, answer) -> {
+        try {
+          answers.put(node, answer.get());
+        } catch (ExecutionException failed) {
+          failures.put(node, String.valueOf(failed.getCause().getMessage()));
+        } catch (InterruptedException interrupted) {
+          Thread.currentThread().interrupt();
+          failures.put(node, "interrupted");
+        }
+      });
+    }
+    nodes.keySet().retainAll(answers.keySet());
+    return answers;
+  }
+
+  private void report(Map<String, String> failures, boolean isEmpty) {
+    var err = spec.commandLine().getErr();
+    failures.forEach((node, why) -> err.println("torc: there is no copy of " + node + ": " + why));
+    err.flush();
+    if (isEmpty) {
+      throw new StartException("no node was copied");
+    }
+    if (!failures.isEmpty()) {
+      err.println("torc: a restore needs copies of at least half of the replicas of each key");
+      err.flush();
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package dev.torc.cli.remote;
+
+import com.typesafe.config.ConfigFactory;
+import dev.torc.verticles.config.file.ConfigException;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Shows the nodes of the cluster and the changes in progress. */
+@Command(name = "topology", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Shows the changes in progress: nodes that join or leave, and slots that move.",
+    subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Recover.class})
+public final class TopologyCommand extends ChangeCommand {
+  @Override
+  List<String> words() {
+    return List.of();
+  }
+
+  /** Takes a change back. */
+  @Command(name = "cancel", mixinStandardHelpOptions = true, sortOptions = false,
+      description = "Takes back the last change of a node. Slots that have moved return.")
+  static final class Cancel extends ChangeCommand {
+    @Parameters(paramLabel = "NODE", description = "The name of the node.")
+    private String node;
+
+    @Override
+    List<String> words() {
+      return List.of("CANCEL", node);
+    }
+  }
+
+  /** Limits how fast slots move. */
+  @Command(name = "pace", mixinStandardHelpOptions = true, sortOptions = false,
+      description = "Limits how much each node copies in a second for slots that move.")
+  static final class Pace extends ChangeCommand {
+    @Parameters(paramLabel = "SIZE", description = "Such as 50MB; 0 for topology.max-bytes-per-second of each node.")
+    private String size;
+
+    @Override
+    List<String> words() {
+      try {
+        return List.of("PACE", Long.toString(ConfigFactory.parseString("size = \"" + size + "\"").getBytes("size")));
+      } catch (com.typesafe.config.ConfigException wrong) {
+        throw new ConfigException("SIZE", size, "a size such as 50MB or 20MiB, or 0");
+      }
+    }
+
+    @Override
+    boolean movesSlots() {
+      return false;
+    }
+  }
+
+  /** Decides without the council. */
+  @Command(name = "recover", mixinStandardHelpOptions = true, sortOptions = false,
+      description = "Has one node decide alone, because a majority of the council is lost for good. "
+          + "The lost nodes must be off.")
+  static final class Recover extends ChangeCommand {
+    @Option(names = "--lost", paramLabel = "NODE,...",
+        description = "The names of the lost nodes. None if all are back, but with empty disks.")
+    private String lost;
+
+    @Override
+    List<String> words() {
+      return lost == null ? List.of("RECOVER") : List.of("RECOVER", lost);
+    }
+  }
+}

@@ -1,0 +1,106 @@
+package dev.torc.cli.transfer;
+
+import dev.torc.cli.remote.AskedNode;
+import dev.torc.verticles.config.file.ConfigException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** Copies the keys and functions of an RDB file or a Redis server into the cluster. */
+@Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false,
+    description = "Copies an RDB file, a Redis server or a Redis Cluster into a running cluster.", footer = {
+        "",
+        "An import may be interrupted. The same command then continues it.",
+        "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
+public final class ImportCommand implements Callable<Integer> {
+  @Spec
+  private CommandSpec spec;
+
+  @Parameters(paramLabel = "SOURCE", description = "An RDB file, or " + RedisSource.FORM + ". The password may also be"
+      + " in the environment variable " + RedisSource.VARIABLE + ".")
+  private String source;
+
+  @Option(names = "--dry-run", description = "Write nothing. List what does not fit, and the space needed.")
+  private boolean isDryRun;
+
+  @Option(names = "--verify", description = "Write nothing. Compare the source with the cluster.")
+  private boolean verifies;
+
+  @Option(names = "--follow", description = "Stay a replica of the source, and print the lag.")
+  private boolean follows;
+
+  @Option(names = "--finish", description = "End --follow when the cluster has all writes of the source.")
+  private boolean finishes;
+
+  @Option(names = "--replace", description = "Replace keys and libraries that exist in the cluster.")
+  private boolean replaces;
+
+  @Option(names = "--scan", description = "Read the server with SCAN, and ask for no snapshot.")
+  private boolean scans;
+
+  @Option(names = "--state", paramLabel = "DIR", defaultValue = "torc-import",
+      description = "Holds the snapshot and the progress until the import is complete (default ${DEFAULT-VALUE}).")
+  private Path state;
+
+  @Option(names = "--source-cacert", paramLabel = "FILE",
+      description = "For rediss: the authorities of the source's certificate (default: the system's).")
+  private Path authorities;
+
+  @Option(names = "--source-cert", paramLabel = "FILE", description = "For rediss: the certificate to show.")
+  private Path certificate;
+
+  @Option(names = "--source-key", paramLabel = "FILE", description = "Its private key.")
+  private Path key;
+
+  @Mixin
+  private AskedNode node;
+
+  @Override
+  public Integer call() {
+    if (Stream.of(isDryRun, verifies, follows, finishes).filter(given -> given).count() > 1) {
+      throw ConfigException.line("only one of --dry-run, --verify, --follow and --finish is allowed");
+    }
+    var server = source.contains("://")
+        ? Optional.of(RedisSource.of(source, System.getenv(RedisSource.VARIABLE), Optional.ofNullable(authorities),
+            Optional.ofNullable(certificate), Optional.ofNullable(key)))
+        : Optional.<RedisSource>empty();
+    if ((follows || finishes) && (server.isEmpty() || scans)) {
+      throw ConfigException.line("--follow and --finish need a server as SOURCE, and no --scan");
+    }
+    var file = server.isPresent() ? null : RdbSource.of(source);
+    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr());
+        var cluster = ClusterAccess.of(node)) {
+      if (isDryRun || verifies) {
+        check(server.isPresent() ? server.get() : file, cluster, report);
+      } else {
+        try (var saved = ImportState.open(state, finishes)) {
+          var run = new ImportRun(cluster, saved, report, replaces);
+          server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(file));
+        }
+      }
+      return report.exitCode();
+    }
+  }
+
+  private ImportRun.Mode mode() {
+    if (follows || finishes) {
+      return follows ? ImportRun.Mode.FOLLOW : ImportRun.Mode.FINISH;
+    }
+    return scans ? ImportRun.Mode.SCAN : ImportRun.Mode.SNAPSHOT;
+  }
+
+  private void check(KeySource keys, ClusterAccess cluster, TransferReport report) {
+    if (verifies) {
+      new Verification(cluster, report).run(keys);
+    } else {
+      new DryRun(cluster, report).run(keys);
+    }
+  }
+}

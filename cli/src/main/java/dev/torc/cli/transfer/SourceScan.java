@@ -1,0 +1,62 @@
+package dev.torc.cli.transfer;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.protocol.rdb.KeySink;
+import dev.torc.verticles.transfer.Answers;
+import dev.torc.verticles.transfer.KeyScanner;
+import dev.torc.verticles.transfer.KeyServer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+
+/** Reads one shard of a source with SCAN. */
+final class SourceScan {
+  private static final Pattern DATABASE = Pattern.compile("db(\\d+):keys=(\\d+)");
+
+  private final KeyServer server;
+  private final KeyScanner scanner;
+  /** The number of keys in each database that has any. */
+  private final Map<Integer, Long> sizes = new TreeMap<>();
+  /** A cursor is valid only until the server restarts. */
+  private final String runId;
+
+  SourceScan(RedisSource.Shard shard, int maxBytes) {
+    this.server = SourceSocket.commands(shard, maxBytes);
+    this.scanner = new KeyScanner(server, maxBytes);
+    var info = server.askOne(0, "INFO");
+    this.runId = "run" + Answers.infoField(info, "run_id");
+    if (Answers.infoField(info, "torc_version").isEmpty()) {
+      DATABASE.matcher(Answers.text(info)).results()
+          .forEach(it -> sizes.put(Integer.parseInt(it.group(1)), Long.parseLong(it.group(2))));
+    } else {
+      IntStream.range(0, Key.DATABASES).forEach(it -> sizes.put(it, Answers.number(server.askOne(it, "DBSIZE"))));
+    }
+  }
+
+  long keys() {
+    return sizes.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  /**
+   * @param from a place of an earlier run; empty for the start
+   * @param keys counts the progress
+   * @param places gets the place behind each page
+   */
+  void run(String from, KeySink sink, AtomicLong keys, Consumer<String> places) {
+    var place = (from.startsWith(runId + " ") ? from : runId + " 0 " + KeyScanner.START + " 0").split(" ", -1);
+    int first = Integer.parseInt(place[1]);
+    var done = new AtomicLong(Long.parseLong(place[3]));
+    keys.addAndGet(done.get());
+    scanner.libraries().forEach(sink::onLibrary);
+    sizes.keySet().stream().filter(database -> database >= first).forEach(
+        database -> scanner.scan(database, database == first ? place[2] : KeyScanner.START, (names, cursor) -> {
+          scanner.read(database, names, sink);
+          keys.addAndGet(names.size());
+          places.accept(runId + " " + (cursor.equals(KeyScanner.START) ? database + 1 : database) + " " + cursor + " "
+              + done.addAndGet(names.size()));
+        }));
+  }
+}

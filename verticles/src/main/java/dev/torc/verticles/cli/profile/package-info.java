@@ -1,8 +1,0 @@
-/**
- * Shows where a running node spends its processor time. The profiler is loaded into the node's process while it runs,
- * so a node needs no preparation.
- *
- * <p>
- * Read first: {@link dev.torc.verticles.cli.profile.ProfileCommand}, {@link dev.torc.verticles.cli.profile.Profiler}.
- */
-package dev.torc.verticles.cli.profile;

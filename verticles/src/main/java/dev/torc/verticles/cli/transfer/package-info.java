@@ -1,6 +1,0 @@
-/**
- * The commands that move data in from Redis and out again. They are clients of the cluster, and send it ordinary
- * commands. Read {@link dev.torc.verticles.cli.transfer.ImportRun}, {@link dev.torc.verticles.cli.transfer.KeyLoader}
- * and {@link dev.torc.verticles.cli.transfer.Follower} first.
- */
-package dev.torc.verticles.cli.transfer;
