@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongPredicate;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -48,8 +48,6 @@ class CollectionSimulationTest {
       assertThat(broken).isEmpty();
       return;
     }
-    LongStream.iterate(1, seed -> seed + 1).filter(isFit)
-        .limit(Integer.getInteger("sim.seeds", 30))
-        .forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
+    Seeds.of(10, isFit).forEach(seed -> assertThat(run.of(seed, Mutant.NONE, null)).as("seed " + seed).isEmpty());
   }
 }

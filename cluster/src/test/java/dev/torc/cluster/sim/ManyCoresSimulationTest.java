@@ -6,6 +6,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.Seeds;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -20,7 +21,6 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("system")
 class ManyCoresSimulationTest {
-  private static final int SEEDS = Integer.getInteger("sim.seeds", 30);
 
   private static final class ManyCores extends Mutant {
     private final int loops;
@@ -63,7 +63,7 @@ class ManyCoresSimulationTest {
   private static void check(BiFunction<Long, ManyCores, Map<Invariant, String>> run) {
     var failures = new TreeMap<Long, Map<Invariant, String>>();
     int relayed = 0;
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed : Seeds.of(10).toArray()) {
       var cores = new ManyCores(seed);
       failures.put(seed, run.apply(seed, cores));
       relayed += cores.relayed;

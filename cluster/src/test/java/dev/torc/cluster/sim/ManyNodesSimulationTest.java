@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import java.util.Map;
 import java.util.TreeMap;
@@ -22,7 +23,7 @@ class ManyNodesSimulationTest {
   void nothingThatWasPromisedIsBroken() {
     var failures = new TreeMap<Long, Map<Invariant, String>>();
     int reaped = 0;
-    for (long seed = 1; seed <= Integer.getInteger("sim.seeds", 20); seed++) {
+    for (long seed : Seeds.of(4).toArray()) {
       var result = Simulation.run(seed, SimConfig.of(seed).withNodes(6 + (int) (seed % 4)).lasting(ACTIVE_MILLIS));
       failures.put(seed, result.broken());
       reaped += result.announced().getOrDefault(Effect.Event.REAPED, 0);

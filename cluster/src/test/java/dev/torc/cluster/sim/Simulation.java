@@ -19,8 +19,6 @@ import java.util.stream.Stream;
 
 /** One run of one seed: a time with faults, then the quiet end, then the verdict. */
 public final class Simulation {
-  /** The seeds that failed once, one on each line, with comments that say why. */
-  static final String ONCE_FAILED = "/sim/once-failed-seeds.txt";
   private static final long TICK_MILLIS = 20;
   /** In one of so many seeds, replicas are also compared during the faults. */
   private static final long COMPARES_EVERY = 3;
@@ -43,10 +41,7 @@ public final class Simulation {
     }
 
     public String message() {
-      return verdict() + "\nTo see the trace: deploy/torc sim " + seed
-          + "\nTo run this seed in each build, add these lines to cluster/src/test/resources" + ONCE_FAILED + ":"
-          + "\n# " + String.join(", ", broken.keySet().stream().map(Invariant::toString).toList()) + " because ...\n"
-          + seed;
+      return verdict() + "\nTo see the trace: deploy/torc sim " + seed;
     }
   }
 

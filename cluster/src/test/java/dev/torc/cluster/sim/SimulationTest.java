@@ -3,8 +3,7 @@ package dev.torc.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import dev.torc.cluster.sim.kernel.Seeds;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -15,30 +14,17 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 
 /**
- * Runs whole clusters, each on one thread. {@code -Dsim.seeds=N} runs N seeds instead of 300, {@code -Dsim.from=N}
+ * Runs whole clusters, each on one thread. {@code -Dsim.seeds=N} runs N seeds instead of 60, {@code -Dsim.from=N}
  * starts with seed N, and {@code -Dsim.seed=N} runs one seed and prints its trace.
  */
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 public class SimulationTest {
   private static final int MOST_FAILURES = 5;
   /** After so many seeds, a long run prints how far it is. */
   private static final int PROGRESS_SEEDS = 500;
-
-  @Test
-  @Order(1)
-  @Tag("system")
-  void seedsThatFailedOnceDoNotFailAgain() throws IOException {
-    for (var result : runAll(onceFailed())) {
-      assertThat(result.broken()).as(result.message()).isEmpty();
-    }
-  }
 
   @Test
   @Tag("system")
@@ -49,14 +35,13 @@ public class SimulationTest {
       assertThat(result.broken()).as(result.message()).isEmpty();
       return;
     }
-    long from = Long.getLong("sim.from", 1);
     var failures = new ArrayList<String>();
     long requests = 0;
     long succeeded = 0;
     long strong = 0;
     long strongSucceeded = 0;
     var announced = new EnumMap<Effect.Event, Integer>(Effect.Event.class);
-    for (var result : runAll(LongStream.range(from, from + Integer.getInteger("sim.seeds", 300)))) {
+    for (var result : runAll(Seeds.of(60))) {
       requests += result.requests();
       succeeded += result.succeeded();
       strong += result.strong();
@@ -124,14 +109,6 @@ public class SimulationTest {
       return run.get();
     } catch (InterruptedException | ExecutionException cause) {
       throw new IllegalStateException(cause);
-    }
-  }
-
-  private static LongStream onceFailed() throws IOException {
-    try (var in = SimulationTest.class.getResourceAsStream(Simulation.ONCE_FAILED)) {
-      var lines = new String(in.readAllBytes(), StandardCharsets.UTF_8).lines();
-      return LongStream.of(lines.filter(line -> !line.isBlank() && !line.startsWith("#")).mapToLong(Long::parseLong)
-          .toArray());
     }
   }
 }

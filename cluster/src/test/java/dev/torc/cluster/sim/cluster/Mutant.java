@@ -9,7 +9,9 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -18,6 +20,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
@@ -27,6 +30,25 @@ import java.util.random.RandomGenerator;
  */
 public class Mutant {
   public static final Mutant NONE = new Mutant();
+
+  private Optional<Invariant> sought = Optional.empty();
+
+  /** Whether a run with this mutant breaks the invariant. The run ends at the first such violation. */
+  public final boolean breaks(Invariant invariant, Consumer<Mutant> run) {
+    sought = Optional.of(invariant);
+    try {
+      run.accept(this);
+      return false;
+    } catch (Violations.Sought found) {
+      return true;
+    } finally {
+      sought = Optional.empty();
+    }
+  }
+
+  final Optional<Invariant> sought() {
+    return sought;
+  }
 
   /** The random numbers of the coordinator. */
   public RandomGenerator ids(RandomGenerator random) {

@@ -66,7 +66,7 @@ public final class SimCluster {
     this.founded = moves && config.centers() > 1 && config.replicas() > 1
         ? byCenter(Topology.first(ring))
         : Topology.first(ring);
-    this.violations = new Violations(kernel);
+    this.violations = new Violations(kernel, mutant.sought());
     this.oracle = new CausalOracle(config.nodes(), kernel, violations);
     this.batches = new BatchOracle(kernel, violations, oracle);
     this.network = new SimNetwork(this, config);

@@ -8,6 +8,7 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchAnswer;
@@ -159,6 +160,26 @@ final class BatchMutants {
     @Override
     public StoreAnswer beside(KeyLocks locks, StoreStep step, StoreAnswer answer, Moment now) {
       return EpochStep.within(step) instanceof StoreStep.Fetch ? answer : super.beside(locks, step, answer, now);
+    }
+  }
+
+  /** The votes cannot find a repetition that has another id. */
+  static final class RepeatsUnderAnotherId extends Mutant {
+    @Override
+    public Request asked(SimNode node, long id, Request request) {
+      return request instanceof Request.Once once
+          ? new Request.Once(once.request(), once.id() + id, once.deadlineMillis(), once.sending())
+          : request;
+    }
+  }
+
+  /** A repetition that writes nothing must leave its reply, or the first attempt could still be applied. */
+  static final class RepeatsAsAFirstAttempt extends Mutant {
+    @Override
+    public Request asked(SimNode node, long id, Request request) {
+      return request instanceof Request.Once once
+          ? new Request.Once(once.request(), once.id(), once.deadlineMillis(), Request.Sending.FIRST)
+          : request;
     }
   }
 }

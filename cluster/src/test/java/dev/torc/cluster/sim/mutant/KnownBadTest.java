@@ -6,13 +6,15 @@ import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.sim.workload.CounterWorkload;
+import dev.torc.cluster.sim.workload.RepeatingWorkload;
+import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.EnumSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,21 +26,43 @@ import org.junit.jupiter.params.provider.EnumSource;
  * invariant that each mutant breaks, and the resource {@link #SEEDS} the seed. The same seeds pass without a mutant.
  *
  * <p>
- * A change of the simulation changes what a seed does. Then the test looks for another seed, which takes longer.
- * {@link MutantSearch} with {@code -Dsim.write=true} writes the resource again.
+ * A change of the simulation changes what a seed does. Then the test fails, and {@link MutantSearch} finds another
+ * seed.
  */
 @Tag("system")
 class KnownBadTest {
   /** Each line has the name of a mutant, a space, and the seed that finds it. */
   static final String SEEDS = "/sim/known-bad-seeds.txt";
 
-  private static final long MOST_SEEDS = 300;
-
   /** What a mutant needs to be found. */
   enum Run {
     STRINGS,
     MOVES,
-    COMMANDS
+    COMMANDS,
+    ELEMENTS,
+    SORTED_SETS,
+    COUNTERS,
+    REPETITIONS;
+
+    /** Whether the laws of the workload hold under the faults of this seed. */
+    boolean fits(long seed) {
+      return switch (this) {
+        case STRINGS, MOVES, COMMANDS -> true;
+        case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
+        case REPETITIONS -> !SimConfig.of(seed).farJumps();
+      };
+    }
+
+    Map<Invariant, String> broken(Mutant mutant, long seed) {
+      return switch (this) {
+        case STRINGS, MOVES -> Simulation.run(seed, mutant, false, this == MOVES).broken();
+        case COMMANDS -> CollectionSimulation.runCommands(seed, mutant, null);
+        case ELEMENTS -> CollectionSimulation.run(seed, mutant, null);
+        case SORTED_SETS -> CollectionSimulation.run(seed, mutant, null, SortedSetWorkload::new);
+        case COUNTERS -> CollectionSimulation.run(seed, mutant, null, CounterWorkload::new);
+        case REPETITIONS -> CollectionSimulation.run(seed, mutant, null, RepeatingWorkload::new);
+      };
+    }
   }
 
   enum KnownBad {
@@ -147,7 +171,18 @@ class KnownBadTest {
     MOVES_IN_ONE_STEP(Invariant.READS_SEE_WRITES, MovingMutants.MovesInOneStep::new, Run.MOVES),
     HANDS_OVER_TOO_SOON(Invariant.RECOVERS, MovingMutants.HandsOverTooSoon::new, Run.MOVES),
     NEW_OWNER_COPIES_NOTHING(Invariant.RECOVERS, RecoveryMutants.CopiesNothing::new, Run.MOVES),
-    DROPS_AT_ONCE(Invariant.HINTS_REACH_THEIR_OWNER, MovingMutants.DropsAtOnce::new, Run.MOVES);
+    DROPS_AT_ONCE(Invariant.HINTS_REACH_THEIR_OWNER, MovingMutants.DropsAtOnce::new, Run.MOVES),
+    FORGETS_WHAT_IS_DELETED(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.ForgetsWhatIsDeleted::new,
+        Run.ELEMENTS),
+    REPEATS_THE_SUM_OF_A_PAGE(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.RepeatsTheSumOfAPage::new,
+        Run.ELEMENTS),
+    HAS_ONE_SUM(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.HasOneSum::new, Run.SORTED_SETS),
+    KEEPS_FIRST_SCORE(Invariant.ELEMENTS_ARE_AS_WRITTEN, CollectionMutants.KeepsFirstScore::new, Run.SORTED_SETS),
+    DELETES_WITH_A_TOMBSTONE(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.DeletesWithATombstone::new, Run.COUNTERS),
+    SHARES_ONE_TOTAL(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.SharesOneTotal::new, Run.COUNTERS),
+    HIDES_WHAT_IS_UNSEEN(Invariant.COUNTERS_ARE_RIGHT, CollectionMutants.HidesWhatIsUnseen::new, Run.COUNTERS),
+    REPEATS_UNDER_ANOTHER_ID(Invariant.APPLIED_ONCE, BatchMutants.RepeatsUnderAnotherId::new, Run.REPETITIONS),
+    REPEATS_AS_A_FIRST_ATTEMPT(Invariant.ANSWERS_BELONG, BatchMutants.RepeatsAsAFirstAttempt::new, Run.REPETITIONS);
 
     final Invariant broken;
     final Supplier<Mutant> mutant;
@@ -162,47 +197,33 @@ class KnownBadTest {
       this.mutant = mutant;
       this.run = run;
     }
+
+    boolean isShownBy(long seed) {
+      return seed > 0 && run.fits(seed) && mutant.get().breaks(broken, it -> run.broken(it, seed));
+    }
   }
 
   @ParameterizedTest
   @EnumSource
   void isFoundOut(KnownBad bad) throws IOException {
     long known = seeds().getOrDefault(bad.name(), 0L);
-    assertThat(known).as("a seed for %s in %s", bad, SEEDS).isPositive();
-    var seeds = LongStream.concat(LongStream.of(known), LongStream.rangeClosed(1, MOST_SEEDS));
-    var found = seeds.filter(seed -> breaks(bad, seed)).findFirst();
-    assertThat(found).as("a seed under which %s breaks %s", bad, bad.broken).isPresent();
-    if (found.getAsLong() != known) {
-      System.out.println("this line in " + SEEDS + " saves the search: " + bad + " " + found.getAsLong());
-    }
-  }
-
-  static boolean breaks(KnownBad bad, long seed) {
-    return run(bad.run, bad.mutant.get(), seed).containsKey(bad.broken);
-  }
-
-  static Map<Invariant, String> run(Run run, Mutant mutant, long seed) {
-    return run == Run.COMMANDS
-        ? CollectionSimulation.runCommands(seed, mutant, null)
-        : Simulation.run(seed, mutant, false, run == Run.MOVES).broken();
+    assertThat(bad.isShownBy(known)).withFailMessage(
+        "%s does not break %s under seed %d. This command finds and writes a seed for each such mutant:%n%s", bad,
+        bad.broken, known, MutantSearch.COMMAND).isTrue();
   }
 
   @Test
   void theirSeedsPassWithNothingBroken() throws IOException {
     var seeds = seeds();
-    Stream.of(KnownBad.values()).map(bad -> Map.entry(bad.run, seeds.get(bad.name()))).distinct()
-        .forEach(it -> assertThat(run(it.getKey(), Mutant.NONE, it.getValue())).as(it.toString()).isEmpty());
+    Stream.of(KnownBad.values()).filter(bad -> seeds.containsKey(bad.name()))
+        .map(bad -> Map.entry(bad.run, seeds.get(bad.name()))).distinct()
+        .forEach(it -> assertThat(it.getKey().broken(Mutant.NONE, it.getValue())).as(it.toString()).isEmpty());
   }
 
-  /**
-   * If no mutant breaks an invariant, its check may be broken. Collections have a simulation of their own, and
-   * {@code CollectionMutantTest} breaks their invariant.
-   */
+  /** If no mutant breaks an invariant, its check may be broken. */
   @Test
   void everyInvariantIsBrokenBySomeMutant() {
-    assertThat(EnumSet.complementOf(EnumSet.of(Invariant.ELEMENTS_ARE_AS_WRITTEN, Invariant.COUNTERS_ARE_RIGHT)))
-        .isEqualTo(EnumSet.copyOf(
-            Stream.of(KnownBad.values()).map(bad -> bad.broken).toList()));
+    assertThat(Stream.of(KnownBad.values()).map(bad -> bad.broken)).contains(Invariant.values());
   }
 
   static Map<String, Long> seeds() throws IOException {
