@@ -39,8 +39,8 @@ public final class CommandGroup {
 
   /**
    * @param usage the name and its arguments: {@code MGET key [key ...]}
-   * @param attributes that do not follow from the group: flags, categories with @, tips with {@code tip:}, and the use
-   *   of the keys with {@code key:} (see {@link KeySpec})
+   * @param attributes that do not follow from the group: flags, categories with @, tips with {@code tip:}, the use of
+   *   the keys with {@code key:} (see {@link KeySpec}), and {@link Merging merges}
    */
   public void row(String usage, int arity, String attributes, KeyRange keys, String since, String complexity,
       String summary,
@@ -71,6 +71,7 @@ public final class CommandGroup {
     var categories = new ArrayList<String>();
     var tips = new ArrayList<String>();
     var keyFlags = new ArrayList<String>();
+    var merging = Merging.NO;
     for (var attribute : attributes.isEmpty() ? new String[0] : attributes.split(" ")) {
       if (attribute.startsWith("@")) {
         categories.add(attribute);
@@ -78,6 +79,10 @@ public final class CommandGroup {
         tips.add(attribute.substring(4));
       } else if (attribute.startsWith("key:")) {
         keyFlags.add(attribute.substring(4));
+      } else if (attribute.equals("merges")) {
+        merging = Merging.YES;
+      } else if (attribute.startsWith("merges:")) {
+        merging = Merging.valueOf(attribute.substring(7).toUpperCase(Locale.ROOT));
       } else {
         flags.add(attribute);
       }
@@ -88,7 +93,7 @@ public final class CommandGroup {
         attributes.isEmpty() ? List.of("@slow") : implied(flags, categories), List.copyOf(tips), group, since,
         complexity, summary,
         space < 0 ? "" : usage.substring(space + 1), subcommands,
-        KeySpec.of(keyFlags, keys, flags.contains("write")), parsing,
+        KeySpec.of(keyFlags, keys, flags.contains("write")), merging, parsing,
         new NameTable<>(subcommands, CommandSpec::word)));
   }
 

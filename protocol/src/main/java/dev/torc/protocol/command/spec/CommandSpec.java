@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.spec;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.parse.Parsing;
 import java.util.List;
 import java.util.Locale;
@@ -24,11 +25,17 @@ import java.util.Locale;
  */
 public record CommandSpec(String name, int arity, List<String> flags, KeyRange keys, List<String> categories,
     List<String> tips, String group, String since, String complexity, String summary, String grammar,
-    List<CommandSpec> subcommands, List<KeySpec> keySpecs, Parsing parsing, NameTable<CommandSpec> index) {
+    List<CommandSpec> subcommands, List<KeySpec> keySpecs, Merging merging, Parsing parsing,
+    NameTable<CommandSpec> index) {
 
   /** Whether the command may have this number of words. */
   public boolean accepts(int words) {
     return arity >= 0 ? words == arity : words >= -arity;
+  }
+
+  /** Whether this command of the row may take the merged path. */
+  public boolean merges(Command command) {
+    return merging.holdsFor(command);
   }
 
   /** Whether its first argument names a subcommand. */

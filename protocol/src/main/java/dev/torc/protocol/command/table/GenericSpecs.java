@@ -42,28 +42,28 @@ final class GenericSpecs {
   }
 
   private static void named(CommandGroup group) {
-    group.row("DEL key [key ...]", -2, "write key:RM+delete" + SUM, KeyRange.REST, "1.0.0", PER_KEY,
+    group.row("DEL key [key ...]", -2, "write merges key:RM+delete" + SUM, KeyRange.REST, "1.0.0", PER_KEY,
         "Deletes one or more keys.",
         words -> new Del(Words.from(words, 1)));
-    group.row("UNLINK key [key ...]", -2, "write fast key:RM+delete" + SUM, KeyRange.REST, "4.0.0", PER_KEY,
+    group.row("UNLINK key [key ...]", -2, "write merges fast key:RM+delete" + SUM, KeyRange.REST, "4.0.0", PER_KEY,
         "Deletes one or more keys.", words -> new Del(Words.from(words, 1)));
-    group.row("EXISTS key [key ...]", -2, "readonly fast key:RO" + SUM, KeyRange.REST, "1.0.0", PER_KEY,
+    group.row("EXISTS key [key ...]", -2, "readonly merges fast key:RO" + SUM, KeyRange.REST, "1.0.0", PER_KEY,
         "Determines whether one or more keys exist.", words -> new Exists(Words.from(words, 1)));
-    group.row("TOUCH key [key ...]", -2, "readonly fast key:RO" + SUM, KeyRange.REST, "3.2.1", PER_KEY,
+    group.row("TOUCH key [key ...]", -2, "readonly merges fast key:RO" + SUM, KeyRange.REST, "3.2.1", PER_KEY,
         "Returns the number of existing keys out of those specified.", words -> new Touch(Words.from(words, 1)));
-    group.row("TYPE key", 2, "readonly fast key:RO", KeyRange.ONE, "1.0.0", "O(1)",
+    group.row("TYPE key", 2, "readonly merges fast key:RO", KeyRange.ONE, "1.0.0", "O(1)",
         "Determines the type of value stored at a key.", words -> new Type(words.get(1)));
   }
 
   private static void expiries(CommandGroup group) {
-    group.row("TTL key", 2, "readonly fast tip:nondeterministic_output", KeyRange.ONE, "1.0.0", "O(1)",
+    group.row("TTL key", 2, "readonly merges fast tip:nondeterministic_output", KeyRange.ONE, "1.0.0", "O(1)",
         "Returns the expiration time in seconds of a key.", KeyParsing.ttl(TtlForm.SECONDS_LEFT));
-    group.row("PTTL key", 2, "readonly fast tip:nondeterministic_output", KeyRange.ONE, "2.6.0", "O(1)",
+    group.row("PTTL key", 2, "readonly merges fast tip:nondeterministic_output", KeyRange.ONE, "2.6.0", "O(1)",
         "Returns the expiration time in milliseconds of a key.", KeyParsing.ttl(TtlForm.MILLIS_LEFT));
-    group.row("EXPIRETIME key", 2, "readonly fast", KeyRange.ONE, "7.0.0", "O(1)",
+    group.row("EXPIRETIME key", 2, "readonly merges fast", KeyRange.ONE, "7.0.0", "O(1)",
         "Returns the expiration time of a key as a Unix timestamp in seconds.",
         KeyParsing.ttl(TtlForm.UNIX_SECONDS));
-    group.row("PEXPIRETIME key", 2, "readonly fast", KeyRange.ONE, "7.0.0", "O(1)",
+    group.row("PEXPIRETIME key", 2, "readonly merges fast", KeyRange.ONE, "7.0.0", "O(1)",
         "Returns the expiration time of a key as a Unix timestamp in milliseconds.",
         KeyParsing.ttl(TtlForm.UNIX_MILLIS));
   }
@@ -98,11 +98,12 @@ final class GenericSpecs {
         StrongParsing::copy);
     group.row("MOVE key db", 3, "write fast key:RW+access+update", KeyRange.ONE, "1.0.0", "O(1)",
         "Moves a key to another database, unless it exists there.", StrongParsing::move);
-    group.row("DUMP key", 2, "readonly tip:nondeterministic_output", KeyRange.ONE, "2.6.0",
+    group.row("DUMP key", 2, "readonly merges tip:nondeterministic_output", KeyRange.ONE, "2.6.0",
         "O(N) where N is the length of the value.", "Returns the value of a key in the format of Redis's RESTORE.",
         words -> new DataCommand.Dump(words.get(1)));
     group.row("RESTORE key ttl serialized-value [REPLACE] [ABSTTL] [IDLETIME seconds] [FREQ frequency]", -4,
-        "write denyoom @dangerous key:OW+update", KeyRange.ONE, "2.6.0", "O(N) where N is the length of the value.",
+        "write merges:with_replace denyoom @dangerous key:OW+update", KeyRange.ONE, "2.6.0",
+        "O(N) where N is the length of the value.",
         "Sets a key to a value that DUMP returned, here or in Redis.", StrongParsing::restore);
   }
 
@@ -130,7 +131,7 @@ final class GenericSpecs {
 
   private static void object(CommandGroup group) {
     group.container("OBJECT", "2.2.3", "A container for object introspection commands.", object -> {
-      var attributes = "readonly key:RO tip:nondeterministic_output";
+      var attributes = "readonly merges key:RO tip:nondeterministic_output";
       object.row("ENCODING key", 3, attributes, KeyRange.SECOND, "2.2.3", "O(1)",
           "Returns the name of the encoding that Redis would have chosen for a value.",
           words -> new ObjectEncoding(words.get(2)));

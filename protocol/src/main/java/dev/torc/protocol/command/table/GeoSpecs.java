@@ -33,36 +33,36 @@ final class GeoSpecs {
 
   private static void members(CommandGroup group) {
     group.row("GEOADD key [NX | XX] [CH] " + POINT + " member [" + POINT + " member ...]", -5,
-        "write denyoom key:RW+update", KeyRange.ONE, "3.2.0", EACH,
+        "write merges:without_condition denyoom key:RW+update", KeyRange.ONE, "3.2.0", EACH,
         "Adds members with their positions to a sorted set. Creates the key if it doesn't exist.", GeoParsing::add);
-    group.row("GEOPOS key [member [member ...]]", -2, "readonly", KeyRange.ONE, "3.2.0", EACH,
+    group.row("GEOPOS key [member [member ...]]", -2, "readonly merges", KeyRange.ONE, "3.2.0", EACH,
         "Returns the longitude and latitude of members.",
         words -> new GeoCommand.Positions(words.get(1), Words.from(words, 2)));
-    group.row("GEOHASH key [member [member ...]]", -2, "readonly", KeyRange.ONE, "3.2.0", EACH,
+    group.row("GEOHASH key [member [member ...]]", -2, "readonly merges", KeyRange.ONE, "3.2.0", EACH,
         "Returns the geohashes of members.", words -> new GeoCommand.Geohashes(words.get(1), Words.from(words, 2)));
-    group.row("GEODIST key member1 member2 [M | KM | FT | MI]", -4, "readonly", KeyRange.ONE, "3.2.0", "O(1)",
+    group.row("GEODIST key member1 member2 [M | KM | FT | MI]", -4, "readonly merges", KeyRange.ONE, "3.2.0", "O(1)",
         "Returns the distance between two members.", GeoParsing::distance);
   }
 
   private static void searches(CommandGroup group) {
-    group.row("GEOSEARCH key" + AREA + WITH, -7, "readonly", KeyRange.ONE, "6.2.0", CELLS,
+    group.row("GEOSEARCH key" + AREA + WITH, -7, "readonly merges", KeyRange.ONE, "6.2.0", CELLS,
         "Returns the members in a circle or a box.", GeoParsing.search(false));
     group.row("GEOSEARCHSTORE destination source" + AREA + " [STOREDIST]", -8,
-        "write denyoom key:OW+update key:RO+access", KeyRange.TWO, "6.2.0", CELLS,
+        "write merges denyoom key:OW+update key:RO+access", KeyRange.TWO, "6.2.0", CELLS,
         "Stores the members in a circle or a box.", GeoParsing.search(true));
     group.row("GEORADIUS key " + POINT + RADIUS + STORE, -6, storing(6), KeyRange.ONE, "3.2.0", CELLS,
         "Returns or stores the members around a position.", GeoParsing.radius(true));
-    group.row("GEORADIUS_RO key " + POINT + RADIUS, -6, "readonly", KeyRange.ONE, "3.2.10", CELLS,
+    group.row("GEORADIUS_RO key " + POINT + RADIUS, -6, "readonly merges", KeyRange.ONE, "3.2.10", CELLS,
         "Returns the members around a position.", GeoParsing.radius(false));
     group.row("GEORADIUSBYMEMBER key member" + RADIUS + STORE, -5, storing(5), KeyRange.ONE, "3.2.0", CELLS,
         "Returns or stores the members around a member.", GeoParsing.radiusByMember(true));
-    group.row("GEORADIUSBYMEMBER_RO key member" + RADIUS, -5, "readonly", KeyRange.ONE, "3.2.10", CELLS,
+    group.row("GEORADIUSBYMEMBER_RO key member" + RADIUS, -5, "readonly merges", KeyRange.ONE, "3.2.10", CELLS,
         "Returns the members around a member.", GeoParsing.radiusByMember(false));
   }
 
   /** @param from the position of the first option */
   private static String storing(int from) {
-    return "write denyoom movablekeys key:RO+access key:?STORE:" + from + ":OW+update key:?STOREDIST:" + from
+    return "write merges denyoom movablekeys key:RO+access key:?STORE:" + from + ":OW+update key:?STOREDIST:" + from
         + ":OW+update";
   }
 }

@@ -26,53 +26,53 @@ final class HashSpecs {
   }
 
   private static void reads(CommandGroup group) {
-    group.row("HGET key field", 3, "readonly fast", KeyRange.ONE, "2.0.0", "O(1)",
+    group.row("HGET key field", 3, "readonly merges fast", KeyRange.ONE, "2.0.0", "O(1)",
         "Returns the value of a field in a hash.", words -> new HashCommand.Get(words.get(1), words.get(2)));
-    group.row("HMGET key field [field ...]", -3, "readonly fast", KeyRange.ONE, "2.0.0",
+    group.row("HMGET key field [field ...]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0",
         "O(N) where N is the number of fields being requested.", "Returns the values of all fields in a hash.",
         words -> new HashCommand.MGet(words.get(1), Words.from(words, 2)));
-    group.row("HEXISTS key field", 3, "readonly fast key:RO", KeyRange.ONE, "2.0.0", "O(1)",
+    group.row("HEXISTS key field", 3, "readonly merges fast key:RO", KeyRange.ONE, "2.0.0", "O(1)",
         "Determines whether a field exists in a hash.", words -> new HashCommand.Exists(words.get(1), words.get(2)));
-    group.row("HSTRLEN key field", 3, "readonly fast key:RO", KeyRange.ONE, "3.2.0", "O(1)",
+    group.row("HSTRLEN key field", 3, "readonly merges fast key:RO", KeyRange.ONE, "3.2.0", "O(1)",
         "Returns the length of the value of a field.", words -> new HashCommand.StrLen(words.get(1), words.get(2)));
-    group.row("HLEN key", 2, "readonly fast key:RO", KeyRange.ONE, "2.0.0",
+    group.row("HLEN key", 2, "readonly merges fast key:RO", KeyRange.ONE, "2.0.0",
         "O(N) where N is the number of fields.", "Returns the number of fields in a hash.",
         words -> new HashCommand.Len(words.get(1)));
   }
 
   private static void wholeReads(CommandGroup group) {
-    group.row("HGETALL key", 2, "readonly tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
+    group.row("HGETALL key", 2, "readonly merges tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
         "O(N) where N is the size of the hash.", "Returns all fields and values in a hash.",
         words -> new HashCommand.GetAll(words.get(1)));
-    group.row("HKEYS key", 2, "readonly tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
+    group.row("HKEYS key", 2, "readonly merges tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
         "O(N) where N is the size of the hash.", "Returns all fields in a hash.",
         words -> new HashCommand.Names(words.get(1)));
-    group.row("HVALS key", 2, "readonly tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
+    group.row("HVALS key", 2, "readonly merges tip:nondeterministic_output_order", KeyRange.ONE, "2.0.0",
         "O(N) where N is the size of the hash.", "Returns all values in a hash.",
         words -> new HashCommand.Values(words.get(1)));
-    group.row("HRANDFIELD key [count [WITHVALUES]]", -2, "readonly tip:nondeterministic_output", KeyRange.ONE,
+    group.row("HRANDFIELD key [count [WITHVALUES]]", -2, "readonly merges tip:nondeterministic_output", KeyRange.ONE,
         "6.2.0", "O(N) where N is the number of fields returned", "Returns one or more random fields from a hash.",
         HashParsing::randomField);
     group.row("HSCAN key cursor [MATCH pattern] [COUNT count] [NOVALUES]", -3,
-        "readonly tip:nondeterministic_output", KeyRange.ONE, "2.8.0",
+        "readonly merges tip:nondeterministic_output", KeyRange.ONE, "2.8.0",
         "O(1) for every call. O(N) for a complete iteration, including enough command calls for the "
             + "cursor to return back to 0. N is the number of elements inside the collection.",
         "Iterates over fields and values of a hash.", HashParsing::scan);
   }
 
   private static void writes(CommandGroup group) {
-    group.row("HSET key field value [field value ...]", -4, "write denyoom fast key:RW+update", KeyRange.ONE,
+    group.row("HSET key field value [field value ...]", -4, "write merges denyoom fast key:RW+update", KeyRange.ONE,
         "2.0.0", "O(1) for each field/value pair added, so O(N) to add N field/value pairs when the command is "
             + "called with multiple field/value pairs.",
         "Creates or modifies the value of a field in a hash.",
         HashParsing::set);
-    group.row("HMSET key field value [field value ...]", -4, "write denyoom fast key:RW+update", KeyRange.ONE,
+    group.row("HMSET key field value [field value ...]", -4, "write merges denyoom fast key:RW+update", KeyRange.ONE,
         "2.0.0", "O(N) where N is the number of fields being set.", "Sets the values of multiple fields.",
         HashParsing::mSet);
     group.row("HSETNX key field value", 4, "write denyoom fast key:RW+insert", KeyRange.ONE, "2.0.0", "O(1)",
         "Sets the value of a field in a hash only when the field doesn't exist.",
         HashParsing::setNx);
-    group.row("HDEL key field [field ...]", -3, "write fast key:RW+delete", KeyRange.ONE, "2.0.0",
+    group.row("HDEL key field [field ...]", -3, "write merges fast key:RW+delete", KeyRange.ONE, "2.0.0",
         "O(N) where N is the number of fields to be removed.",
         "Deletes one or more fields and their values from a hash. Deletes the hash if no fields remain.",
         words -> new HashCommand.Del(words.get(1), Words.from(words, 2)));
@@ -106,17 +106,17 @@ final class HashSpecs {
   }
 
   private static void times(CommandGroup group) {
-    group.row("HTTL key FIELDS numfields field [field ...]", -5, "readonly fast tip:nondeterministic_output",
+    group.row("HTTL key FIELDS numfields field [field ...]", -5, "readonly merges fast tip:nondeterministic_output",
         KeyRange.ONE, "7.4.0", "O(N) where N is the number of specified fields",
         "Returns the TTL in seconds of a hash field.", FieldExpiryParsing.ttl(TtlForm.SECONDS_LEFT));
-    group.row("HPTTL key FIELDS numfields field [field ...]", -5, "readonly fast tip:nondeterministic_output",
+    group.row("HPTTL key FIELDS numfields field [field ...]", -5, "readonly merges fast tip:nondeterministic_output",
         KeyRange.ONE, "7.4.0", "O(N) where N is the number of specified fields",
         "Returns the TTL in milliseconds of a hash field.", FieldExpiryParsing.ttl(TtlForm.MILLIS_LEFT));
-    group.row("HEXPIRETIME key FIELDS numfields field [field ...]", -5, "readonly fast", KeyRange.ONE, "7.4.0",
+    group.row("HEXPIRETIME key FIELDS numfields field [field ...]", -5, "readonly merges fast", KeyRange.ONE, "7.4.0",
         "O(N) where N is the number of specified fields",
         "Returns the expiration time of a hash field as a Unix timestamp, in seconds.",
         FieldExpiryParsing.ttl(TtlForm.UNIX_SECONDS));
-    group.row("HPEXPIRETIME key FIELDS numfields field [field ...]", -5, "readonly fast", KeyRange.ONE, "7.4.0",
+    group.row("HPEXPIRETIME key FIELDS numfields field [field ...]", -5, "readonly merges fast", KeyRange.ONE, "7.4.0",
         "O(N) where N is the number of specified fields",
         "Returns the expiration time of a hash field as a Unix timestamp, in msec.",
         FieldExpiryParsing.ttl(TtlForm.UNIX_MILLIS));

@@ -22,17 +22,19 @@ final class ListSpecs {
   }
 
   private static void reads(CommandGroup group) {
-    group.row("LLEN key", 2, "readonly fast key:RO", KeyRange.ONE, "1.0.0", "O(1)", "Returns the length of a list.",
+    group.row("LLEN key", 2, "readonly merges fast key:RO", KeyRange.ONE, "1.0.0", "O(1)",
+        "Returns the length of a list.",
         words -> new ListCommand.Len(words.get(1)));
-    group.row("LINDEX key index", 3, "readonly", KeyRange.ONE, "1.0.0",
+    group.row("LINDEX key index", 3, "readonly merges", KeyRange.ONE, "1.0.0",
         "O(N) where N is the number of elements to traverse to get to the element at index. This makes "
             + "asking for the first or the last element of the list O(1).",
         "Returns an element from a list by its index.", ListParsing::index);
-    group.row("LRANGE key start stop", 4, "readonly", KeyRange.ONE, "1.0.0",
+    group.row("LRANGE key start stop", 4, "readonly merges", KeyRange.ONE, "1.0.0",
         "O(S+N) where S is the distance of start offset from HEAD for small lists, from nearest end "
             + "(HEAD or TAIL) for large lists; and N is the number of elements in the specified range.",
         "Returns a range of elements from a list.", ListParsing::range);
-    group.row("LPOS key element [RANK rank] [COUNT num-matches] [MAXLEN len]", -3, "readonly", KeyRange.ONE, "6.0.6",
+    group.row("LPOS key element [RANK rank] [COUNT num-matches] [MAXLEN len]", -3, "readonly merges", KeyRange.ONE,
+        "6.0.6",
         "O(N) where N is the number of elements in the list, for the average case. When searching for "
             + "elements near the head or the tail of the list, or when the MAXLEN option is provided, the "
             + "command may run in constant time.",
@@ -41,27 +43,28 @@ final class ListSpecs {
   }
 
   private static void writes(CommandGroup group) {
-    group.row("LPUSH key element [element ...]", -3, "write denyoom fast key:RW+insert", KeyRange.ONE, "1.0.0",
+    group.row("LPUSH key element [element ...]", -3, "write merges denyoom fast key:RW+insert", KeyRange.ONE, "1.0.0",
         "O(1) for each element added, so O(N) to add N elements when the command is called with multiple "
             + "arguments.",
         "Prepends one or more elements to a list. Creates the key if it doesn't exist.",
         ListParsing.push(Side.LEFT, false));
-    group.row("RPUSH key element [element ...]", -3, "write denyoom fast key:RW+insert", KeyRange.ONE, "1.0.0",
+    group.row("RPUSH key element [element ...]", -3, "write merges denyoom fast key:RW+insert", KeyRange.ONE, "1.0.0",
         "O(1) for each element added, so O(N) to add N elements when the command is called with multiple "
             + "arguments.",
         "Appends one or more elements to a list. Creates the key if it doesn't exist.",
         ListParsing.push(Side.RIGHT, false));
-    group.row("LPUSHX key element [element ...]", -3, "write denyoom fast key:RW+insert", KeyRange.ONE, "2.2.0",
+    group.row("LPUSHX key element [element ...]", -3, "write merges denyoom fast key:RW+insert", KeyRange.ONE, "2.2.0",
         "O(1) for each element added, so O(N) to add N elements when the command is called with multiple "
             + "arguments.",
         "Prepends one or more elements to a list only when the list exists.",
         ListParsing.push(Side.LEFT, true));
-    group.row("RPUSHX key element [element ...]", -3, "write denyoom fast key:RW+insert", KeyRange.ONE, "2.2.0",
+    group.row("RPUSHX key element [element ...]", -3, "write merges denyoom fast key:RW+insert", KeyRange.ONE, "2.2.0",
         "O(1) for each element added, so O(N) to add N elements when the command is called with multiple "
             + "arguments.",
         "Appends an element to a list only when the list exists.",
         ListParsing.push(Side.RIGHT, true));
-    group.row("LINSERT key <BEFORE | AFTER> pivot element", 5, "write denyoom key:RW+insert", KeyRange.ONE, "2.2.0",
+    group.row("LINSERT key <BEFORE | AFTER> pivot element", 5, "write merges denyoom key:RW+insert", KeyRange.ONE,
+        "2.2.0",
         "O(N) where N is the number of elements to traverse before seeing the value pivot. This means "
             + "that inserting somewhere on the left end on the list (head) can be considered O(1) and "
             + "inserting somewhere on the right end (tail) is O(N).",
@@ -70,10 +73,10 @@ final class ListSpecs {
         "O(N) where N is the length of the list. Setting either the first or the last element of the "
             + "list is O(1).",
         "Sets the value of an element in a list by its index.", ListParsing::set);
-    group.row("LTRIM key start stop", 4, "write key:RW+delete", KeyRange.ONE, "1.0.0",
+    group.row("LTRIM key start stop", 4, "write merges key:RW+delete", KeyRange.ONE, "1.0.0",
         "O(N) where N is the number of elements to be removed by the operation.",
         "Removes elements from both ends a list. Deletes the list if all elements were trimmed.", ListParsing::trim);
-    group.row("LREM key count element", 4, "write key:RW+delete", KeyRange.ONE, "1.0.0",
+    group.row("LREM key count element", 4, "write merges key:RW+delete", KeyRange.ONE, "1.0.0",
         "O(N+M) where N is the length of the list and M is the number of elements removed.",
         "Removes elements from a list. Deletes the list if the last element was removed.", ListParsing::remove);
   }

@@ -89,7 +89,7 @@ final class ServerSpecs {
   }
 
   private static void memory(CommandGroup memory) {
-    memory.row("USAGE key [SAMPLES count]", -3, "readonly key:RO", KeyRange.SECOND, "4.0.0", "O(1)",
+    memory.row("USAGE key [SAMPLES count]", -3, "readonly merges key:RO", KeyRange.SECOND, "4.0.0", "O(1)",
         "Estimates the bytes that a key and its value take.", KeyParsing::memoryUsage);
     memory.row("STATS", 2, "tip:nondeterministic_output tip:request_policy:all_shards tip:response_policy:special",
         KeyRange.NONE, "4.0.0", "O(1)", "Returns the memory of this node, by its use.",

@@ -18,11 +18,11 @@ final class SortSpecs {
 
   static List<CommandSpec> rows() {
     var group = new CommandGroup("generic");
-    group.row("SORT key " + OPTIONS + " [STORE destination]", -2, "write denyoom" + TYPES + " key:?OW+update",
+    group.row("SORT key " + OPTIONS + " [STORE destination]", -2, "write merges denyoom" + TYPES + " key:?OW+update",
         KeyRange.ONE, "1.0.0", COMPLEXITY, "Sorts the elements in a list, a set, or a sorted set, optionally storing "
             + "the result.",
         SortParsing.sort(true));
-    group.row("SORT_RO key " + OPTIONS, -2, "readonly" + TYPES, KeyRange.ONE, "7.0.0", COMPLEXITY,
+    group.row("SORT_RO key " + OPTIONS, -2, "readonly merges" + TYPES, KeyRange.ONE, "7.0.0", COMPLEXITY,
         "Returns the sorted elements of a list, a set, or a sorted set.", SortParsing.sort(false));
     return group.rows();
   }

@@ -44,14 +44,17 @@ final class StreamSpecs {
   }
 
   private static void reads(CommandGroup group) {
-    group.row("XLEN key", 2, "readonly fast key:RO", KeyRange.ONE, "5.0.0", "O(1)",
+    group.row("XLEN key", 2, "readonly merges fast key:RO", KeyRange.ONE, "5.0.0", "O(1)",
         "Returns the number of entries of a stream.", words -> new StreamCommand.Len(words.get(1)));
-    group.row("XRANGE key start=string end=string [COUNT count]", -4, "readonly", KeyRange.ONE, "5.0.0", RETURNED,
+    group.row("XRANGE key start=string end=string [COUNT count]", -4, "readonly merges", KeyRange.ONE, "5.0.0",
+        RETURNED,
         "Returns the entries of a stream between two ids.", StreamParsing.range(false));
-    group.row("XREVRANGE key end=string start=string [COUNT count]", -4, "readonly", KeyRange.ONE, "5.0.0", RETURNED,
+    group.row("XREVRANGE key end=string start=string [COUNT count]", -4, "readonly merges", KeyRange.ONE, "5.0.0",
+        RETURNED,
         "Returns the entries of a stream between two ids, the latest first.", StreamParsing.range(true));
     group.row("XREAD [COUNT count] [BLOCK milliseconds] STREAMS key [key ...] id [id ...]", -4,
-        "readonly blocking movablekeys key:RO+access @blocking", KeyRange.STREAMS, "5.0.0", RETURNED,
+        "readonly merges:without_block blocking movablekeys key:RO+access @blocking", KeyRange.STREAMS, "5.0.0",
+        RETURNED,
         "Returns the entries of streams after an id. Can wait for an entry.", StreamParsing.read(false));
     group.row("XREADGROUP GROUP group consumer [COUNT count] [BLOCK milliseconds] [NOACK] STREAMS key [key ...] "
         + "id [id ...]", -7, "write blocking movablekeys key:RO+access @blocking", KeyRange.STREAMS_OF_GROUP, "5.0.0",

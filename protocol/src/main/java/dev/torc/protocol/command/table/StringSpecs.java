@@ -36,37 +36,41 @@ final class StringSpecs {
   }
 
   private static void plain(CommandGroup group) {
-    group.row("GET key", 2, "readonly fast", KeyRange.ONE, "1.0.0", "O(1)", "Returns the string value of a key.",
+    group.row("GET key", 2, "readonly merges fast", KeyRange.ONE, "1.0.0", "O(1)", "Returns the string value of a key.",
         words -> new Get(words.get(1)));
     group.row(
         "SET key value [NX | XX | IFEQ ifeq-value | IFNE ifne-value | IFDEQ ifdeq-digest | IFDNE ifdne-digest] [GET] ["
             + EXPIRIES + " | KEEPTTL]",
-        -3, "write denyoom key:RW+access+update+variable_flags", KeyRange.ONE, "1.0.0", "O(1)",
+        -3, "write merges:without_condition denyoom key:RW+access+update+variable_flags", KeyRange.ONE, "1.0.0", "O(1)",
         "Sets the string value of a key, whatever it held before or if a condition holds.", SetParsing::set);
-    group.row("SETEX key seconds value", 4, "write denyoom key:OW+update", KeyRange.ONE, "2.0.0", "O(1)",
+    group.row("SETEX key seconds value", 4, "write merges denyoom key:OW+update", KeyRange.ONE, "2.0.0", "O(1)",
         "Sets the string value and the expiry of a key, in seconds.", SetParsing::setEx);
-    group.row("PSETEX key milliseconds value", 4, "write denyoom key:OW+update", KeyRange.ONE, "2.6.0", "O(1)",
+    group.row("PSETEX key milliseconds value", 4, "write merges denyoom key:OW+update", KeyRange.ONE, "2.6.0", "O(1)",
         "Sets the string value and the expiry of a key, in milliseconds.", SetParsing::pSetEx);
-    group.row("MGET key [key ...]", -2, "readonly fast tip:request_policy:multi_shard", KeyRange.REST, "1.0.0",
+    group.row("MGET key [key ...]", -2, "readonly merges fast tip:request_policy:multi_shard", KeyRange.REST, "1.0.0",
         "O(N) where N is the number of keys.", "Returns the string values of one or more keys.",
         words -> new MGet(Words.from(words, 1)));
     group.row("MSET key value [key value ...]", -3,
-        "write denyoom key:OW+update tip:request_policy:multi_shard tip:response_policy:all_succeeded", KeyRange.PAIRS,
+        "write merges denyoom key:OW+update tip:request_policy:multi_shard tip:response_policy:all_succeeded",
+        KeyRange.PAIRS,
         "1.0.1",
         "O(N) where N is the number of keys.", "Sets the string values of one or more keys, each by itself.",
         KeyParsing::mSet);
-    group.row("STRLEN key", 2, "readonly fast key:RO", KeyRange.ONE, "2.2.0", "O(1)",
+    group.row("STRLEN key", 2, "readonly merges fast key:RO", KeyRange.ONE, "2.2.0", "O(1)",
         "Returns the length of a string value in bytes.", words -> new StrLen(words.get(1)));
-    group.row("GETRANGE key start end", 4, "readonly", KeyRange.ONE, "2.4.0",
+    group.row("GETRANGE key start end", 4, "readonly merges", KeyRange.ONE, "2.4.0",
         "O(N) where N is the length of the answer.", "Returns a part of a string value.", KeyParsing::getrange);
-    group.row("SUBSTR key start end", 4, "readonly", KeyRange.ONE, "1.0.0", "O(N) where N is the length of the answer.",
+    group.row("SUBSTR key start end", 4, "readonly merges", KeyRange.ONE, "1.0.0",
+        "O(N) where N is the length of the answer.",
         "Returns a part of a string value; the old name of GETRANGE.", KeyParsing::getrange);
-    group.row("LCS key1 key2 [LEN] [IDX] [MINMATCHLEN min-match-len] [WITHMATCHLEN]", -3, "readonly", KeyRange.TWO,
+    group.row("LCS key1 key2 [LEN] [IDX] [MINMATCHLEN min-match-len] [WITHMATCHLEN]", -3, "readonly merges",
+        KeyRange.TWO,
         "7.0.0",
         "O(N*M) where N and M are the lengths of the values.",
         "Finds the longest string that two values have in common.",
         BitParsing::lcs);
-    group.row("DIGEST key", 2, "readonly fast", KeyRange.ONE, "8.4.0", "O(N) where N is the length of the value.",
+    group.row("DIGEST key", 2, "readonly merges fast", KeyRange.ONE, "8.4.0",
+        "O(N) where N is the length of the value.",
         "Returns the XXH3 hash of a string value.", words -> new Digest(words.get(1)));
   }
 
@@ -116,7 +120,8 @@ final class StringSpecs {
     group.row("PFADD key [element [element ...]]", -2, "write denyoom fast key:RW+insert", KeyRange.ONE, "2.8.9",
         "O(1) for each element.", "Adds elements to a HyperLogLog. Creates the key if it doesn't exist.",
         words -> new StrongCommand.PfAdd(words.get(1), Words.from(words, 2)));
-    group.row("PFCOUNT key [key ...]", -2, "readonly key:RW+access", KeyRange.REST, "2.8.9", "O(1) for each key.",
+    group.row("PFCOUNT key [key ...]", -2, "readonly merges key:RW+access", KeyRange.REST, "2.8.9",
+        "O(1) for each key.",
         "Estimates the number of distinct elements in HyperLogLogs.",
         words -> new DataCommand.PfCount(Words.from(words, 1)));
     group.row("PFMERGE destkey [sourcekey=key [sourcekey=key ...]]", -2,

@@ -1,7 +1,7 @@
 package dev.torc.protocol.command.table;
 
-import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.spec.Merging;
 import java.util.List;
 import java.util.Locale;
 
@@ -76,6 +76,7 @@ final class CommandDocs {
             Every command answers as in Redis, in RESP2 and RESP3, unless its line says otherwise.
             [Compatibility](compatibility.md#what-behaves-differently) lists the differences.
             *Since* is the first version of Redis with the command, or of Torc in the group Torc.
+            *Merges* says whether it [can do without a majority](collections.md#when-does-a-command-merge).
 
             This page is generated from the table that drives the parser and `COMMAND`. To write it again:
             `mvn -pl protocol test -Dtest=CommandDocsTest -Dcommands.write=true`.
@@ -85,7 +86,7 @@ final class CommandDocs {
         continue;
       }
       page.append("\n## ").append(group.substring(0, 1).toUpperCase(Locale.ROOT)).append(group.substring(1))
-          .append("\n\n| command | what it does | since | cost |\n|---|---|---|---|\n");
+          .append("\n\n| command | what it does | since | cost | merges |\n|---|---|---|---|---|\n");
       CommandTable.withSubcommands().stream()
           .filter(spec -> spec.group().equals(group) && (!spec.isContainer() || spec.arity() == -1))
           .forEach(spec -> page.append(line(spec)));
@@ -96,6 +97,8 @@ final class CommandDocs {
 
   private static String line(CommandSpec spec) {
     return "| `" + spec.usage().replace("|", "\\|") + "` | " + spec.summary() + " | " + spec.since() + " | "
-        + spec.complexity() + " |\n";
+        + spec.complexity() + " | "
+        + (spec.merging() == Merging.NO ? "" : spec.merging().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+        + " |\n";
   }
 }
