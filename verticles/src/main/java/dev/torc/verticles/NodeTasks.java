@@ -23,7 +23,7 @@ import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.client.connection.Trackers;
+import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;
@@ -72,7 +72,7 @@ final class NodeTasks {
 
   /** What has expired already reads as absent, so caches are invalidated whatever becomes of its removal. */
   private static Bytes finding(Key key, NodeState node, NodeInterpreter interpreter) {
-    node.notifications().onChanged(ChangedKeys.of(key), Trackers.NO_CLIENT);
+    node.notifications().onChanged(ChangedKeys.of(key), KeyEvents.NO_CLIENT);
     return interpreter.finding(key);
   }
 

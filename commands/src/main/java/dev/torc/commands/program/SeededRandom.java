@@ -3,12 +3,12 @@ package dev.torc.commands.program;
 import java.util.random.RandomGenerator;
 
 /** SplitMix64. The same seed gives the same numbers on each node. */
-final class SeededRandom implements RandomGenerator {
+public final class SeededRandom implements RandomGenerator {
   private static final long STEP = 0x9e37_79b9_7f4a_7c15L;
 
   private long state;
 
-  SeededRandom(long seed) {
+  public SeededRandom(long seed) {
     state = seed;
   }
 

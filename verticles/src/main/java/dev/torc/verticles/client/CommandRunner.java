@@ -1,7 +1,6 @@
 package dev.torc.verticles.client;
 
 import dev.torc.engine.config.WriteSync;
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
@@ -16,6 +15,7 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandReplies;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.AclCommands;
@@ -35,6 +35,9 @@ import dev.torc.verticles.client.command.WaitCommands;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.reply.RingReplies;
+import dev.torc.verticles.client.request.CommandCall;
+import dev.torc.verticles.client.request.CommandPath;
+import dev.torc.verticles.client.request.Paths;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.server.ServerCommands;
@@ -43,7 +46,6 @@ import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Passes each command to the class that answers its family. There is one for each event loop. */
@@ -77,11 +79,12 @@ public final class CommandRunner implements CommandHandler {
     this.context = vertx.getOrCreateContext();
     this.data = config.data();
     this.invalidations = node.notifications().invalidations();
-    this.keys = new KeyCommands(node, shell, context);
-    var levels = keys.requests().levels();
+    var requests = node.requests(shell);
+    this.keys = new KeyCommands(requests, node.clients().blocked(), node.commandLimits(), config.cluster().crossSlot());
+    var levels = requests.levels();
     var waits = new WaitCommands(shell, levels, config.engine().fsync() == WriteSync.ALWAYS);
     this.ring = new RingReplies(node::view);
-    this.kv = new KvCommands(keys.requests());
+    this.kv = new KvCommands(requests);
     this.explains = new ExplainCommand(shell, levels, node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
     this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
@@ -102,32 +105,26 @@ public final class CommandRunner implements CommandHandler {
   }
 
   @Override
-  public boolean isOrdered(Command command, ConnectionTerms by) {
-    return by.requestId().isPresent() || ScriptCommands.isOrdered(command, by) || keys.isOrdered(command, by);
+  public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
+    return keys.paths().choose(row, command, by);
   }
 
   @Override
-  public boolean mayJoin(Command command, ConnectionTerms by) {
-    return keys.mayJoin(command, by);
-  }
-
-  @Override
-  public void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
-    if (KeyCommands.accepts(command)) {
-      keys.runOrdered(words, command, connection, by, reply);
+  public void follow(CommandPath path, CommandCall call, ClientConnection connection) {
+    if (Paths.isOnKeys(call.command())) {
+      keys.run(call, path);
     } else {
-      run(command, connection, by, reply);
+      run(call.command(), connection, call.by(), call.reply());
     }
   }
 
   @Override
   public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
-      case DataCommand request -> keys.run(request, connection, by, reply);
+      case DataCommand request -> throw new IllegalArgumentException("it needs a path");
       case StrongCommand.KvCas request -> kv.swap(request, by, reply);
-      case StrongCommand request -> keys.run(request, connection, by, reply);
-      case CollectionCommand request -> keys.run(request, connection, by, reply);
+      case StrongCommand request -> throw new IllegalArgumentException("it needs a path");
+      case CollectionCommand request -> throw new IllegalArgumentException("it needs a path");
       case KvCommand request -> run(request, connection, by, reply);
       case KeyspaceCommand request ->
         keyspace.run(request, connection.session().scope(), by, connection::isLeaving, reply);

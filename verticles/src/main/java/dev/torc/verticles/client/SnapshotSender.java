@@ -11,11 +11,14 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
-import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.client.request.CommandCall;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.client.session.KeyspaceScope;
+import dev.torc.verticles.loop.Action;
+import dev.torc.verticles.loop.CommandMemory;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.RespInput;
@@ -52,6 +55,7 @@ final class SnapshotSender implements KeyServer {
   private final ConnectionTerms by;
   private final Context context;
   private final Executor steps;
+  private final CommandScope.Current scopes = Scopes.ofThread();
   private final CommandParser parser = new CommandParser(Integer.MAX_VALUE);
   private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
   private boolean hasSent;
@@ -62,7 +66,7 @@ final class SnapshotSender implements KeyServer {
     this.connection = connection;
     this.by = by.withVersion(RespVersion.RESP2).withLevels(Optional.of(Level.QUORUM), by.write());
     this.context = context;
-    this.steps = CommandScope.backOn(context);
+    this.steps = Scopes.backOn(context);
   }
 
   /** @param scratch a directory with room for the largest key */
@@ -122,7 +126,7 @@ final class SnapshotSender implements KeyServer {
     }
   }
 
-  private void afterOutput(Runnable step) {
+  private void afterOutput(Action step) {
     if (connection.isOutputFull()) {
       connection.afterOutput(step);
     } else {
@@ -140,18 +144,15 @@ final class SnapshotSender implements KeyServer {
     var spec = CommandTable.find(words);
     var command = connection.denial(by.identity(), spec, words, AclLog.Moment.TOPLEVEL)
         .<Command>map(denial -> new Command.Refused(denial.error(spec))).orElseGet(() -> parser.parse(words));
-    var terms = by.withDatabase(database).withMemory(Reservation.NONE);
-    if (handler.isOrdered(command, terms)) {
-      handler.runOrdered(words, command, connection, terms, reply);
-    } else {
-      handler.run(command, connection, terms, reply);
-    }
+    var terms = by.withDatabase(database).withMemory(CommandMemory.NONE);
+    handler.follow(handler.choose(spec, command, terms), new CommandCall(words, command, connection, terms, reply),
+        connection);
   }
 
   /** Runs a step in a scope of its own. The result fails after a fault, and if the client has left. */
   private CompletableFuture<RespValue> onLoop(Consumer<Consumer<RespValue>> step) {
     var result = new CompletableFuture<RespValue>();
-    var scope = new CommandScope() {
+    var scope = new CommandScope(scopes) {
       @Override
       public void onFault(Throwable fault) {
         result.completeExceptionally(fault);

@@ -1,6 +1,5 @@
 package dev.torc.verticles.loop;
 
-import dev.torc.verticles.time.SystemClock;
 import java.util.function.LongSupplier;
 
 /**
@@ -13,23 +12,23 @@ public final class Gathering {
 
   /** Runs a task on the caller's event loop. */
   interface Timer {
-    void after(long nanos, Runnable task);
+    void after(long nanos, Action task);
   }
 
   private final LongSupplier clock;
   private final Timer timer;
-  private final Runnable ended;
+  private final Action ended;
   private long begunNanos;
   private long untilNanos;
   private int expected;
   private boolean hasTimer;
 
   /** @param ended runs when the time of a pause is over */
-  public static Gathering on(LoopTurn turn, Runnable ended) {
-    return new Gathering(SystemClock::nanos, turn::after, ended);
+  public static Gathering on(Loop loop, Action ended) {
+    return new Gathering(loop::nanos, loop::after, ended);
   }
 
-  Gathering(LongSupplier clock, Timer timer, Runnable ended) {
+  Gathering(LongSupplier clock, Timer timer, Action ended) {
     this.clock = clock;
     this.timer = timer;
     this.ended = ended;

@@ -1,17 +1,20 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
 
 /**
  * Defers work to the end of an event loop's turn if it is cheaper as a batch, such as steps for storage and writes to
  * sockets. A turn reads all sockets that are ready, and their requests leave together.
  */
-public final class LoopTurn {
+public final class LoopTurn implements Loop {
   private final Context context;
-  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+  private final ArrayDeque<Action> tasks = new ArrayDeque<>();
   private boolean scheduled;
   private boolean finishing;
 
@@ -19,15 +22,43 @@ public final class LoopTurn {
     this.context = context;
   }
 
-  /** Runs the task when the events of this turn are handled. The caller must not add the same task twice. */
-  public void atEnd(Runnable task) {
+  @Override
+  public long nanos() {
+    return SystemClock.nanos();
+  }
+
+  @Override
+  public long wallMillis() {
+    return SystemClock.wallMillis();
+  }
+
+  @Override
+  public long wallMicros() {
+    return SystemClock.wallMicros();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return ThreadLocalRandom.current();
+  }
+
+  @Override
+  public CommandScope.Current scopes() {
+    return Scopes.ofThread();
+  }
+
+  /** The caller must not add the same task twice. */
+  @Override
+  public void atEnd(Action task) {
     tasks.add(task);
     schedule();
   }
 
-  /** Runs the task on the event loop after this time. */
-  void after(long nanos, Runnable task) {
-    context.owner().timer(nanos, TimeUnit.NANOSECONDS).onSuccess(nothing -> task.run());
+  @Override
+  public Action after(long nanos, Action task) {
+    var timer = context.owner().timer(nanos, TimeUnit.NANOSECONDS);
+    timer.onSuccess(nothing -> task.run());
+    return timer::cancel;
   }
 
   private void schedule() {
@@ -59,6 +90,11 @@ public final class LoopTurn {
         schedule();
       }
     }
+  }
+
+  @Override
+  public void later(Action task) {
+    later(context, task::run);
   }
 
   /**

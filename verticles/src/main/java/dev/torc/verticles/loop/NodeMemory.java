@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.protocol.Bytes;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
@@ -16,7 +17,7 @@ import java.util.SequencedMap;
  * @param kept what connections keep between their commands: transactions, channels, watched keys and names
  */
 public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
-    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept) {
+    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept) implements ReadSizes {
   /** Connections may keep three quarters of the limit for commands. */
   public NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
       ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes) {
@@ -44,5 +45,20 @@ public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget repli
     budgets.put("from_peers", fromPeers);
     budgets.put("to_peers", toPeers);
     return budgets;
+  }
+
+  @Override
+  public long expectedBytes(Bytes key) {
+    return sizes.expected(key);
+  }
+
+  @Override
+  public void onRead(Bytes key, long bytes) {
+    sizes.saw(key, bytes);
+  }
+
+  @Override
+  public long mostOpenBytes() {
+    return replies.limitBytes() / 2;
   }
 }

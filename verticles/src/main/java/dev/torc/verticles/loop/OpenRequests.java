@@ -11,8 +11,8 @@ import java.util.function.Consumer;
 /** What waits for the outcome of each open request of an event loop. The numbers of requests are used again. */
 final class OpenRequests {
   /** The next step of a command, which takes the outcome. */
-  static final class Waiter implements Runnable {
-    private final CommandScope scope = CommandScope.current();
+  static final class Waiter implements Action {
+    private final CommandScope scope = Scopes.current();
     private final Consumer<Outcome> next;
     private Outcome outcome;
 

@@ -8,8 +8,8 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.LoopTurn;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -48,7 +48,7 @@ class CommandFaultTest {
     by.memory().charge(1 << 20);
     switch (command.keys().isEmpty() ? "now" : command.keys().getFirst().text()) {
       case "now" -> fail();
-      case "later" -> CommandScope.backOn(loop).execute(CommandFaultTest::fail);
+      case "later" -> Scopes.backOn(loop).execute(CommandFaultTest::fail);
       case "deep" -> throw new StackOverflowError();
       case "twice" -> {
         reply.accept(RespValue.ONE);

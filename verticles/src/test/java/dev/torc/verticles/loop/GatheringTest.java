@@ -10,7 +10,7 @@ class GatheringTest {
   private static final long MILLI = 1_000_000;
 
   private final List<Long> timers = new ArrayList<>();
-  private final List<Runnable> tasks = new ArrayList<>();
+  private final List<Action> tasks = new ArrayList<>();
   private long nanos = -50 * MILLI;
   private int ends;
   private final Gathering gathering = new Gathering(() -> nanos, (after, task) -> {

@@ -15,7 +15,7 @@ class OpenRequestsTest {
   private final List<String> events = new ArrayList<>();
 
   private void request(String name, Consumer<Outcome> next) {
-    new CommandScope() {
+    new CommandScope(Scopes.ofThread()) {
       @Override
       public void onFault(Throwable fault) {
         events.add(name + " ends with " + fault.getMessage());

@@ -16,7 +16,7 @@ import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.security.SecureRandom;
@@ -96,7 +96,7 @@ public final class AclCommands {
       return;
     }
     shared.change(TopologyRequest.of(new OperatorChange.ChangeUsers(change), false), context,
-        CommandScope.nextStep(result -> reply.accept(switch (result) {
+        Scopes.nextStep(result -> reply.accept(switch (result) {
           case TopologyRequest.Result.Made made -> success;
           case TopologyRequest.Result.Refused refused -> ErrorCode.ERR.error(refused.why());
           case TopologyRequest.Result.Unanswered none ->

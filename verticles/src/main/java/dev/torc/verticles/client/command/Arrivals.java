@@ -30,12 +30,12 @@ public final class Arrivals {
   private static final int MOST_CHECKS = 1_000;
 
   private final SharedView shared;
-  private final BlockedClients blocked;
+  private final BlockedClients.Shared blocked;
   /** The keys that this node has named in the present second. */
   private final Set<Key> named = ConcurrentHashMap.newKeySet();
   private int nextCheck;
 
-  public Arrivals(SharedView shared, BlockedClients blocked) {
+  public Arrivals(SharedView shared, BlockedClients.Shared blocked) {
     this.shared = shared;
     this.blocked = blocked;
   }
@@ -64,13 +64,13 @@ public final class Arrivals {
     for (int left = in.count(1); left > 0; left--) {
       keys.add(in.key());
     }
-    blocked.onOthers(node, keys, SystemClock.now().steadyMillis());
+    blocked.change(all -> all.onOthers(node, keys, SystemClock.now().steadyMillis()));
   }
 
   /** This node has added an element to the key. */
   void onAdded(Key key) {
-    blocked.onElement(key);
-    var nodes = blocked.nodes(key);
+    onElement(key);
+    var nodes = blocked.ask(all -> all.nodes(key));
     if (!nodes.isEmpty()) {
       var text = Bytes.of(new ByteWriter(key.bytes().size() + 8).key(key).toArray());
       nodes.forEach(node -> shared.post(node, new Notice(PeerMessage.Subject.ADDED, Bytes.EMPTY, text)));
@@ -79,16 +79,20 @@ public final class Arrivals {
 
   /** Another node has added an element. */
   public void onAdded(Notice notice) {
-    blocked.onElement(new ByteReader(notice.text().array()).key());
+    onElement(new ByteReader(notice.text().array()).key());
   }
 
   /** Called once a second, on one event loop. */
   public void onSecond() {
-    var keys = blocked.onSecond(SystemClock.now().steadyMillis());
+    var keys = blocked.ask(all -> all.onSecond(SystemClock.now().steadyMillis()));
     named.clear();
     await(keys);
     for (int i = 0; i < Math.min(keys.size(), MOST_CHECKS); i++) {
-      blocked.onElement(keys.get(Math.floorMod(nextCheck++, keys.size())));
+      onElement(keys.get(Math.floorMod(nextCheck++, keys.size())));
     }
+  }
+
+  private void onElement(Key key) {
+    blocked.change(all -> all.onElement(key));
   }
 }

@@ -85,8 +85,8 @@ public final class ConnectionCommands {
         clients.pause(SystemClock.wallMillis(), pause.millis(), pause.all());
         yield RespValue.OK;
       }
-      case ConnectionCommand.ClientUnblock unblock -> clients.blocked().end(unblock.id(),
-          unblock.withError() ? Optional.of(RespValue.error(Errors.UNBLOCKED)) : Optional.empty())
+      case ConnectionCommand.ClientUnblock unblock -> clients.blocked().ask(all -> all.end(unblock.id(),
+          unblock.withError() ? Optional.of(RespValue.error(Errors.UNBLOCKED)) : Optional.empty()))
               ? RespValue.ONE
               : RespValue.ZERO;
       case ConnectionCommand.ClientUnpause unpause -> {

@@ -19,9 +19,10 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ public final class Invalidations {
     } else if (shared.current().format() <= Format.SECOND) {
       reply.accept(ErrorCode.TRYAGAIN.error("a node has an older release, which does not report its writes"));
     } else {
-      var back = CommandScope.backOn(context);
+      var back = Scopes.backOn(context);
       open(() -> back.execute(() -> reply.accept(begin(command, connection))));
     }
   }
@@ -135,12 +136,12 @@ public final class Invalidations {
   /** Another node reports its writes. */
   public synchronized void onReport(Notice notice) {
     if (watch != null) {
-      trackers.onChanged(watch.onReport(ChangeReport.decode(notice.text()), nowMillis()), Trackers.NO_CLIENT);
+      trackers.onChanged(watch.onReport(ChangeReport.decode(notice.text()), nowMillis()), KeyEvents.NO_CLIENT);
       admit();
     }
   }
 
-  /** @param client the connection that has made the change, or {@link Trackers#NO_CLIENT} */
+  /** @param client the connection that has made the change, or {@link KeyEvents#NO_CLIENT} */
   public void onChanged(ChangedKeys keys, long client) {
     if (isOn && !keys.isEmpty()) {
       trackers.onChanged(keys, client);
@@ -168,9 +169,9 @@ public final class Invalidations {
 
   private synchronized void onTick(long lateWrites) {
     long now = nowMillis();
-    onChanged(feed.onTick(lateWrites, now), Trackers.NO_CLIENT);
+    onChanged(feed.onTick(lateWrites, now), KeyEvents.NO_CLIENT);
     if (watch != null) {
-      trackers.onChanged(watch.onTick(peers(), now), Trackers.NO_CLIENT);
+      trackers.onChanged(watch.onTick(peers(), now), KeyEvents.NO_CLIENT);
       admit();
       subscribe();
       usedMillis = trackers.isEmpty() && opening.isEmpty() ? usedMillis : now;

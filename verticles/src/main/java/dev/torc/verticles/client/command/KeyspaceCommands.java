@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
@@ -17,13 +18,13 @@ import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
-import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
-import dev.torc.verticles.client.request.Gather;
+import dev.torc.verticles.client.request.Facts;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.gossip.ClusterView;
+import dev.torc.verticles.loop.CommandMemory;
 import dev.torc.verticles.loop.CoordinatorShell;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -125,13 +127,13 @@ public final class KeyspaceCommands {
     private final List<SlotRange> ranges;
     private final Glob pattern;
     private final Consumer<RespValue> reply;
-    private final Reservation memory;
+    private final CommandMemory memory;
     private final List<RespValue> pages = new ArrayList<>();
     private long found;
     private ScanPoint from = ScanPoint.START;
     private long bytes;
 
-    Listing(int database, List<SlotRange> ranges, Glob pattern, Reservation memory, Consumer<RespValue> reply) {
+    Listing(int database, List<SlotRange> ranges, Glob pattern, CommandMemory memory, Consumer<RespValue> reply) {
       this.memory = memory;
       this.database = database;
       this.ranges = ranges;
@@ -233,19 +235,13 @@ public final class KeyspaceCommands {
       return;
     }
     var next = keys.subList(0, Math.min(TYPES_AT_ONCE, keys.size()));
-    var gather = new Gather(next.size(), outcomes -> {
-      for (int i = 0; i < outcomes.length; i++) {
-        if (!(outcomes[i] instanceof Outcome.Found read)) {
-          reply.accept(OutcomeReplies.error(outcomes[i]));
-          return;
-        }
-        if (ValueReplies.latest(read).filter(it -> it.content().collection().type().word().equals(type)).isPresent()) {
-          found.add(next.get(i));
-        }
-      }
-      ofType(type, keys.subList(next.size(), keys.size()), found, reply, then);
-    });
-    shell.requestAll(next.stream().map(key -> new Request.Read(key, Level.SLOPPY)).toList(), gather::onOutcome);
+    var types = new Facts<>(next.size(), read -> ValueReplies.type(read, shell.turn()).map(ValueType::word), reply,
+        all -> {
+          IntStream.range(0, next.size()).filter(i -> all.get(i).equals(Optional.of(type)))
+              .forEach(i -> found.add(next.get(i)));
+          ofType(type, keys.subList(next.size(), keys.size()), found, reply, then);
+        });
+    shell.requestAll(next.stream().map(key -> new Request.Read(key, Level.SLOPPY)).toList(), types::onOutcome);
   }
 
   private void flush(int database, boolean async, ConnectionTerms by, Consumer<RespValue> reply) {

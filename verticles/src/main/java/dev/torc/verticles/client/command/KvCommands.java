@@ -22,7 +22,6 @@ import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.KvReplies;
 import dev.torc.verticles.client.reply.OutcomeReplies;
-import dev.torc.verticles.client.request.ExpiryTime;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import java.util.ArrayList;
@@ -57,7 +56,8 @@ public final class KvCommands {
   private void getField(KvCommand.Get get, Bytes id, ConnectionTerms by, Consumer<RespValue> reply) {
     var whole = read(get.key(), get.terms(), Context.NOTHING, by);
     var read = new Request.Read(whole.key(), whole.terms(), ReadBound.NONE, new Selected.Ids(List.of(id)));
-    requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome));
+    requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome,
+        requests.loop().wallMillis()));
   }
 
   public void readAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -67,7 +67,7 @@ public final class KvCommands {
 
   public void set(KvCommand.Set set, ConnectionTerms by, Consumer<RespValue> reply) {
     var terms = terms(set.key(), set.terms(), by);
-    var content = Content.of(set.value(), ExpiryTime.at(set.expiry()));
+    var content = Content.of(set.value(), requests.expiresAt(set.expiry()));
     if (set.field().isPresent()) {
       setField(set, new ElementWrite(Element.id(ValueType.HASH, set.field().get()), content), terms, by, reply);
       return;
@@ -99,7 +99,7 @@ public final class KvCommands {
   public void writeAll(KvCommand.MSet set, ConnectionTerms by, Consumer<RespValue> reply) {
     var values = new LinkedHashMap<Bytes, Bytes>();
     set.entries().forEach(entry -> values.put(entry.key(), entry.value()));
-    long expiry = ExpiryTime.at(set.expiry());
+    long expiry = requests.expiresAt(set.expiry());
     var keys = List.copyOf(values.keySet());
     var writes = new ArrayList<Request>(keys.size());
     for (var key : keys) {
@@ -113,7 +113,7 @@ public final class KvCommands {
   /** KV.CAS. It is strong, whatever the levels are. */
   public void swap(StrongCommand.KvCas cas, ConnectionTerms by, Consumer<RespValue> reply) {
     withContext(by.key(cas.key()), cas.context(), reply, context -> {
-      var content = Content.of(cas.value(), ExpiryTime.at(cas.expiry()));
+      var content = Content.of(cas.value(), requests.expiresAt(cas.expiry()));
       var swap = new Request.Swap(by.key(cas.key()), context, content, cas.expiry() instanceof Expiry.KeepTtl,
           requests.levels().strong(cas.key()));
       requests.send(swap, by, reply, outcome -> KvReplies.swapped(swap.key(), (Outcome.Swapped) outcome));
@@ -129,8 +129,8 @@ public final class KvCommands {
     return requests.levels().write(key, asked.level(), asked.timeoutMillis().orElse(0), by);
   }
 
-  private static RespValue found(Request.Read read, Outcome outcome) {
-    return KvReplies.found(read.key(), read.level(), (Outcome.Found) outcome);
+  private RespValue found(Request.Read read, Outcome outcome) {
+    return KvReplies.found(read.key(), read.level(), (Outcome.Found) outcome, requests.loop().wallMillis());
   }
 
   private static void write(Key key, Optional<Bytes> context, Terms terms, Consumer<RespValue> reply,

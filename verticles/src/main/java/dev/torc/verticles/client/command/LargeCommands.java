@@ -21,6 +21,7 @@ import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.KeyRequests;
@@ -31,8 +32,6 @@ import dev.torc.verticles.client.session.RequestId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 
 /**
@@ -94,7 +93,7 @@ final class LargeCommands {
       case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move");
       case StrongCommand.Copy copy -> copy(call, false, !copy.replace(), RespValue.ONE, "copy");
       case Command write when write.access() != Access.READ
-          && (write instanceof StrongCommand.Restore || MergedCommands.merges(write)) ->
+          && (write instanceof StrongCommand.Restore || CommandTable.find(call.words).merges(write)) ->
         merged.execute(write, this::atQuorum, call.by, call.place::answer,
             (run, executed) -> store(call, run, executed));
       default -> call.place.answer(ProgramReplies.of(first));
@@ -144,7 +143,7 @@ final class LargeCommands {
 
   private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
       Consumer<Outcome> onError) {
-    call.place.send(new ProgramWork(program, call.work.keys(), Map.of(), false, call.work.level()), onResult, onError);
+    call.place.send(call.work.with(program), onResult, onError);
   }
 
   // ---- by a publication
@@ -187,7 +186,7 @@ final class LargeCommands {
   private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent,
       Runnable onDone) {
     var request = new Request.Publish(to, source, onlyIfAbsent,
-        ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE));
+        requests.loop().random().nextLong(1, Long.MAX_VALUE));
     requests.ask(request, call.by, outcome -> {
       switch (outcome) {
         case Outcome.Swapped swapped when swapped.isDone() -> onDone.run();

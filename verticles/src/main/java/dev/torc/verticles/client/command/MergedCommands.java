@@ -7,35 +7,23 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
-import dev.torc.protocol.collection.ScoreRule;
 import dev.torc.protocol.command.Access;
-import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
-import dev.torc.protocol.command.GeoCommand;
-import dev.torc.protocol.command.HashCommand;
-import dev.torc.protocol.command.ListCommand;
-import dev.torc.protocol.command.SetCommand;
-import dev.torc.protocol.command.SortedSetCommand;
-import dev.torc.protocol.command.StreamCommand;
-import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ValueReplies;
-import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,40 +34,11 @@ final class MergedCommands {
   private static final long ELEMENT_BYTES = 150;
 
   private final KeyRequests requests;
-  private final KeyEvents events;
   private final CommandInterpreter interpreter;
 
-  MergedCommands(KeyRequests requests, KeyEvents events, CommandLimits limits) {
+  MergedCommands(KeyRequests requests, CommandLimits limits) {
     this.requests = requests;
-    this.events = events;
     this.interpreter = new CommandInterpreter(limits);
-  }
-
-  /** Whether concurrent runs of the command have a meaning. The others are always ordered. */
-  static boolean merges(Command command) {
-    return switch (command) {
-      case DataCommand data -> true;
-      case StrongCommand.Restore restore -> restore.replace() && !DumpPayload.isStream(restore.payload());
-      case StrongCommand strong -> false;
-      case HashCommand.Set set -> true;
-      case HashCommand.Del del -> true;
-      case SetCommand.Pop pop -> false;
-      case SetCommand set -> true;
-      case SortedSetCommand.Add add -> add.rule().equals(ScoreRule.ANY);
-      case SortedSetCommand.Rem rem -> true;
-      case SortedSetCommand.RemRange rem -> true;
-      case SortedSetCommand.RangeStore store -> true;
-      case SortedSetCommand.CombineStore store -> true;
-      case ListCommand.Push push -> true;
-      case ListCommand.Insert insert -> true;
-      case ListCommand.Rem rem -> true;
-      case ListCommand.Trim trim -> true;
-      case CollectionCommand.Sort sort -> true;
-      case GeoCommand geo -> true;
-      case StreamCommand.Read read -> read.reader().isEmpty() && read.waitMillis().isEmpty();
-      case StreamCommand stream -> stream instanceof StreamCommand.Range || stream instanceof StreamCommand.Len;
-      default -> command.access() == Access.READ;
-    };
   }
 
   void run(Command command, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -149,7 +108,7 @@ final class MergedCommands {
   /** A key that has expired is only hidden here. Its event follows when it is deleted. */
   void sendEvents(Key written, CommandInterpreter.Executed executed) {
     executed.events().stream().filter(event -> event.letter() != 'x' && event.key().name().equals(written.bytes()))
-        .forEach(events::send);
+        .forEach(requests.events()::send);
   }
 
   /** The runs of one command, and the reads between them. */
@@ -159,9 +118,9 @@ final class MergedCommands {
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
     private final BiConsumer<MergedRun, CommandInterpreter.Executed> then;
-    private final long nowMillis = SystemClock.wallMillis();
+    private final long nowMillis = requests.loop().wallMillis();
     /** Each run draws the same numbers, so it needs the same elements. */
-    private final long seed = ThreadLocalRandom.current().nextLong();
+    private final long seed = requests.loop().random().nextLong();
     private final MergedRun run = new MergedRun(nowMillis, seed);
 
     private Reading(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
@@ -174,7 +133,7 @@ final class MergedCommands {
     }
 
     private void run() {
-      var input = new CommandInput(by.database(), nowMillis, new SplittableRandom(seed), false);
+      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false);
       run.run(keyspace -> interpreter.execute(command, keyspace, input))
           .ifPresentOrElse(executed -> then.accept(run, executed), () -> read(run.needs()));
     }
@@ -191,7 +150,7 @@ final class MergedCommands {
         var look = looks.get(i);
         if (outcomes[i] instanceof Outcome.Found found) {
           long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
-          by.memory().charge(found.record().elements().size() + listed, ELEMENT_BYTES);
+          by.memory().charge((found.record().elements().size() + listed) * ELEMENT_BYTES);
           run.onFound(look, found).ifPresent(following::add);
         } else if (command.access() != Access.READ && look.isCount()) {
           run.onUncounted(look);

@@ -9,11 +9,11 @@ import dev.torc.verticles.client.request.Levels;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.EventCounts;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PendingHints;
 import dev.torc.verticles.loop.ReplicaRounds;
-import dev.torc.verticles.loop.Requests;
 import dev.torc.verticles.loop.UpkeepFigures;
 
 /**
@@ -32,8 +32,9 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     return shared.current();
   }
 
-  KeyRequests requests(Requests shell) {
-    return new KeyRequests(shell, memory, levels(), () -> view().ring(), config.reaping().graceMillis(), notifications);
+  public KeyRequests requests(CoordinatorShell shell) {
+    return new KeyRequests(shell.turn(), shell, memory, levels(), () -> view().ring(), config.reaping().graceMillis(),
+        notifications);
   }
 
   public CommandLimits commandLimits() {

@@ -14,10 +14,10 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
-import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.request.KeyEvents;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -49,6 +49,11 @@ public final class Notifications implements KeyEvents {
   @Override
   public boolean isOn() { return classes().isOn() || arrivals.areAwaited(); }
 
+  @Override
+  public void onAwaited(List<Key> keys) {
+    arrivals.await(keys);
+  }
+
   /** The clients that cache keys. */
   public Invalidations invalidations() {
     return invalidations;
@@ -69,7 +74,7 @@ public final class Notifications implements KeyEvents {
 
   /** This replica reports that a string has expired. The others need the event too, or they report it again. */
   public void onExpired(KeyEvent event) {
-    invalidations.onChanged(ChangedKeys.of(event.key()), Trackers.NO_CLIENT);
+    invalidations.onChanged(ChangedKeys.of(event.key()), KeyEvents.NO_CLIENT);
     if (classes().sends(event.kind().letter())) {
       send(event);
     } else {

@@ -19,8 +19,8 @@ import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;
 import dev.torc.verticles.gossip.PolicyChange;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.CoordinatorShell;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,7 +159,7 @@ public final class PolicyCommands {
   }
 
   private void submit(PolicyChange change, RespValue done, Consumer<RespValue> reply) {
-    shared.change(change, context, CommandScope.nextStep(result -> reply.accept(switch (result) {
+    shared.change(change, context, Scopes.nextStep(result -> reply.accept(switch (result) {
       case KEPT -> done;
       case NO_ROOM -> ErrorCode.ERR.error("there are " + PolicyTable.MAX_ENTRIES
           + " policies, which is the limit; a deleted one counts for a week");

@@ -11,7 +11,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.TopologyText;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
@@ -54,7 +54,7 @@ public final class TopologyCommands {
     }
     var nodes = names.stream().map(name -> find(name).orElseThrow()).toList();
     if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
-      shared.recover(nodes, context, CommandScope.nextStep(result -> reply.accept(reply(result, ""))));
+      shared.recover(nodes, context, Scopes.nextStep(result -> reply.accept(reply(result, ""))));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
     }
@@ -76,7 +76,7 @@ public final class TopologyCommands {
   private void make(OperatorChange change, boolean isForced, Consumer<RespValue> reply) {
     var remedy = isForced ? "" : ". With FORCE the change is made all the same";
     shared.change(TopologyRequest.of(change, isForced), context,
-        CommandScope.nextStep(result -> reply.accept(reply(result, remedy))));
+        Scopes.nextStep(result -> reply.accept(reply(result, remedy))));
   }
 
   private void replicate(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {

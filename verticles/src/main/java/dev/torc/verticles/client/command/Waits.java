@@ -12,21 +12,20 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.BlockedClients;
-import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.reply.ProgramReplies;
+import dev.torc.verticles.client.request.CommandCall;
+import dev.torc.verticles.client.request.KeyEvents;
+import dev.torc.verticles.client.request.KeyRequests;
 import dev.torc.verticles.client.request.Lines;
 import dev.torc.verticles.client.request.ProgramWork;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.loop.Action;
 import dev.torc.verticles.loop.CommandScope;
-import dev.torc.verticles.time.SystemClock;
-import io.vertx.core.Context;
+import dev.torc.verticles.loop.Loop;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The blocking commands of one event loop. A command registers for notices of its keys, and then runs like any other
@@ -36,62 +35,55 @@ import java.util.function.Consumer;
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
  * removed an element, the command ends with that error.
  */
-final class Waits {
-  private static final long NO_TIMER = -1;
+public final class Waits {
+  private static final long NANOS_OF_MILLI = 1_000_000;
   private static final List<String> POPS = List.of("lpop", "rpop", "zpopmin", "zpopmax");
 
-  private final Context context;
-  private final ClientRegistry clients;
-  private final BlockedClients blocked;
-  private final Arrivals arrivals;
+  private final Loop loop;
+  private final KeyEvents events;
+  private final BlockedClients.Shared blocked;
   private final Lines lines;
 
-  Waits(Context context, ClientRegistry clients, Arrivals arrivals, Lines lines) {
-    this.context = context;
-    this.clients = clients;
-    this.blocked = clients.blocked();
-    this.arrivals = arrivals;
+  public Waits(KeyRequests requests, BlockedClients.Shared blocked, Lines lines) {
+    this.loop = requests.loop();
+    this.events = requests.events();
+    this.blocked = blocked;
     this.lines = lines;
   }
 
   /** @param first the program of the first attempt */
-  void begin(List<Bytes> words, Command command, ProgramWork first, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
-    var wait = new Wait(words, command, first, connection, by, reply);
-    wait.resume(() -> wait.begin());
+  public void begin(CommandCall call, ProgramWork first) {
+    var wait = new Wait(call, first);
+    wait.resume(wait::begin);
   }
 
   /** Its steps are those of its command. After an exception, it also leaves the lines of its keys. */
   private final class Wait extends CommandScope implements BlockedClients.Command {
-    private final CommandScope scope = CommandScope.current();
+    private final CommandScope scope = loop.scopes().scope();
     private final Command command;
     private final ProgramWork first;
     /** Those of the next attempt. */
     private final List<Bytes> words;
-    private final ClientConnection connection;
-    private final ConnectionTerms by;
-    private final Consumer<RespValue> reply;
-    private final long startNanos = SystemClock.nanos();
+    private final CommandCall call;
+    private final long startNanos = loop.nanos();
     private BlockedClients.Place place;
-    private long timer = NO_TIMER;
+    private Action cancelTimer = () -> {};
     private boolean hasWaited;
     private boolean isTrying;
     private boolean hasEnded;
     /** The reply if the present attempt finds nothing; null if the command then waits on. */
     private RespValue last;
 
-    private Wait(List<Bytes> words, Command command, ProgramWork first, ClientConnection connection, ConnectionTerms by,
-        Consumer<RespValue> reply) {
-      this.command = command;
-      this.words = new ArrayList<>(words);
+    private Wait(CommandCall call, ProgramWork first) {
+      super(loop.scopes());
+      this.call = call;
+      this.command = call.command();
+      this.words = new ArrayList<>(call.words());
       this.first = first;
-      this.connection = connection;
-      this.by = by;
-      this.reply = reply;
     }
 
     @Override
-    public void resume(Runnable step) {
+    public void resume(Action step) {
       scope.resume(() -> runNow(step));
     }
 
@@ -112,19 +104,19 @@ final class Waits {
       var keys = command instanceof ListCommand.Move
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
-      place = blocked.enter(by.line(), keys, command.onlyReads() ? List.of() : first.keys(), this);
-      arrivals.await(keys);
+      place = blocked
+          .ask(all -> all.enter(call.by().line(), keys, command.onlyReads() ? List.of() : first.keys(), this));
+      events.onAwaited(keys);
       attempt(first);
     }
 
     private void attemptAgain() {
-      attempt(new ProgramWork(new Program.Retry(List.copyOf(words)), first.keys(), first.texts(), first.onlyReads(),
-          first.level()));
+      attempt(first.with(new Program.Retry(List.copyOf(words))));
     }
 
     private void attempt(ProgramWork work) {
       isTrying = true;
-      lines.enter(connection, by, answer -> finish(Optional.empty(), answer), inLine -> inLine.send(work,
+      lines.enter(call.caller(), call.by(), answer -> finish(Optional.empty(), answer), inLine -> inLine.send(work,
           result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));
     }
 
@@ -133,10 +125,10 @@ final class Waits {
       var answer = ProgramReplies.of(result);
       var pop = result.events().stream().filter(event -> POPS.contains(event.name())).findFirst();
       if (pop.isPresent()) {
-        var key = by.key(pop.get().key().name());
+        var key = call.by().key(pop.get().key().name());
         finish(Optional.of(key), answer);
         if (!result.events().getLast().name().equals("del")) {
-          blocked.onElement(key);
+          blocked.change(all -> all.onElement(key));
         }
       } else if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
         finish(Optional.empty(), answer);
@@ -169,17 +161,18 @@ final class Waits {
     /** If the client has left, an element that it got later would be lost. */
     private void onNothing() {
       isTrying = false;
-      if (last != null || !clients.mayWait(by.line())) {
+      if (last != null || !call.caller().mayWait()) {
         finish(Optional.empty(), last == null ? nothing() : last);
         return;
       }
       long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
       if (!hasWaited && millis > 0) {
-        long leftMillis = millis - (SystemClock.nanos() - startNanos) / 1_000_000;
-        timer = context.owner().setTimer(Math.max(1, leftMillis), fired -> end(Optional.empty()));
+        long leftNanos = Math.min(millis, Long.MAX_VALUE / NANOS_OF_MILLI) * NANOS_OF_MILLI
+            - (loop.nanos() - startNanos);
+        cancelTimer = loop.after(Math.max(NANOS_OF_MILLI, leftNanos), () -> end(Optional.empty()));
       }
       hasWaited = true;
-      if (!place.onNothing().isEmpty()) {
+      if (!blocked.ask(all -> place.onNothing()).isEmpty()) {
         attemptAgain();
       }
     }
@@ -190,7 +183,7 @@ final class Waits {
 
     @Override
     public void onElements(List<Key> some) {
-      context.runOnContext(nothing -> resume(() -> {
+      loop.later(() -> resume(() -> {
         if (!hasEnded && !isTrying) {
           attemptAgain();
         }
@@ -200,7 +193,7 @@ final class Waits {
     /** If the command has just removed an element, that is its reply. */
     @Override
     public void end(Optional<RespValue> error) {
-      context.runOnContext(nothing -> {
+      loop.later(() -> {
         last = error.orElse(nothing());
         if (!hasEnded && !isTrying) {
           finish(Optional.empty(), last);
@@ -210,15 +203,13 @@ final class Waits {
 
     private void finish(Optional<Key> taken, RespValue answer) {
       leave(taken);
-      reply.accept(answer);
+      call.reply().accept(answer);
     }
 
     private void leave(Optional<Key> taken) {
-      if (timer != NO_TIMER) {
-        context.owner().cancelTimer(timer);
-      }
+      cancelTimer.run();
       if (!hasEnded && place != null) {
-        place.leave(taken);
+        blocked.change(all -> place.leave(taken));
       }
       hasEnded = true;
     }

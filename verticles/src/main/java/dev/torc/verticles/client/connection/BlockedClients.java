@@ -4,19 +4,21 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.loop.Action;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of
- * other nodes wait for. A waiting client holds no thread and no request. Any thread may use this.
+ * other nodes wait for. A waiting client holds no thread and no request.
  *
  * <p>
  * For each element that comes, one client tries to remove it. That is the one that has waited longest and does not try
@@ -30,6 +32,21 @@ public final class BlockedClients {
   /** After this time, another node has to name a key again. */
   private static final long KNOWN_MILLIS = 3_000;
   private static final int MOST_OTHERS = 100_000;
+
+  /** The event loops of a node share its blocked clients and their places. One loop uses them at a time. */
+  public interface Shared {
+    /** As {@link BlockedClients#isAwaited}, without a wait for other loops. */
+    boolean isAwaited();
+
+    <T> T ask(Function<BlockedClients, T> use);
+
+    default void change(Consumer<BlockedClients> use) {
+      ask(all -> {
+        use.accept(all);
+        return all;
+      });
+    }
+  }
 
   /** A command that waits. Its methods are called on any thread. */
   public interface Command {
@@ -46,14 +63,12 @@ public final class BlockedClients {
   }
 
   /** The lines of each key, by {@link Place#line}. */
-  private final Map<Key, Map<Object, Set<Place>>> waiting = new HashMap<>();
-  private final Map<Long, Place> clients = new HashMap<>();
+  private final Map<Key, Map<Object, Set<Place>>> waiting = new LinkedHashMap<>();
+  private final Map<Long, Place> clients = new LinkedHashMap<>();
   /** Until when another node has clients that wait for the key, in steady time. */
-  private final Map<Key, Map<NodeId, Long>> others = new HashMap<>();
+  private final Map<Key, Map<NodeId, Long>> others = new LinkedHashMap<>();
   /** The commands that have waited and now try again, by each key that they may change. */
-  private final Map<Key, Set<Place>> woken = new HashMap<>();
-  /** Whether {@link #waiting} or {@link #others} has any key. */
-  private volatile boolean isAwaited;
+  private final Map<Key, Set<Place>> woken = new LinkedHashMap<>();
 
   /** A command in the lines of its keys. */
   public final class Place {
@@ -63,7 +78,7 @@ public final class BlockedClients {
     private final Command command;
     /** Its group; else the place itself. */
     private final Object line;
-    private List<Runnable> afterAttempt = new ArrayList<>(0);
+    private List<Action> afterAttempt = new ArrayList<>(0);
     /** Whether it is trying to remove an element. */
     private boolean isTrying = true;
     /** Whether it has found nothing once. Only then does its client count as blocked. */
@@ -82,16 +97,14 @@ public final class BlockedClients {
 
     /** The command has found no element. Returns the keys to try again; empty if it has to wait. */
     public List<Key> onNothing() {
-      synchronized (BlockedClients.this) {
-        hasWaited = true;
-        tried = missed;
-        missed = new ArrayList<>();
-        endAttempt();
-        if (!tried.isEmpty()) {
-          beginAttempt();
-        }
-        return List.copyOf(new LinkedHashSet<>(tried));
+      hasWaited = true;
+      tried = missed;
+      missed = new ArrayList<>();
+      endAttempt();
+      if (!tried.isEmpty()) {
+        beginAttempt();
       }
+      return List.copyOf(new LinkedHashSet<>(tried));
     }
 
     private void beginAttempt() {
@@ -104,7 +117,7 @@ public final class BlockedClients {
       changedKeys.forEach(key -> removeFrom(woken, key));
       var steps = afterAttempt;
       afterAttempt = new ArrayList<>(0);
-      steps.forEach(Runnable::run);
+      steps.forEach(Action::run);
     }
 
     private <N> void removeFrom(Map<N, Set<Place>> lines, N name) {
@@ -115,7 +128,7 @@ public final class BlockedClients {
     }
 
     private void passOn(Key key) {
-      var rivals = waiting.getOrDefault(key, Map.of()).get(line);
+      var rivals = waiting.getOrDefault(key, Collections.emptyMap()).get(line);
       if (rivals != null) {
         wakeOne(rivals, key);
       }
@@ -127,20 +140,17 @@ public final class BlockedClients {
      * @param taken the key of the element that it has removed; empty if there is none
      */
     public void leave(Optional<Key> taken) {
-      synchronized (BlockedClients.this) {
-        for (var key : keys) {
-          waiting.computeIfPresent(key, (same, lines) -> {
-            removeFrom(lines, line);
-            return lines.isEmpty() ? null : lines;
-          });
-        }
-        endAttempt();
-        clients.remove(client, this);
-        look();
-        taken.ifPresent(tried::remove);
-        tried.forEach(this::passOn);
-        missed.forEach(this::passOn);
+      for (var key : keys) {
+        waiting.computeIfPresent(key, (same, lines) -> {
+          removeFrom(lines, line);
+          return lines.isEmpty() ? null : lines;
+        });
       }
+      endAttempt();
+      clients.remove(client, this);
+      taken.ifPresent(tried::remove);
+      tried.forEach(this::passOn);
+      missed.forEach(this::passOn);
     }
   }
 
@@ -148,25 +158,22 @@ public final class BlockedClients {
    * @param keys without duplicates. The command is trying them now
    * @param changedKeys all that it may change
    */
-  public synchronized Place enter(long client, List<Key> keys, List<Key> changedKeys, Command command) {
+  public Place enter(long client, List<Key> keys, List<Key> changedKeys, Command command) {
     var place = new Place(client, keys, changedKeys, command);
     keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashMap<>(2))
         .computeIfAbsent(place.line, unknown -> new LinkedHashSet<>()).add(place));
     clients.put(client, place);
-    isAwaited = true;
     return place;
   }
 
   /** Whether a client of any node waits. */
-  public boolean isAwaited() { return isAwaited; }
-
-  private void look() {
-    isAwaited = !waiting.isEmpty() || !others.isEmpty();
+  public boolean isAwaited() {
+    return !waiting.isEmpty() || !others.isEmpty();
   }
 
   /** The key has got an element, through any node. */
-  public synchronized void onElement(Key key) {
-    waiting.getOrDefault(key, Map.of()).values().forEach(line -> wakeOne(line, key));
+  public void onElement(Key key) {
+    waiting.getOrDefault(key, Collections.emptyMap()).values().forEach(line -> wakeOne(line, key));
   }
 
   private static void wakeOne(Set<Place> line, Key key) {
@@ -193,7 +200,7 @@ public final class BlockedClients {
    *
    * @param step then follows the end of that attempt, on any thread. It must only hand work over
    */
-  public synchronized boolean afterAttemptOn(List<Key> keys, Runnable step) {
+  public boolean afterAttemptOn(List<Key> keys, Action step) {
     for (int i = 0; i < keys.size() && !woken.isEmpty(); i++) {
       var places = woken.get(keys.get(i));
       if (places != null) {
@@ -204,33 +211,31 @@ public final class BlockedClients {
   }
 
   /** The nodes with clients that wait for the key. */
-  public synchronized List<NodeId> nodes(Key key) {
+  public List<NodeId> nodes(Key key) {
     var nodes = others.get(key);
     return nodes == null ? List.of() : List.copyOf(nodes.keySet());
   }
 
   /** Clients of another node wait for these keys. */
-  public synchronized void onOthers(NodeId node, List<Key> keys, long nowMillis) {
+  public void onOthers(NodeId node, List<Key> keys, long nowMillis) {
     for (var key : keys) {
       if (others.size() < MOST_OTHERS || others.containsKey(key)) {
-        others.computeIfAbsent(key, unknown -> new HashMap<>(2)).put(node, nowMillis + KNOWN_MILLIS);
+        others.computeIfAbsent(key, unknown -> new LinkedHashMap<>(2)).put(node, nowMillis + KNOWN_MILLIS);
       }
     }
-    look();
   }
 
   /** Drops what other nodes have not named again, and returns the keys that clients of this node wait for. */
-  public synchronized List<Key> onSecond(long nowMillis) {
+  public List<Key> onSecond(long nowMillis) {
     others.values().removeIf(nodes -> {
       nodes.values().removeIf(until -> until < nowMillis);
       return nodes.isEmpty();
     });
-    look();
     return List.copyOf(waiting.keySet());
   }
 
   /** False if the client does not wait. */
-  public synchronized boolean end(long client, Optional<RespValue> error) {
+  public boolean end(long client, Optional<RespValue> error) {
     var place = clients.get(client);
     if (place != null) {
       place.command.end(error);
@@ -238,12 +243,12 @@ public final class BlockedClients {
     return place != null;
   }
 
-  synchronized boolean isWaiting(long client) {
+  public boolean isWaiting(long client) {
     return clients.containsKey(client) && clients.get(client).hasWaited;
   }
 
   /** The number of clients that wait. */
-  public synchronized int size() {
+  public int size() {
     return (int) clients.values().stream().filter(place -> place.hasWaited).count();
   }
 }

@@ -24,7 +24,9 @@ import dev.torc.verticles.client.session.Identity;
 import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.client.socket.ClientSocket;
 import dev.torc.verticles.client.socket.ReplyOutlet;
+import dev.torc.verticles.loop.Action;
 import dev.torc.verticles.loop.ByteBudget;
+import dev.torc.verticles.loop.Caller;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
@@ -50,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * nor sends for {@code client.unread-timeout}. If another client waits for the memory, half of {@code request.timeout}
  * is enough. A read that still finds no room is answered {@code -BUSY}.
  */
-public final class ClientConnection {
+public final class ClientConnection implements Caller {
   private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
   private static final long PAUSE_MILLIS = 500;
   private static final long UNKNOWN_BYTES = 64 << 10;
@@ -84,7 +86,7 @@ public final class ClientConnection {
   private boolean closed;
   private boolean isMonitor;
   /** Null unless the line of ordered commands waits for the client to read. */
-  private Runnable afterOutput;
+  private Action afterOutput;
 
   ClientConnection(NetSocket socket, ClientLoop loop) {
     this.socket = socket;
@@ -221,7 +223,8 @@ public final class ClientConnection {
   }
 
   public String line() {
-    return session.line(tracker, isMonitor, loop.clients().blocked().isWaiting(session.id), decoder.bufferedBytes(),
+    return session.line(tracker, isMonitor, loop.clients().blocked().ask(all -> all.isWaiting(session.id)),
+        decoder.bufferedBytes(),
         outlet.unsentBytes(),
         SystemClock.wallMillis());
   }
@@ -247,18 +250,25 @@ public final class ClientConnection {
     return closing.isBegun() || hasHungUp();
   }
 
-  public boolean isClosed() { return closed; }
+  @Override
+  public boolean isClusterClient() { return session.scope == KeyspaceScope.NODE; }
 
-  /** Whether the client has left so long ago that its commands no longer begin. */
-  public boolean isAbandoned() {
-    return commands.isAbandoned();
+  @Override
+  public boolean mayWait() {
+    return loop.clients().find(session.id).isPresent() && !hasHungUp();
   }
 
-  /** Whether the socket takes no more replies. */
+  @Override
+  public boolean isClosed() { return closed; }
+
+  @Override
+  public boolean isAbandoned() { return commands.isAbandoned(); }
+
+  @Override
   public boolean isOutputFull() { return !closed && !outlet.isFree(); }
 
-  /** Runs the task once, when the output is no longer full. */
-  public void afterOutput(Runnable task) {
+  @Override
+  public void afterOutput(Action task) {
     afterOutput = task;
   }
 
@@ -682,7 +692,7 @@ public final class ClientConnection {
 
   /** The client waits for no element any more. An element that it got now would be lost. */
   private void unblock() {
-    loop.clients().blocked().end(session.id, Optional.empty());
+    loop.clients().blocked().change(all -> all.end(session.id, Optional.empty()));
   }
 
   private void onHalfClosed() {

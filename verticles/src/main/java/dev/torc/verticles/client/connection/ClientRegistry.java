@@ -35,7 +35,7 @@ public final class ClientRegistry {
   private final long requestMillis;
   private final AclLog denials = new AclLog();
   private final Channels channels = new Channels();
-  private final BlockedClients blocked = new BlockedClients();
+  private final BlockedClientsLock blocked = new BlockedClientsLock();
   private final Trackers trackers = new Trackers();
   private final Census census = new Census(channels);
   private final Polls polls = new Polls();
@@ -76,7 +76,7 @@ public final class ClientRegistry {
   }
 
   /** Those that wait for an element of a collection. */
-  public BlockedClients blocked() {
+  public BlockedClientsLock blocked() {
     return blocked;
   }
 
@@ -153,12 +153,6 @@ public final class ClientRegistry {
     if (connections.remove(connection.session().id) != null) {
       open.decrementAndGet();
     }
-  }
-
-  /** Whether a client is still there to take an element. Only for the event loop of this client. */
-  public boolean mayWait(long client) {
-    var connection = connections.get(client);
-    return connection != null && !connection.hasHungUp();
   }
 
   Optional<ClientConnection> find(long id) {

@@ -26,10 +26,14 @@ import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.meter.SlowCommand;
 import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.verticles.client.request.CommandCall;
+import dev.torc.verticles.client.request.CommandPath;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
 import dev.torc.verticles.client.session.RequestId;
+import dev.torc.verticles.loop.Action;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.loop.TimeShare;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
@@ -162,7 +166,7 @@ final class CommandDispatch {
     if (!running.isPlain && CommandHandler.isAtOnce(command)) {
       running.runAtOnce();
     } else {
-      running.submit();
+      running.submit(spec);
     }
   }
 
@@ -236,6 +240,8 @@ final class CommandDispatch {
     private final CommandMeters.Calls calls;
     private final InputHold.Part arguments;
     private final ConnectionTerms terms;
+    /** Null if it {@link #isPlain}. */
+    private final Reservation memory;
     /** A plain GET or SET makes nothing but its reply, and is too short to be timed. */
     private final boolean isPlain;
     private long startNanos;
@@ -254,18 +260,20 @@ final class CommandDispatch {
     private long readBytes;
     /** Its part of {@link #kept}. */
     private long keptBytes;
-    private boolean isOrdered;
+    private CommandPath path = CommandPath.Unordered.OWN;
     private boolean hasEnded;
 
     /** @param once null unless the client has given the command an id */
     Running(List<Bytes> words, Command command, KvCommand.Once once, CommandMeters.Calls calls, long startNanos) {
+      super(Scopes.ofThread());
       this.words = words;
       this.command = command;
       this.calls = calls;
       this.startNanos = startNanos;
       this.arguments = input.take(words);
       this.isPlain = command instanceof DataCommand.Get || command instanceof DataCommand.Set;
-      var own = isPlain ? session.terms : session.terms.withMemory(Reservation.forWork(loop.memory()));
+      this.memory = isPlain ? null : Reservation.forWork(loop.memory());
+      var own = isPlain ? session.terms : session.terms.withMemory(memory);
       this.terms = once == null ? own : own.withRequestId(new RequestId(once, own.identity()));
     }
 
@@ -282,12 +290,13 @@ final class CommandDispatch {
       }
     }
 
-    void submit() {
+    void submit(CommandSpec spec) {
       takeTicket();
       keys = command.keys().size();
       keysInProgress += keys;
       loop.sample(command, terms.database());
-      boolean isProgram = loop.handler().isOrdered(command, terms);
+      path = loop.handler().choose(spec, command, terms);
+      boolean isProgram = path instanceof CommandPath.Ordered;
       if (command instanceof TransactionCommand.Exec) {
         keptBytes = transaction.chargedBytes();
         awaited = isProgram && kept.bytes() <= MOST_PIPELINED_BYTES ? null : this;
@@ -301,7 +310,7 @@ final class CommandDispatch {
 
     @Override
     public boolean mayJoin() {
-      return loop.handler().mayJoin(command, terms);
+      return path.mayJoin();
     }
 
     private void takeTicket() {
@@ -318,9 +327,9 @@ final class CommandDispatch {
     /** An ordered command does not pass one that waits for memory. */
     @Override
     public void start(boolean asOrdered) {
-      isOrdered = asOrdered;
+      path = asOrdered ? path.inRun() : path;
       long read = command instanceof DataCommand.Set ? 0 : replies.expected(command);
-      if (read == 0 && !(isOrdered && replies.waits())) {
+      if (read == 0 && !(asOrdered && replies.waits())) {
         resume(this::run);
         return;
       }
@@ -347,16 +356,12 @@ final class CommandDispatch {
       if (!tracked.isEmpty()) {
         tracker.onRead(tracked);
       }
-      if (isOrdered) {
-        loop.handler().runOrdered(words, command, connection, terms, this::answer);
-      } else {
-        loop.handler().run(command, connection, terms, this::answer);
-      }
+      loop.handler().follow(path, new CommandCall(words, command, connection, terms, this::answer), connection);
     }
 
     /** A read ends at its next step once its client has left. */
     @Override
-    public void resume(Runnable step) {
+    public void resume(Action step) {
       if (isClosed && command.onlyReads()) {
         answer(OutcomeReplies.CLIENT_HAS_LEFT);
       } else if (isPlain && !time.isUsedUp()) {
@@ -406,7 +411,9 @@ final class CommandDispatch {
     }
 
     private void release() {
-      terms.memory().close();
+      if (memory != null) {
+        memory.close();
+      }
       replies.onRead(readBytes);
       keysInProgress -= keys;
       if (awaited == this) {

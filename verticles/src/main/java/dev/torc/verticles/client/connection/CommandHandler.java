@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
@@ -10,34 +9,30 @@ import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.request.CommandCall;
+import dev.torc.verticles.client.request.CommandPath;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import java.util.List;
 import java.util.function.Consumer;
 
 /** Runs the commands of the connections of one event loop. */
 public interface CommandHandler {
   /**
-   * The reply follows once, now or later, on this loop.
+   * Runs a command that has no path of keys. The reply follows once, now or later, on this loop.
    *
    * @param by the terms of the connection when the command came
    */
   void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply);
 
-  /** Whether the command runs as a program, in the order of all such commands of its connection. */
-  default boolean isOrdered(Command command, ConnectionTerms by) {
-    return false;
+  /** @param row of the command; null if it is unknown */
+  default CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
+    return CommandPath.Unordered.OWN;
   }
 
-  /** Whether a command that is not ordered may run as a program, because it waits between two that are. */
-  default boolean mayJoin(Command command, ConnectionTerms by) {
-    return false;
-  }
-
-  /** As {@link #run}, for a command that is ordered or has joined. */
-  default void runOrdered(List<Bytes> words, Command command, ClientConnection connection, ConnectionTerms by,
-      Consumer<RespValue> reply) {
-    run(command, connection, by, reply);
+  /** Runs any command on the path that was chosen for it. */
+  default void follow(CommandPath path, CommandCall call, ClientConnection connection) {
+    run(call.command(), connection, call.by(), call.reply());
   }
 
   /**

@@ -8,7 +8,7 @@ import dev.torc.protocol.command.option.Expiry;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -97,7 +97,7 @@ public final class KeyOrder {
     private boolean isAwaited() { return waiting != null && !waiting.isEmpty(); }
   }
 
-  private final Map<Bytes, KeyState> states = new HashMap<>();
+  private final Map<Bytes, KeyState> states = new LinkedHashMap<>();
   private final Deque<Claim> behindBarrier = new ArrayDeque<>();
   private final Deque<Claim> ready = new ArrayDeque<>();
   private boolean starting;

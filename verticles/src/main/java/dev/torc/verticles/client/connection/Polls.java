@@ -6,7 +6,7 @@ import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ public final class Polls {
   /** @param result the next step of the current command */
   public synchronized void ask(PeerMessage.Subject subject, Bytes question, SharedView shared, Vertx vertx,
       Consumer<List<Bytes>> result) {
-    var back = CommandScope.backOn(vertx.getOrCreateContext());
+    var back = Scopes.backOn(vertx.getOrCreateContext());
     var poll = new Poll(answers -> back.execute(() -> result.accept(answers)));
     long id = ++lastId;
     open.put(id, poll);

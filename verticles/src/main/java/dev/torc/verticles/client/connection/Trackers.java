@@ -3,6 +3,7 @@ package dev.torc.verticles.client.connection;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.TrackingTable;
 import dev.torc.protocol.Bytes;
+import dev.torc.verticles.client.request.KeyEvents;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -11,8 +12,6 @@ import java.util.Set;
 
 /** The clients of this node that cache keys, over all event loops. Any thread may use it. */
 public final class Trackers {
-  /** For a change that no client of this node has made, or whose result its client does not know. */
-  public static final long NO_CLIENT = 0;
   private static final long DEFAULT_KEYS = 1_000_000;
   /** The table may take a 32nd of the heap. */
   private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 32;
@@ -20,7 +19,7 @@ public final class Trackers {
   private final Set<Tracker> active = new LinkedHashSet<>();
   private final TrackingTable<Tracker> table = new TrackingTable<>(DEFAULT_KEYS, MOST_BYTES, this::onInvalid);
   /** The client whose change the table is passing on. */
-  private long writer = NO_CLIENT;
+  private long writer = KeyEvents.NO_CLIENT;
   private long drops;
 
   /** @param drops how often all clients had to drop their caches */
@@ -57,7 +56,7 @@ public final class Trackers {
     }
     writer = client;
     keys.names().forEach(name -> table.onChanged(name, tracker -> tracker.skipsWritesOf(client)));
-    writer = NO_CLIENT;
+    writer = KeyEvents.NO_CLIENT;
   }
 
   private void onInvalid(Tracker tracker, Bytes name, Optional<Bytes> prefix) {

@@ -2,6 +2,7 @@ package dev.torc.verticles.client.memory;
 
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.verticles.loop.ByteBudget;
+import dev.torc.verticles.loop.CommandMemory;
 import dev.torc.verticles.loop.NodeMemory;
 
 /**
@@ -9,9 +10,7 @@ import dev.torc.verticles.loop.NodeMemory;
  * it. The owner gives everything back at once: a command at its reply, a connection at its end, a program when it has
  * run. So no branch of a command has to release anything. Only one thread may use a reservation.
  */
-public final class Reservation implements AutoCloseable {
-  /** Counts nothing. For commands that make nothing but their reply. */
-  public static final Reservation NONE = new Reservation(null, Long.MAX_VALUE, Use.WORK);
+public final class Reservation implements CommandMemory, AutoCloseable {
   /** Each connection may keep this much without a charge, in each of its reservations. */
   private static final long FREE_KEPT_BYTES = 2 << 10;
 
@@ -77,10 +76,8 @@ public final class Reservation implements AutoCloseable {
    *
    * @throws NoRoomException if it does not fit, or the owner has ended. The reservation then stays as it was
    */
+  @Override
   public void charge(long more) {
-    if (this == NONE) {
-      return;
-    }
     if (exceeds(more)) {
       throw new NoRoomException(ErrorCode.ERR.text(use.subject + " needs more than the " + mostBytes
           + " bytes of memory that " + use.key + " leaves for it"));
@@ -90,11 +87,6 @@ public final class Reservation implements AutoCloseable {
           ErrorCode.BUSY.text("other commands take all the memory of " + use.key + ", try again later"));
     }
     bytes += more;
-  }
-
-  /** Counts so many things of one size. The product may be of any size. */
-  public void charge(long count, long eachBytes) {
-    charge(eachBytes > 0 && count > Long.MAX_VALUE / eachBytes ? Long.MAX_VALUE : count * eachBytes);
   }
 
   /** Whether so much more would not fit even if no other client held memory. */
@@ -137,9 +129,7 @@ public final class Reservation implements AutoCloseable {
 
   @Override
   public void close() {
-    if (this != NONE) {
-      isClosed = true;
-      resize(0);
-    }
+    isClosed = true;
+    resize(0);
   }
 }

@@ -13,7 +13,6 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +35,7 @@ public final class KvReplies {
 
   private KvReplies() {}
 
-  public static RespValue found(Key key, Level level, Outcome.Found found) {
-    long now = SystemClock.wallMillis();
+  public static RespValue found(Key key, Level level, Outcome.Found found, long now) {
     var record = found.record();
     if (record.latestLive(now).filter(it -> it.content().isCollection()).isPresent()) {
       return RespValue.error(Errors.WRONG_TYPE);
@@ -46,8 +44,7 @@ public final class KvReplies {
   }
 
   /** The same for a field of a hash. Its context is not one of the key. */
-  public static RespValue field(Key key, Bytes id, Level level, Outcome.Found found) {
-    long now = SystemClock.wallMillis();
+  public static RespValue field(Key key, Bytes id, Level level, Outcome.Found found, long now) {
     var record = found.record();
     if (record.isOfOtherType(ValueType.HASH, now)) {
       return RespValue.error(Errors.WRONG_TYPE);

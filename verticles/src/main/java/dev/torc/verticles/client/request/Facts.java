@@ -16,6 +16,7 @@ public final class Facts<T> {
   private final Consumer<RespValue> failed;
   private final Consumer<List<T>> then;
   private Outcome error;
+  private int missing;
 
   /**
    * @param failed gets the first error
@@ -23,6 +24,7 @@ public final class Facts<T> {
    */
   public Facts(int size, Function<Outcome.Found, T> fact, Consumer<RespValue> failed, Consumer<List<T>> then) {
     this.facts = new ArrayList<>(Collections.nCopies(size, null));
+    this.missing = size;
     this.fact = fact;
     this.failed = failed;
     this.then = then;
@@ -34,10 +36,9 @@ public final class Facts<T> {
     } else if (error == null) {
       error = outcome;
     }
-  }
-
-  /** All reads have ended. */
-  public void onEnd() {
+    if (--missing > 0) {
+      return;
+    }
     if (error == null) {
       then.accept(facts);
     } else {

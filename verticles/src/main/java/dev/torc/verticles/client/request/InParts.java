@@ -2,7 +2,8 @@ package dev.torc.verticles.client.request;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.loop.Action;
+import dev.torc.verticles.loop.ReadSizes;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
@@ -17,18 +18,18 @@ public final class InParts {
 
   private final List<? extends Request> requests;
   private final BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender;
-  private final NodeMemory memory;
+  private final ReadSizes sizes;
   private final ObjIntConsumer<Outcome> each;
-  private final Runnable end;
+  private final Action end;
   private int sent;
   private int open;
   private boolean isSending;
 
   private InParts(List<? extends Request> requests, BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender,
-      NodeMemory memory, ObjIntConsumer<Outcome> each, Runnable end) {
+      ReadSizes sizes, ObjIntConsumer<Outcome> each, Action end) {
     this.requests = requests;
     this.sender = sender;
-    this.memory = memory;
+    this.sizes = sizes;
     this.each = each;
     this.end = end;
   }
@@ -39,9 +40,9 @@ public final class InParts {
    * @param end called after the last outcome
    */
   public static void send(List<? extends Request> requests,
-      BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender, NodeMemory memory,
-      ObjIntConsumer<Outcome> each, Runnable end) {
-    new InParts(requests, sender, memory, each, end).sendNext();
+      BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender, ReadSizes sizes,
+      ObjIntConsumer<Outcome> each, Action end) {
+    new InParts(requests, sender, sizes, each, end).sendNext();
   }
 
   /** A refused request ends at once. If each part called the next one, many parts would need a deep stack. */
@@ -65,8 +66,8 @@ public final class InParts {
     }
     long bytes = 0;
     int to = from;
-    while (to < requests.size() && to - from < MOST_READS && bytes <= memory.replies().limitBytes() / 2) {
-      bytes += requests.get(to) instanceof Request.Read read ? memory.sizes().expected(read.key().bytes()) : 0;
+    while (to < requests.size() && to - from < MOST_READS && bytes <= sizes.mostOpenBytes()) {
+      bytes += requests.get(to) instanceof Request.Read read ? sizes.expectedBytes(read.key().bytes()) : 0;
       to++;
     }
     return to;
@@ -74,7 +75,7 @@ public final class InParts {
 
   private void onOutcome(Outcome outcome, int place) {
     if (outcome instanceof Outcome.Found found && requests.get(place) instanceof Request.Read read) {
-      memory.sizes().saw(read.key().bytes(), found.record().valueBytes());
+      sizes.onRead(read.key().bytes(), found.record().valueBytes());
     }
     each.accept(outcome, place);
     if (--open == 0 && !isSending) {

@@ -10,6 +10,7 @@ import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Hlc;
@@ -19,14 +20,15 @@ import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.connection.Trackers;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.loop.Action;
+import dev.torc.verticles.loop.Loop;
+import dev.torc.verticles.loop.ReadSizes;
 import dev.torc.verticles.loop.Requests;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,23 +49,26 @@ public final class KeyRequests {
   private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
 
   private final Requests shell;
-  private final NodeMemory memory;
+  private final ReadSizes sizes;
   private final Levels levels;
   private final Supplier<Ring> ring;
-  private final InSession sessions;
+  private final Loop loop;
+  /** The age from which a deletion may have been reaped, by any clock of the cluster. */
+  private final long reapedAfterMillis;
   private final KeyEvents events;
 
   /**
    * @param graceMillis the age from which deletions are reaped; half of it is more than clocks may differ
    * @param events receives what the requests have done to keys
    */
-  public KeyRequests(Requests shell, NodeMemory memory, Levels levels, Supplier<Ring> ring, long graceMillis,
+  public KeyRequests(Loop loop, Requests shell, ReadSizes sizes, Levels levels, Supplier<Ring> ring, long graceMillis,
       KeyEvents events) {
     this.events = events;
-    this.sessions = new InSession(shell, ring, graceMillis / 2);
+    this.loop = loop;
+    this.reapedAfterMillis = graceMillis / 2;
     this.shell = shell;
     this.ring = ring;
-    this.memory = memory;
+    this.sizes = sizes;
     this.levels = levels;
   }
 
@@ -85,23 +90,37 @@ public final class KeyRequests {
     return levels;
   }
 
-  int members() {
+  public Loop loop() {
+    return loop;
+  }
+
+  /** Unix milliseconds. {@link Content#NEVER} if there is no expiry, or if the old one is kept. */
+  public long expiresAt(Expiry expiry) {
+    return switch (expiry) {
+      case Expiry.Never never -> Content.NEVER;
+      case Expiry.KeepTtl keep -> Content.NEVER;
+      case Expiry.At at -> at.unixMillis();
+      case Expiry.In in -> loop.wallMillis() + in.millis();
+    };
+  }
+
+  public int members() {
     return ring.get().members().size();
   }
 
   /** How many nodes hold a key with these terms. */
-  int replicas(Terms terms) {
+  public int replicas(Terms terms) {
     var current = ring.get();
     return Math.clamp(current.members().size(), 1, terms.replicas() == 0 ? current.replicas() : terms.replicas());
   }
 
-  List<NodeId> replicasOf(Key key) {
+  public List<NodeId> replicasOf(Key key) {
     return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
   }
 
   public Request.Read read(Bytes key, ConnectionTerms by) {
     var read = new Request.Read(by.key(key), levels.read(key, by), levels.latestOnly(key) ? LATEST : ReadBound.NONE);
-    return by.session().isEmpty() ? read : sessions.read(read, by.session().get());
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
   }
 
   /**
@@ -111,12 +130,12 @@ public final class KeyRequests {
   public Request.Read read(Bytes key, Terms terms, Context after, long maxStaleMillis, ConnectionTerms by) {
     var bound = new ReadBound(after, maxStaleMillis, levels.latestOnly(key));
     var read = new Request.Read(by.key(key), terms, bound);
-    return by.session().isEmpty() ? read : sessions.read(read, by.session().get());
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
   }
 
   public Request.Read read(Key key, Terms terms, Selected selected, ConnectionTerms by) {
     var read = new Request.Read(key, terms, ReadBound.NONE, selected);
-    return by.session().isEmpty() ? read : sessions.read(read, by.session().get());
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
   }
 
   /** The client learns nothing but that the write was applied. */
@@ -174,7 +193,7 @@ public final class KeyRequests {
    *
    * @param usesAnyKey whether the request may use keys that it does not name
    */
-  void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+  public void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
     if (!mayLackMajority(by)) {
       askNow(request, usesAnyKey, by, then);
       return;
@@ -182,7 +201,7 @@ public final class KeyRequests {
     var named = SessionRules.orderedKeys(request);
     var reads = readsBefore(named, usesAnyKey, by);
     var error = new Outcome[1];
-    InParts.send(reads, sender(by), memory, (outcome, place) -> {
+    InParts.send(reads, sender(by), sizes, (outcome, place) -> {
       var key = reads.get(place).key();
       if (!OutcomeReplies.isError(outcome)) {
         by.writes().onMajority(key, ((Outcome.Found) outcome).record().version());
@@ -206,7 +225,7 @@ public final class KeyRequests {
     if (named.isEmpty() && !usesAnyKey) {
       return List.of();
     }
-    var weak = by.writes().weak(Hlc.atMillis(SystemClock.wallMillis() - levels.maxTimeoutMillis()));
+    var weak = by.writes().weak(Hlc.atMillis(loop.wallMillis() - levels.maxTimeoutMillis()));
     var keys = new LinkedHashSet<>(named);
     if (usesAnyKey) {
       keys.addAll(weak.keySet());
@@ -214,7 +233,7 @@ public final class KeyRequests {
     var reads = new ArrayList<Request.Read>();
     for (var key : keys) {
       var terms = levels.strong(key.bytes()).at(Level.QUORUM);
-      by.session().flatMap(session -> sessions.before(key, terms, session)).ifPresent(reads::add);
+      by.session().flatMap(session -> rules(session).before(key, terms)).ifPresent(reads::add);
       if (weak.containsKey(key)) {
         var written = Context.of(VersionVector.of(weak.get(key)));
         reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)));
@@ -224,17 +243,13 @@ public final class KeyRequests {
   }
 
   private void askNow(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
-    Consumer<Outcome> learning = outcome -> {
+    followSession(by);
+    shell.request(by.requestId().isPresent() ? by.requestId().get().attachTo(request) : request, outcome -> {
+      teachSession(request, outcome, by);
       learn(request, outcome, by.writes());
       invalidate(request, outcome, usesAnyKey, by);
       then.accept(outcome);
-    };
-    var sent = by.requestId().isPresent() ? by.requestId().get().attachTo(request) : request;
-    if (by.session().isPresent()) {
-      sessions.send(request, sent, by.session().get(), learning);
-    } else {
-      shell.request(sent, learning);
-    }
+    });
   }
 
   /** Sends all requests, and gives one reply. They are either all reads or all writes. */
@@ -272,17 +287,17 @@ public final class KeyRequests {
     keys.forEach(key -> places.putIfAbsent(key, places.size()));
     var facts = new Facts<T>(places.size(), fact, reply,
         distinct -> then.accept(keys.stream().map(key -> distinct.get(places.get(key))).toList()));
-    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, facts::onEnd);
+    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, () -> {});
   }
 
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
-      Runnable end) {
+      Action end) {
     if (mayLackMajority(by) && requests.stream().anyMatch(request -> !SessionRules.orderedKeys(request).isEmpty())) {
       InParts.send(requests, (part, outcomes) -> IntStream.range(0, part.size())
-          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), memory, each, end);
+          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), sizes, each, end);
       return;
     }
-    InParts.send(requests, sender(by), memory, (outcome, place) -> {
+    InParts.send(requests, sender(by), sizes, (outcome, place) -> {
       learn(requests.get(place), outcome, by.writes());
       invalidate(requests.get(place), outcome, false, by);
       each.accept(outcome, place);
@@ -290,9 +305,31 @@ public final class KeyRequests {
   }
 
   private BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender(ConnectionTerms by) {
-    return by.session().isEmpty()
-        ? shell::requestAll
-        : (part, outcomes) -> sessions.sendAll(part, by.session().get(), outcomes);
+    return (part, outcomes) -> {
+      followSession(by);
+      shell.requestAll(part, (outcome, place) -> {
+        teachSession(part.get(place), outcome, by);
+        outcomes.accept(outcome, place);
+      });
+    };
+  }
+
+  /** The next writes get later dots than all that the session has seen. */
+  private void followSession(ConnectionTerms by) {
+    if (by.session().isPresent()) {
+      shell.onSeen(by.session().get().greatestHlc());
+    }
+  }
+
+  private void teachSession(Request request, Outcome outcome, ConnectionTerms by) {
+    if (by.session().isPresent()) {
+      rules(by.session().get()).learn(request, outcome);
+    }
+  }
+
+  private SessionRules rules(Session session) {
+    return new SessionRules(session, members(), ring.get().replicas(),
+        Hlc.atMillis(loop.wallMillis() - reapedAfterMillis));
   }
 
   /** A client does not know the result of an uncertain write, nor that its read has removed an expired key. */
@@ -301,13 +338,13 @@ public final class KeyRequests {
       boolean isKnown = !(outcome instanceof Outcome.Uncertain
           || request instanceof Request.Ordered it && it.onlyReads());
       events.onChanged(ChangedKeys.of(request, outcome, usesAnyKey, this::replicas),
-          isKnown ? by.line() : Trackers.NO_CLIENT);
+          isKnown ? by.line() : KeyEvents.NO_CLIENT);
     }
   }
 
   private void learn(Request request, Outcome outcome, RecentWrites writes) {
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
-      memory.sizes().saw(read.key().bytes(), found.record().valueBytes());
+      sizes.onRead(read.key().bytes(), found.record().valueBytes());
       return;
     }
     if (events.isOn()) {

@@ -36,8 +36,15 @@ public final class Levels {
     this.policies = policies;
   }
 
+  public PolicyTable policies() {
+    return policies.get();
+  }
+
   public Terms read(Bytes key, ConnectionTerms by) {
-    var policy = policies.get().resolve(key);
+    return read(policies.get().resolve(key), by);
+  }
+
+  public Terms read(Policy policy, ConnectionTerms by) {
     if (policy != Policy.NONE) {
       return terms(policy, by.readLevel(), policy.read().orElse(read.level()));
     }
@@ -45,7 +52,10 @@ public final class Levels {
   }
 
   public Terms write(Bytes key, ConnectionTerms by) {
-    var policy = policies.get().resolve(key);
+    return write(policies.get().resolve(key), by);
+  }
+
+  public Terms write(Policy policy, ConnectionTerms by) {
     if (policy != Policy.NONE) {
       return terms(policy, by.write(), policy.write().orElse(write.level()));
     }
@@ -67,11 +77,6 @@ public final class Levels {
   public boolean latestOnly(Bytes key) {
     var policy = policies.get().resolve(key);
     return policy != Policy.NONE && policy.conflict().isPresent() && policy.conflict().get() == Conflict.LATEST;
-  }
-
-  /** Whether the commands on a key take the merged path at each level but STRONG. */
-  public boolean merges(Bytes key) {
-    return policies.get().resolve(key).mode().orElse(Mode.NORMAL) == Mode.MERGE;
   }
 
   long maxTimeoutMillis() {

@@ -10,29 +10,24 @@ import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.BlockedClients;
-import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.OutcomeReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.loop.Action;
+import dev.torc.verticles.loop.Caller;
 import dev.torc.verticles.loop.CommandScope;
 import dev.torc.verticles.loop.Gathering;
-import dev.torc.verticles.loop.LoopTurn;
-import dev.torc.verticles.time.SystemClock;
-import io.vertx.core.Context;
+import dev.torc.verticles.loop.Loop;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * The ordered commands of one connection. They take effect in their order, because the line has one request in flight.
@@ -49,13 +44,12 @@ public final class Line extends CommandScope {
   private static final int ENOUGH_GATHERED = 32;
 
   /** @param onEmpty drops the line of a connection */
-  record Sender(KeyRequests requests, KeyEvents events, Supplier<EventClasses> wanted, LoopTurn turn,
-      BlockedClients blocked, Context loop, BiConsumer<ClientConnection, Line> onEmpty) {}
+  record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, BiConsumer<Caller, Line> onEmpty) {}
 
-  private final ClientConnection connection;
+  private final Caller connection;
   private final Sender sender;
   private final Deque<Place> places = new ArrayDeque<>(2);
-  private final Runnable send = () -> runNow(this::send);
+  private final Action send = () -> runNow(this::send);
   /** Null until commands have arrived during two requests in a row. Then the client has several callers. */
   private Gathering gathering;
   private boolean hadLatecomers;
@@ -68,7 +62,7 @@ public final class Line extends CommandScope {
    * after an exception.
    */
   public final class Place extends CommandScope {
-    private final CommandScope command = CommandScope.current();
+    private final CommandScope command = sender.loop.scopes().scope();
     private final ConnectionTerms by;
     private final Consumer<RespValue> reply;
     /** Null unless it waits to be sent. */
@@ -80,6 +74,7 @@ public final class Line extends CommandScope {
     private boolean hasLeft;
 
     private Place(ConnectionTerms by, Consumer<RespValue> reply) {
+      super(sender.loop.scopes());
       this.by = by;
       this.reply = reply;
     }
@@ -117,7 +112,7 @@ public final class Line extends CommandScope {
     }
 
     /** The replies are passed on first, so the next request sees whether the client reads them. */
-    public void leave(Runnable nextStep) {
+    public void leave(Action nextStep) {
       if (!hasLeft) {
         hasLeft = true;
         command.resume(nextStep);
@@ -152,7 +147,8 @@ public final class Line extends CommandScope {
   }
 
   /** @param sendsTexts for a request with an id, because replicas would keep the answer that a text is lacking */
-  Line(ClientConnection connection, Sender sender, boolean sendsTexts) {
+  Line(Caller connection, Sender sender, boolean sendsTexts) {
+    super(sender.loop.scopes());
     this.sendsTexts = sendsTexts;
     this.connection = connection;
     this.sender = sender;
@@ -167,7 +163,7 @@ public final class Line extends CommandScope {
   private void schedule() {
     if (!isScheduled) {
       isScheduled = true;
-      sender.turn.atEnd(send);
+      sender.loop.atEnd(send);
     }
   }
 
@@ -205,7 +201,7 @@ public final class Line extends CommandScope {
       return List.of(first);
     }
     var next = new ArrayList<Place>();
-    var voters = new HashSet<NodeId>();
+    var voters = new LinkedHashSet<NodeId>();
     long bytes = 0;
     for (var place : places) {
       if (place.hasLeft) {
@@ -247,8 +243,8 @@ public final class Line extends CommandScope {
       gathering.onBegun();
     }
     var by = sent.getFirst().by;
-    var request = new ProgramRequest(SystemClock.wallMicros(), ThreadLocalRandom.current().nextLong(),
-        sender.wanted.get(), programs, texts);
+    var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
+        sender.requests.levels().policies().events(), programs, texts);
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
         Terms.of(sent.getFirst().work.level()), onlyReads, by.session().isPresent()), callsScripts, by,
         outcome -> onOutcome(sent, outcome));
@@ -277,7 +273,7 @@ public final class Line extends CommandScope {
     if (gathering != null) {
       gathering.onAnswered(Math.min(ENOUGH_GATHERED, places.size()));
     } else if (hasLatecomers && hadLatecomers) {
-      gathering = Gathering.on(sender.turn, this::schedule);
+      gathering = Gathering.on(sender.loop, this::schedule);
     }
     hadLatecomers = hasLatecomers;
   }
@@ -305,7 +301,7 @@ public final class Line extends CommandScope {
     for (int i = 0; i < results.size(); i++) {
       var place = sent.get(i);
       var result = results.get(i);
-      result.events().forEach(sender.events::send);
+      result.events().forEach(sender.requests.events()::send);
       place.resume(() -> place.onResult.accept(result));
     }
     for (int i = results.size(); i < sent.size(); i++) {

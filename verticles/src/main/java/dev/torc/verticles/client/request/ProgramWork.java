@@ -13,10 +13,15 @@ import java.util.Map;
  * @param keys the declared ones
  * @param texts of the scripts and libraries that it calls, by their SHA-1
  * @param onlyReads whether it certainly writes nothing but what has expired
- * @param level from {@link Paths#level}
+ * @param level QUORUM, unless a key needs more replicas
  */
 public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
     Level level) {
+  /** Another program of the same command. */
+  public ProgramWork with(Program.Work other) {
+    return new ProgramWork(other, keys, texts, onlyReads, level);
+  }
+
   /** Whether it may use keys that it has not declared. */
   boolean callsScripts() {
     return !texts.isEmpty();

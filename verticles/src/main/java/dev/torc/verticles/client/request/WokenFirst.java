@@ -2,8 +2,8 @@ package dev.torc.verticles.client.request;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.verticles.client.connection.BlockedClients;
-import dev.torc.verticles.loop.LoopTurn;
-import io.vertx.core.Context;
+import dev.torc.verticles.loop.Action;
+import dev.torc.verticles.loop.Loop;
 import java.util.List;
 
 /**
@@ -16,17 +16,17 @@ import java.util.List;
 final class WokenFirst {
   /** One attempt may move an element to a key that the next client waits for. */
   private static final int MOST_ATTEMPTS = 4;
-  private static final long MOST_MILLIS = 1_000;
+  private static final long MOST_NANOS = 1_000_000_000;
 
-  private final BlockedClients blocked;
+  private final BlockedClients.Shared blocked;
   private final List<Key> keys;
-  private final Context loop;
-  private final Runnable read;
+  private final Loop loop;
+  private final Action read;
   private int attempts;
-  private long timer;
+  private Action cancelTimer;
   private boolean hasEnded;
 
-  private WokenFirst(BlockedClients blocked, List<Key> keys, Context loop, Runnable read) {
+  private WokenFirst(BlockedClients.Shared blocked, List<Key> keys, Loop loop, Action read) {
     this.blocked = blocked;
     this.keys = keys;
     this.loop = loop;
@@ -34,22 +34,23 @@ final class WokenFirst {
   }
 
   /** @param read runs later on the event loop if the result is true */
-  static boolean holdsBack(BlockedClients blocked, List<Key> keys, Context loop, Runnable read) {
+  static boolean holdsBack(BlockedClients.Shared blocked, List<Key> keys, Loop loop, Action read) {
     var held = new WokenFirst(blocked, keys, loop, read);
     boolean waits = held.waits();
     if (waits) {
-      held.timer = loop.owner().setTimer(MOST_MILLIS, fired -> held.end());
+      held.cancelTimer = loop.after(MOST_NANOS, held::end);
     }
     return waits;
   }
 
   private boolean waits() {
-    return attempts++ < MOST_ATTEMPTS && blocked.afterAttemptOn(keys, () -> LoopTurn.later(loop, this::onAttempt));
+    return attempts++ < MOST_ATTEMPTS
+        && blocked.ask(all -> all.afterAttemptOn(keys, () -> loop.later(this::onAttempt)));
   }
 
   private void onAttempt() {
     if (!hasEnded && !waits()) {
-      loop.owner().cancelTimer(timer);
+      cancelTimer.run();
       end();
     }
   }

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 
 /** Does several things on an event loop, one after the other. Each may end at once or later. */
 final class InTurn {
@@ -28,7 +28,7 @@ final class InTurn {
       int following = place + 1;
       State[] state = {State.RUNNING};
       int current = place;
-      CommandScope.current().resume(() -> step.run(current, () -> {
+      Scopes.current().resume(() -> step.run(current, () -> {
         if (state[0] == State.WAITING) {
           run(following, count, step, end);
         }

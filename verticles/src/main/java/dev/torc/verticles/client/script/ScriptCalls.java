@@ -27,12 +27,8 @@ final class ScriptCalls {
     this.functions = functions;
   }
 
-  static boolean isCall(Command command) {
-    return command instanceof ScriptCommand.Eval || command instanceof FunctionCommand.Call;
-  }
-
   /**
-   * @param command one of those that {@link #isCall} names
+   * @param command EVAL, EVALSHA or FCALL
    * @param failed gets the error of the command
    */
   void find(Command command, Consumer<Found> next, Consumer<RespValue> failed) {

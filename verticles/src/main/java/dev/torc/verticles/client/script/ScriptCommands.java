@@ -43,13 +43,6 @@ public final class ScriptCommands {
     this.transactions = new Transactions(others, keys, calls);
   }
 
-  /** Whether the command runs a script or a transaction as a program. */
-  public static boolean isOrdered(Command command, ConnectionTerms by) {
-    return command instanceof TransactionCommand.Exec exec
-        ? Transactions.isOrdered(exec, by)
-        : ScriptCalls.isCall(command);
-  }
-
   public void run(ScriptCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case ScriptCommand.Eval eval -> call(eval, connection, by, reply);

@@ -1,6 +1,6 @@
 package dev.torc.verticles.client.script;
 
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -26,8 +26,8 @@ final class ScriptThreads {
    * @param step returns the next step, which runs on the event loop
    */
   void submit(Context loop, Supplier<Runnable> step, Runnable refused) {
-    var command = CommandScope.current();
-    var back = CommandScope.backOn(loop);
+    var command = Scopes.current();
+    var back = Scopes.backOn(loop);
     try {
       threads.execute(() -> {
         try {

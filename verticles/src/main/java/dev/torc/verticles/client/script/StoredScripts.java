@@ -129,7 +129,7 @@ final class StoredScripts {
       reply.accept(RespValue.array(exist));
     });
     InParts.send(IntStream.of(places).mapToObj(place -> read(shas.get(place))).toList(), requests::requestAll, memory,
-        stored::onOutcome, stored::onEnd);
+        stored::onOutcome, () -> {});
   }
 
   void flush(Consumer<RespValue> reply) {

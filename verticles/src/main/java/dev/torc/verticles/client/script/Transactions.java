@@ -1,7 +1,6 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
@@ -13,7 +12,6 @@ import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.PubSubCommand;
-import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -28,10 +26,12 @@ import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.reply.ProgramReplies;
 import dev.torc.verticles.client.request.Line;
+import dev.torc.verticles.client.request.ProgramSteps;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.client.session.KeyspaceScope;
+import dev.torc.verticles.loop.Action;
 import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -57,36 +57,13 @@ final class Transactions {
     this.calls = calls;
   }
 
-  /** Whether the transaction is a program that leaves the connection as it is, so that later commands may follow it. */
-  static boolean isOrdered(TransactionCommand.Exec exec, ConnectionTerms by) {
-    for (var command : exec.commands()) {
-      if (command instanceof ConnectionCommand.Select
-          || !(isStep(command) || command instanceof PubSubCommand.Publish)) {
-        return false;
-      }
-    }
-    return usesKeys(exec.commands(), by);
-  }
-
-  private static boolean usesKeys(List<Command> commands, ConnectionTerms by) {
-    return !by.watched().isEmpty()
-        || commands.stream().anyMatch(command -> !command.keys().isEmpty() || ScriptCalls.isCall(command));
-  }
-
-  /** Whether the executor runs the command. */
-  private static boolean isStep(Command command) {
-    return CommandInterpreter.executes(command) || ScriptCalls.isCall(command)
-        || command instanceof ConnectionCommand.Ping || command instanceof ConnectionCommand.Echo
-        || command instanceof ConnectionCommand.Select || command instanceof ServerCommand.Time;
-  }
-
   /** Whether this node runs the command after the commit. So a client that gets a message sees the change. */
   private static boolean isLater(Command command) {
     return switch (command) {
       case Command.Refused it -> true;
       case PubSubCommand it -> !(it instanceof PubSubCommand.Subscribe || it instanceof PubSubCommand.Unsubscribe);
       case TransactionCommand it -> true;
-      default -> !isStep(command) && !(command instanceof KvCommand || command instanceof KeyspaceCommand
+      default -> !ProgramSteps.isStep(command) && !(command instanceof KvCommand || command instanceof KeyspaceCommand
           || command instanceof StrongCommand.KvCas);
     };
   }
@@ -126,15 +103,14 @@ final class Transactions {
     for (int i = 0; i < exec.commands().size(); i++) {
       var command = allowed(exec.words().get(i), exec.commands().get(i), connection, by);
       commands.add(command);
-      foreign = foreign < 0 && !isStep(command) && !isLater(command) ? i : foreign;
+      foreign = foreign < 0 && !ProgramSteps.isStep(command) && !isLater(command) ? i : foreign;
     }
-    if (by.requestId().isPresent() && !isOrdered(exec, by)) {
+    if (by.requestId().isPresent() && !ProgramSteps.isOrdered(exec, by)) {
       reply.accept(RespValue.error("EXECABORT Transaction discarded: with KV.ONCE it must use keys, and may have only "
           + "commands on keys, scripts and PUBLISH"));
-    } else if (connection.session().scope() == KeyspaceScope.NODE
-        && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
+    } else if (connection.isClusterClient() && commands.stream().anyMatch(Transactions::leavesDatabaseZero)) {
       reply.accept(RespValue.error(Errors.SELECT_IN_CLUSTER));
-    } else if (!usesKeys(exec.commands(), by) || foreign >= 0 && commands.size() == 1 && by.watched().isEmpty()) {
+    } else if (!ProgramSteps.usesKeys(exec, by) || foreign >= 0 && commands.size() == 1 && by.watched().isEmpty()) {
       runInTurn(commands, connection, by, reply);
     } else if (foreign >= 0) {
       reply.accept(RespValue.error("EXECABORT Transaction discarded: " + exec.words().get(foreign).getFirst().text()
@@ -196,7 +172,7 @@ final class Transactions {
     private void prepare(int step, Runnable next) {
       var command = commands.get(step);
       declared.addAll(KeyCommands.keys(command, database));
-      if (ScriptCalls.isCall(command)) {
+      if (ProgramSteps.isCall(command)) {
         calls.find(command, found -> {
           steps.add(found.call());
           texts.put(found.call().sha1(), found.text());
@@ -268,12 +244,12 @@ final class Transactions {
 
   /** A command that finds no memory has that error as its reply. Those before it have run, so EXEC is not refused. */
   private static void runAlone(Consumer<Consumer<RespValue>> command, Consumer<RespValue> reply) {
-    var exec = CommandScope.current();
-    var alone = new CommandScope() {
+    var exec = Scopes.current();
+    var alone = new CommandScope(Scopes.ofThread()) {
       private boolean hasEnded;
 
       @Override
-      public void resume(Runnable step) {
+      public void resume(Action step) {
         exec.resume(() -> runNow(step));
       }
 

@@ -12,6 +12,7 @@ import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Warnings;
+import dev.torc.verticles.client.connection.BlockedClients;
 import dev.torc.verticles.client.meter.ProcessFigures;
 import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.gossip.ClusterView;
@@ -138,7 +139,7 @@ public final class InfoReport {
     line(text, "cluster_connections", Math.max(0, node.view().alive().size() - 1));
     line(text, "torc_sessions", node.clients().sessions());
     line(text, "maxclients", node.clients().limit());
-    line(text, "blocked_clients", node.clients().blocked().size());
+    line(text, "blocked_clients", node.clients().blocked().ask(BlockedClients::size));
     line(text, "tracking_clients", node.clients().trackers().figures().clients());
   }
 

@@ -14,7 +14,7 @@ import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.loop.CommandScope;
+import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -69,7 +69,7 @@ public final class ServerCommands {
   }
 
   private void save(ServerCommand.Save command, Consumer<RespValue> reply) {
-    var back = CommandScope.backOn(vertx.getOrCreateContext());
+    var back = Scopes.backOn(vertx.getOrCreateContext());
     vertx.executeBlocking(node.engine()::sync).onComplete(synced -> back.execute(() -> {
       if (synced.succeeded() && synced.result()) {
         node.meters().process().onSaved(SystemClock.wallMillis());

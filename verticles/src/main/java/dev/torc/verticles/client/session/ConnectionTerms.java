@@ -6,7 +6,8 @@ import dev.torc.cluster.session.Session;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespVersion;
-import dev.torc.verticles.client.memory.Reservation;
+import dev.torc.verticles.loop.CommandMemory;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 
@@ -29,13 +30,14 @@ import java.util.Optional;
  */
 public record ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write,
     boolean readOnly, Optional<Session> session, RecentWrites writes, RespVersion version, Identity identity,
-    Map<Key, Long> watched, Reservation memory, Optional<RequestId> requestId) {
+    Map<Key, Long> watched, CommandMemory memory, Optional<RequestId> requestId) {
   private static final Optional<Level> ONE = Optional.of(Level.ONE);
   /** For RESP2 and a client that has not logged in. */
   public ConnectionTerms(long line, int database, Optional<Level> read, Optional<Level> write, boolean readOnly,
       Optional<Session> session, RecentWrites writes) {
-    this(line, database, read, write, readOnly, session, writes, RespVersion.RESP2, Identity.UNKNOWN, Map.of(),
-        Reservation.NONE, Optional.empty());
+    this(line, database, read, write, readOnly, session, writes, RespVersion.RESP2, Identity.UNKNOWN,
+        Collections.emptyMap(),
+        CommandMemory.NONE, Optional.empty());
   }
 
   /** The terms of a client that has not changed any setting. */
@@ -89,7 +91,7 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
         memory, requestId);
   }
 
-  public ConnectionTerms withMemory(Reservation newMemory) {
+  public ConnectionTerms withMemory(CommandMemory newMemory) {
     return new ConnectionTerms(line, database, read, write, readOnly, session, writes, version, identity, watched,
         newMemory, requestId);
   }

@@ -24,13 +24,13 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.verticles.client.connection.KeyOrderTest;
 import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.verticles.loop.NodeMemory;
+import dev.torc.verticles.loop.Loop;
+import dev.torc.verticles.loop.LoopTurn;
+import dev.torc.verticles.loop.ReadSizes;
 import dev.torc.verticles.loop.Requests;
-import dev.torc.verticles.loop.ValueSizes;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,41 +44,80 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three nodes hold each key. */
-class PathsTest implements Requests, KeyEvents {
+class PathsTest implements Requests, KeyEvents, ReadSizes {
   private static final Bytes A = Bytes.of("a");
   private static final Ring RING = Ring
       .of(IntStream.rangeClosed(1, 3).mapToObj(i -> new RingMember(new NodeId(i), 0, 1, "", "")).toList(), 3);
 
-  private final PolicyTable policies = PolicyTable.EMPTY.with(Bytes.of("merge:"), Optional.of(
-      new Policy(Optional.empty(), Optional.empty(), Optional.empty(), OptionalInt.empty(),
-          Optional.of(KvCommand.Mode.MERGE))));
-  private final ByteBudget budget = new ByteBudget(1 << 20);
-  private final KeyRequests requests = new KeyRequests(this,
-      new NodeMemory(budget, budget, budget, budget, new ValueSizes(0)),
+  private final PolicyTable policies = PolicyTable.EMPTY
+      .with(Bytes.of("merge:"), policy(Optional.empty(), Optional.of(KvCommand.Mode.MERGE)))
+      .with(Bytes.of("count:"), policy(Optional.of(KvCommand.Conflict.COUNTER), Optional.empty()));
+  private final Loop loop = new LoopTurn(null);
+  private final KeyRequests requests = new KeyRequests(loop, this, this,
       new Levels(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
   private final Paths paths = new Paths(requests);
   private final ConnectionTerms by = ConnectionTerms.fresh(1);
-  private final Dot dot = new Dot(7, Hlc.atMillis(SystemClock.wallMillis()));
+  private final Dot dot = new Dot(7, Hlc.atMillis(loop.wallMillis()));
   private final List<Request> sent = new ArrayList<>();
   private final List<Outcome> outcomes = new ArrayList<>();
   private int acknowledged = 1;
   private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2,
       0);
 
-  @ParameterizedTest
-  @CsvSource({"one, k, true, true, quorum", "1, k, true, true, quorum", "any, k, true, true, quorum",
-      "local_quorum, k, true, true, quorum", "sloppy, k, false, true, quorum", "quorum, k, false, false, quorum",
-      "2, k, false, false, quorum", "3, k, false, false, 3", "all, k, false, false, all",
-      "strong, k, false, false, quorum", "quorum, merge:k, true, false, quorum",
-      "strong, merge:k, false, false, quorum"})
-  void theLevelAndTheModeChooseThePath(String level, String key, boolean merges, boolean mayLackMajority,
-      String ofOrdered) {
-    var terms = by.withLevels(Optional.empty(), Optional.of(Level.parse(level)));
-    var command = KeyOrderTest.parse("SADD " + key + " m");
+  private static Optional<Policy> policy(Optional<KvCommand.Conflict> conflict, Optional<KvCommand.Mode> mode) {
+    return Optional.of(new Policy(conflict, Optional.empty(), Optional.empty(), OptionalInt.empty(), mode));
+  }
 
-    assertThat(paths.prefersMerging(command, terms)).isEqualTo(merges);
-    assertThat(paths.mayLackMajority(command, terms)).isEqualTo(mayLackMajority);
+  @ParameterizedTest
+  @CsvSource({"one, k, MERGED, quorum", "1, k, MERGED, quorum", "any, k, MERGED, quorum",
+      "local_quorum, k, MERGED, quorum", "sloppy, k, ELSE_MERGED, quorum", "quorum, k, ONLY, quorum",
+      "2, k, ONLY, quorum", "3, k, ONLY, 3", "all, k, ONLY, all", "strong, k, ONLY, quorum",
+      "quorum, merge:k, MERGED, quorum", "strong, merge:k, ONLY, quorum"})
+  void theLevelAndTheModeChooseThePath(String level, String key, String path, String ofOrdered) {
+    var terms = by.withLevels(Optional.empty(), Optional.of(Level.parse(level)));
+
+    assertThat(choose("SADD " + key + " m", terms)).hasToString(path);
     assertThat(paths.level(List.of(Key.of(Bytes.of(key))), false, terms)).hasToString(ofOrdered);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ZADD k 1 m, MERGED", "ZADD k NX 1 m, ONLY", "ZADD k INCR 1 m, ONLY", "GEOADD k 1 1 m, MERGED",
+      "GEOADD k XX 1 1 m, ONLY", "SPOP k, ONLY", "SET k v NX, ONLY", "INCR k, ONLY", "BITFIELD k GET u8 0, MERGED",
+      "BITFIELD k SET u8 0 1, ONLY", "XREAD STREAMS k 0, MERGED", "XREAD BLOCK 1 STREAMS k 0, ONLY",
+      "LSET k first v, MERGED", "EVAL return 0, ONLY", "KV.GET k, OWN", "DBSIZE, OWN"})
+  void atAWeakLevelTheRowDecidesWhetherACommandMerges(String line, String path) {
+    assertThat(choose(line, at(Level.ONE))).hasToString(path);
+  }
+
+  @Test
+  void aPlainCommandJoinsOrderedOnesOnlyAtAMajorityAndWithFewKeys() {
+    assertThat(choose("GET k", by)).isEqualTo(new CommandPath.Plain(true, CommandPath.Ordered.ELSE_PLAIN));
+    assertThat(choose("GET k", at(Level.ONE))).isEqualTo(new CommandPath.Plain(false, CommandPath.Unordered.MERGED));
+    assertThat(choose("GET k", at(Level.STRONG))).isEqualTo(CommandPath.Ordered.ONLY);
+    assertThat(choose("MGET" + " k".repeat(128), by).mayJoin()).isTrue();
+    assertThat(choose("MGET" + " k".repeat(129), by).mayJoin()).isFalse();
+  }
+
+  @Test
+  void anIncrementOfACounterThatMergesIsPlainAndJoinsNothing() {
+    assertThat(choose("INCR count:k", by).inRun()).isInstanceOf(CommandPath.Plain.class);
+    assertThat(choose("INCR count:k", at(Level.STRONG))).isEqualTo(CommandPath.Ordered.ONLY);
+  }
+
+  @Test
+  void oneKeyThatNeedsAMajorityOrdersTheWholeCommand() {
+    assertThat(choose("SMOVE merge:a merge:b m", at(Level.QUORUM))).isEqualTo(CommandPath.Unordered.MERGED);
+    assertThat(choose("SMOVE merge:a b m", at(Level.QUORUM))).isEqualTo(CommandPath.Ordered.ONLY);
+  }
+
+  private ConnectionTerms at(Level level) {
+    return by.withLevels(Optional.of(level), Optional.of(level));
+  }
+
+  private CommandPath choose(String line, ConnectionTerms terms) {
+    return paths.choose(CommandTable.find(Bytes.of(line.substring(0, (line + " ").indexOf(' ')))),
+        KeyOrderTest.parse(line),
+        terms);
   }
 
   @Test
@@ -176,4 +215,20 @@ class PathsTest implements Requests, KeyEvents {
 
   @Override
   public void onChanged(ChangedKeys keys, long client) {}
+
+  @Override
+  public void onAwaited(List<Key> keys) {}
+
+  @Override
+  public long expectedBytes(Bytes key) {
+    return 0;
+  }
+
+  @Override
+  public void onRead(Bytes key, long bytes) {}
+
+  @Override
+  public long mostOpenBytes() {
+    return 0;
+  }
 }

@@ -1,0 +1,18 @@
+package dev.torc.verticles.client.request;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.loop.Caller;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * One command of a client, from its start to its reply.
+ *
+ * @param by the terms of the connection when the command came
+ * @param reply is called once, on the event loop
+ */
+public record CommandCall(List<Bytes> words, Command command, Caller caller, ConnectionTerms by,
+    Consumer<RespValue> reply) {}
