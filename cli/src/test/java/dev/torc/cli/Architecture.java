@@ -44,38 +44,42 @@ record Architecture(String root) {
    * The packages of each module in their order, the lowest first. A package imports only from lines above its own, and
    * packages on one line do not import each other. The empty name is the package itself, without the packages below it.
    */
-  private static final Map<String, List<List<String>>> ORDER = Map.of(
-      "protocol", List.of(List.of(""), List.of("resp"), List.of("rdb"), List.of("command.error"),
+  private static final Map<String, List<List<String>>> ORDER = Map.ofEntries(
+      Map.entry("protocol", List.of(List.of(""), List.of("resp"), List.of("rdb"), List.of("command.error"),
           List.of("command.option"), List.of("command"), List.of("command.parse"), List.of("command.parse.data"),
-          List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl")),
-      "commands",
-      List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
-          List.of("program")),
-      "script", List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
-          List.of("")),
-      "engine", List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
-          List.of("scan"), List.of("store"), List.of("")),
-      "cluster.storage", List.of(List.of("element", "slot"), List.of("")),
-      "cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of("")),
-      "cluster.membership", List.of(List.of("detection"), List.of("")),
-      "cluster", List.of(List.of("commit.batch"), List.of("commit.execution"), List.of("coordination.operation"),
-          List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
-              "commit.ordered"),
-          List.of("coordination")),
-      "verticles",
-      List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
-          List.of("security"), List.of("config"),
-          List.of("admission"), List.of("gossip"),
-          List.of("loop"),
-          List.of("peer"),
-          List.of("client.reply"), List.of("client.memory"),
-          List.of("client.session", "client.socket", "client.meter"), List.of("client.connection"),
-          List.of("client.request"),
-          List.of("client.command"), List.of("client.server"), List.of("client.script"), List.of("client"),
-          List.of("console"), List.of("http"), List.of("start", "metrics"),
-          List.of("")),
-      "cli", List.of(List.of("ring"), List.of("local"), List.of("remote"), List.of("node"), List.of("transfer"),
-          List.of("")));
+          List.of("command.parse.server"), List.of("command.spec"), List.of("command.table"), List.of("acl"))),
+      Map.entry("commands",
+          List.of(List.of("keyspace", "algorithm"), List.of("run"), List.of("stream"), List.of("type"), List.of(""),
+              List.of("program"))),
+      Map.entry("script",
+          List.of(List.of("host"), List.of("value"), List.of("code"), List.of("machine"), List.of("library"),
+              List.of(""))),
+      Map.entry("engine",
+          List.of(List.of("config"), List.of("files"), List.of("table"), List.of("slot"), List.of("database"),
+              List.of("scan"), List.of("store"), List.of(""))),
+      Map.entry("cluster.storage", List.of(List.of("element", "slot"), List.of(""))),
+      Map.entry("cluster.path", List.of(List.of("port"), List.of("request"), List.of("order"), List.of(""))),
+      Map.entry("cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
+      Map.entry("cluster.membership", List.of(List.of("detection"), List.of(""))),
+      Map.entry("cluster",
+          List.of(List.of("commit.batch"), List.of("commit.execution"), List.of("coordination.operation"),
+              List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",
+                  "commit.ordered"),
+              List.of("coordination"))),
+      Map.entry("verticles",
+          List.of(List.of("time"), List.of("transfer"), List.of("config.file"), List.of("config.memory"),
+              List.of("security"), List.of("config"),
+              List.of("admission"), List.of("gossip"),
+              List.of("loop"),
+              List.of("peer"),
+              List.of("client.reply"), List.of("client.memory"),
+              List.of("client.socket", "client.meter"), List.of("client.connection"),
+              List.of("client.command"), List.of("client.server"), List.of("client.script"), List.of("client"),
+              List.of("console"), List.of("http"), List.of("start", "metrics"),
+              List.of(""))),
+      Map.entry("cli",
+          List.of(List.of("ring"), List.of("local"), List.of("remote"), List.of("node"), List.of("transfer"),
+              List.of(""))));
 
   /** A growing array of bytes, the byte orders, a checksum and a hash. They are allowed, whatever their packages. */
   private static final List<String> PURE_CLASSES = List.of("java.io.ByteArrayOutputStream", "java.nio.ByteOrder",
@@ -175,7 +179,14 @@ record Architecture(String root) {
 
   ArchRule theClusterHasKnownPackages() {
     return classes().that().resideInAPackage(below("cluster")).and().doNotHaveSimpleName("package-info")
+        .and().resideOutsideOfPackage(below("cluster.path"))
         .should().resideInAnyPackage(rooms(Stream.concat(FEATURES.stream(), GROUND.stream()).toList()));
+  }
+
+  ArchRule thePathOfCommandsLiesAboveTheCluster() {
+    return noClasses().that().resideInAnyPackage(below("cluster"), below("engine")).and()
+        .resideOutsideOfPackage(below("cluster.path")).should().dependOnClassesThat()
+        .resideInAPackage(below("cluster.path"));
   }
 
   ArchRule featuresDoNotImportEachOther() {

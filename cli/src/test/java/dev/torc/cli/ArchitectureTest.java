@@ -66,6 +66,8 @@ class ArchitectureTest {
             "KeepsAnUnorderedSet", "CollectsWithoutOrder"),
         law("the core takes no locks", Architecture::theCoreTakesNoLocks, "LocksItself.turn()", "LocksItself.turns"),
         law("the cluster has known packages", Architecture::theClusterHasKnownPackages, "InAnUnknownRoom"),
+        law("the path of commands lies above the cluster", Architecture::thePathOfCommandsLiesAboveTheCluster,
+            "KnowsACommand"),
         law("features do not import each other", Architecture::featuresDoNotImportEachOther, "KnowsAnotherFeature"),
         law("the ground does not import features", Architecture::theGroundDoesNotImportFeatures, "KnowsAFeature"),
         law("only the verticles and the command line know Vert.x", Architecture::onlyTheVerticlesKnowVertx,

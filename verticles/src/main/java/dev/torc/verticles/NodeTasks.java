@@ -23,7 +23,7 @@ import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.client.request.KeyEvents;
+import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;

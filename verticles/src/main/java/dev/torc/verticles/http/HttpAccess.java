@@ -5,7 +5,7 @@ import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientSession;
-import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.http.HttpServerRequest;

@@ -6,7 +6,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
-import dev.torc.verticles.loop.Requests;
+import dev.torc.cluster.path.port.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

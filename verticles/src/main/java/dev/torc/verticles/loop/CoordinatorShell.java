@@ -7,6 +7,8 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.order.Gathering;
+import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;

@@ -1,5 +1,8 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.cluster.path.port.Loop;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;

@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.protocol.Bytes;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

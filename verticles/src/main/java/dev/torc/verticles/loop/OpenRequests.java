@@ -2,6 +2,8 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.CommandScope;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

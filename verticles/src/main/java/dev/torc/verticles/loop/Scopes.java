@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.path.port.CommandScope;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.vertx.core.Context;
 import java.util.concurrent.Executor;

@@ -5,7 +5,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.topology.Advice;
 import dev.torc.engine.EngineFigures;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.EventCounts;
 import dev.torc.verticles.loop.ReplicaRounds;

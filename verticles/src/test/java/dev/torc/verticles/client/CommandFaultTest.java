@@ -7,7 +7,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.client.connection.ClientLoop;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;

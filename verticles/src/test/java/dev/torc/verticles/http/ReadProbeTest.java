@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.protocol.command.option.Level;
-import dev.torc.verticles.loop.Requests;
+import dev.torc.cluster.path.port.Requests;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;

@@ -7,7 +7,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
-import dev.torc.verticles.client.connection.BlockedClients;
+import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;

@@ -14,7 +14,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
-import dev.torc.verticles.client.request.KeyEvents;
+import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;

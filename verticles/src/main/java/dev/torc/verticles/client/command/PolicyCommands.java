@@ -15,7 +15,7 @@ import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.verticles.config.ClusterSettings;
 import dev.torc.verticles.gossip.PolicyChange;
 import dev.torc.verticles.gossip.SharedView;

@@ -12,7 +12,7 @@ import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.connection.Polls;
-import dev.torc.verticles.client.session.KeyspaceScope;
+import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.gossip.SharedView;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import dev.torc.protocol.resp.Decimal;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.SlowLog;
-import dev.torc.verticles.client.session.AclLog;
+import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.config.LogSettings;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.TlsSettings;

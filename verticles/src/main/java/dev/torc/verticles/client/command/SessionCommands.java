@@ -6,7 +6,7 @@ import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientSession;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
 

@@ -8,7 +8,7 @@ import dev.torc.cluster.session.RecentWrites.Question;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.request.Levels;
+import dev.torc.cluster.path.request.Levels;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 /**
- * What each family of commands does: it makes requests for the coordinator of the event loop, and replies of their
- * outcomes.
+ * The commands that name no key: those about the keyspace, the connection, users, messages and the cluster. The events
+ * of keys reach their clients from here.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.command.KeyCommands},
- * {@link dev.torc.verticles.client.request.KeyRequests}.
+ * Read first: {@link dev.torc.verticles.client.command.KeyspaceCommands},
+ * {@link dev.torc.verticles.client.command.Notifications}.
  */
 package dev.torc.verticles.client.command;

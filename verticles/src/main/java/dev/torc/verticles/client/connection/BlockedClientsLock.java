@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.order.BlockedClients;
 import java.util.function.Function;
 
 /** Lets any thread use the blocked clients of a node. */

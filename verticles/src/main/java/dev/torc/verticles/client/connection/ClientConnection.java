@@ -1,5 +1,9 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Caller;
+import dev.torc.cluster.path.request.Identity;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
@@ -18,15 +22,9 @@ import dev.torc.verticles.client.memory.Reservation;
 import dev.torc.verticles.client.memory.SharedMessage;
 import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.reply.LocalEnd;
-import dev.torc.verticles.client.reply.OutcomeReplies;
-import dev.torc.verticles.client.session.AclLog;
-import dev.torc.verticles.client.session.Identity;
-import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.client.socket.ClientSocket;
 import dev.torc.verticles.client.socket.ReplyOutlet;
-import dev.torc.verticles.loop.Action;
 import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.verticles.loop.Caller;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;

@@ -3,7 +3,6 @@ package dev.torc.verticles.client.connection;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.verticles.client.session.KeyspaceScope;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.TlsSettings;
 import io.vertx.core.http.ClientAuth;

@@ -6,7 +6,7 @@ import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.meter.Traffic;
-import dev.torc.verticles.client.reply.OutcomeReplies;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.verticles.client.socket.ReplyOutlet;
 import dev.torc.verticles.loop.ByteBudget;
 

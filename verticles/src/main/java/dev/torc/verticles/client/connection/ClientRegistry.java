@@ -4,7 +4,6 @@ import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.verticles.client.memory.StrangerHold;
-import dev.torc.verticles.client.session.AclLog;
 import dev.torc.verticles.client.socket.AcceptGate;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,14 @@
 package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.Identity;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ConnectionCommand.ReplyMode;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.Reservation;
-import dev.torc.verticles.client.session.ConnectionTerms;
-import dev.torc.verticles.client.session.Identity;
-import dev.torc.verticles.client.session.KeyspaceScope;
 import io.netty.util.NetUtil;
 import io.vertx.core.net.SocketAddress;
 import java.util.Collection;

@@ -11,9 +11,9 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.request.CommandCall;
-import dev.torc.verticles.client.request.CommandPath;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.cluster.path.request.CommandCall;
+import dev.torc.cluster.path.CommandPath;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import java.util.function.Consumer;
 
 /** Runs the commands of the connections of one event loop. */

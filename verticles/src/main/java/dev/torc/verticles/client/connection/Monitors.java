@@ -6,7 +6,7 @@ import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.meter.ShownCommand;
-import dev.torc.verticles.client.session.Identity;
+import dev.torc.cluster.path.request.Identity;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

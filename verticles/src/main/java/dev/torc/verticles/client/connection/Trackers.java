@@ -3,7 +3,7 @@ package dev.torc.verticles.client.connection;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.TrackingTable;
 import dev.torc.protocol.Bytes;
-import dev.torc.verticles.client.request.KeyEvents;
+import dev.torc.cluster.path.port.KeyEvents;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

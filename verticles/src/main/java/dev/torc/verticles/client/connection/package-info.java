@@ -4,6 +4,7 @@
  *
  * <p>
  * Read first: {@link dev.torc.verticles.client.connection.ClientConnection},
- * {@link dev.torc.verticles.client.connection.ClientLoop}, {@link dev.torc.verticles.client.connection.KeyOrder}.
+ * {@link dev.torc.verticles.client.connection.ClientLoop},
+ * {@link dev.torc.verticles.client.connection.CommandDispatch}.
  */
 package dev.torc.verticles.client.connection;

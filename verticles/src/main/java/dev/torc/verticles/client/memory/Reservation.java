@@ -2,7 +2,7 @@ package dev.torc.verticles.client.memory;
 
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.verticles.loop.CommandMemory;
+import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.verticles.loop.NodeMemory;
 
 /**

@@ -1,9 +1,7 @@
 /**
- * The replies that need more than a value: errors for outcomes of the cluster, maps of the commands of Torc, and the
- * slot map for cluster clients.
+ * The replies that describe the cluster: the slot map for cluster clients, the ring and the topology.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.client.reply.OutcomeReplies},
- * {@link dev.torc.verticles.client.reply.ClusterReplies}.
+ * Read first: {@link dev.torc.verticles.client.reply.ClusterReplies}.
  */
 package dev.torc.verticles.client.reply;

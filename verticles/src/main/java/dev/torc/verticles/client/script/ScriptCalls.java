@@ -10,8 +10,8 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptFlag;
 import dev.torc.verticles.client.connection.ClientConnection;
-import dev.torc.verticles.client.session.AclLog;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.verticles.client.connection.AclLog;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import java.util.function.Consumer;
 
 /** Finds the code that EVAL, EVALSHA and FCALL run, wherever the cluster has it. */

@@ -13,7 +13,7 @@ import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
-import dev.torc.verticles.client.session.ConnectionTerms;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;

@@ -12,7 +12,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.verticles.client.session.KeyspaceScope;
+import dev.torc.verticles.client.connection.KeyspaceScope;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.ArrayList;
 import java.util.List;

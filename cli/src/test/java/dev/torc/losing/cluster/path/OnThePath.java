@@ -1,0 +1,3 @@
+package dev.torc.losing.cluster.path;
+
+public final class OnThePath {}

@@ -1,0 +1,159 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.path.order.BlockedClients;
+import dev.torc.cluster.path.order.Line;
+import dev.torc.cluster.path.order.Lines;
+import dev.torc.cluster.path.order.ProgramWork;
+import dev.torc.cluster.path.order.Waits;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Caller;
+import dev.torc.cluster.path.request.CommandCall;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.ProgramReplies;
+import dev.torc.commands.program.Program;
+import dev.torc.commands.run.CommandLimits;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.KeyspaceCommand;
+import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Sends each command on keys along the {@link CommandPath} that was chosen for it. There is one for each event loop.
+ */
+public final class KeyCommands {
+  private static final Optional<String> CROSS_SLOT = Optional.of(Errors.CROSS_SLOT);
+
+  private final Paths paths;
+  private final Lines lines;
+  private final PlainCommands plain;
+  private final MergedCommands merged;
+  private final LargeCommands large;
+  private final Waits waits;
+  private final boolean crossSlot;
+
+  /** @param crossSlot whether the keys of one command may lie in several slots */
+  public KeyCommands(KeyRequests requests, BlockedClients.Shared blocked, CommandLimits limits, boolean crossSlot) {
+    this.paths = new Paths(requests);
+    this.lines = new Lines(requests, blocked);
+    this.plain = new PlainCommands(requests);
+    this.merged = new MergedCommands(requests, limits);
+    this.large = new LargeCommands(requests, merged);
+    this.waits = new Waits(requests, blocked, lines);
+    this.crossSlot = crossSlot;
+  }
+
+  public Paths paths() {
+    return paths;
+  }
+
+  public Lines lines() {
+    return lines;
+  }
+
+  /** @param call of a command that {@link Paths#isOnKeys is on keys} */
+  public void run(CommandCall call, CommandPath path) {
+    var refusal = refusalAtPort(call.command(), call.caller());
+    if (refusal.isEmpty() && !crossSlot) {
+      refusal = refusalOfSlots(keys(call.command(), call.by().database()));
+    }
+    if (refusal.isPresent()) {
+      call.reply().accept(RespValue.error(refusal.get()));
+    } else {
+      follow(call, path);
+    }
+  }
+
+  private void follow(CommandCall call, CommandPath path) {
+    if (path instanceof CommandPath.Plain it) {
+      plain.run(call.command(), call.by(), call.reply(), () -> follow(call, it.onHash()));
+    } else if (path instanceof CommandPath.Ordered it) {
+      order(call, it);
+    } else {
+      merged.run(call.command(), call.by(), call.reply());
+    }
+  }
+
+  private void order(CommandCall call, CommandPath.Ordered path) {
+    var command = call.command();
+    var by = call.by();
+    var work = work(new Program.Words(call.words()), keys(command, by.database()), Collections.emptyMap(),
+        command.onlyReads(), by);
+    if (BlockingCommand.waits(command)) {
+      waits.begin(call, work);
+      return;
+    }
+    lines.enter(call.caller(), by, call.reply(), place -> place.send(work, result -> {
+      if (result.isTooLarge() || result.rest().isPresent()) {
+        large.goOn(new LargeCommands.Call(call.words(), command, work, by, place), result);
+      } else {
+        place.answer(ProgramReplies.of(result));
+      }
+    }, error -> onError(call, path, error, place)));
+  }
+
+  /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
+  private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.Place place) {
+    Action merge = () -> merged.run(call.command(), call.by(), place::answer);
+    if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
+      plain.run(call.command(), call.by(), place::answer, merge);
+    } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused
+        && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)) {
+      merge.run();
+    } else {
+      place.fail(error);
+    }
+  }
+
+  // ---- keys
+
+  public ProgramWork work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
+      ConnectionTerms by) {
+    return new ProgramWork(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
+  }
+
+  /** The keys that a command names while this database is selected. */
+  public static List<Key> keys(Command command, int database) {
+    if (command instanceof StrongCommand.Move move && KeyspaceCommand.isDatabase(move.database())) {
+      return List.of(Key.of(database, move.key()), Key.of(move.database(), move.key()));
+    }
+    if (command instanceof StrongCommand.Copy copy && KeyspaceCommand.isDatabase(copy.database().orElse(-1))) {
+      return List.of(Key.of(database, copy.from()), Key.of(copy.database().getAsInt(), copy.to()));
+    }
+    var names = command.keys();
+    var keys = new ArrayList<Key>(names.size());
+    for (int i = 0; i < names.size(); i++) {
+      keys.add(Key.of(database, names.get(i)));
+    }
+    return keys;
+  }
+
+  /** The error if the keys lie in several slots, and {@code cluster.cross-slot} forbids that. */
+  public Optional<String> refusalOfSlots(List<Key> keys) {
+    return crossSlot || keys.stream().allMatch(key -> key.slot() == keys.getFirst().slot())
+        ? Optional.empty()
+        : CROSS_SLOT;
+  }
+
+  /** Cluster clients have only database 0, as in Redis. */
+  public static Optional<String> refusalAtPort(Command command, Caller caller) {
+    if (!caller.isClusterClient()) {
+      return Optional.empty();
+    }
+    return switch (command) {
+      case StrongCommand.Move move -> Optional.of(Errors.MOVE_IN_CLUSTER);
+      case StrongCommand.Copy copy when copy.database().orElse(0) != 0 -> Optional.of(Errors.DB_INDEX);
+      default -> Optional.empty();
+    };
+  }
+}

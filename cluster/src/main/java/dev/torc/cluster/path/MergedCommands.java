@@ -1,0 +1,174 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.commit.execution.MergedRun;
+import dev.torc.cluster.commit.execution.Need;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.path.request.ValueReplies;
+import dev.torc.commands.CommandInterpreter;
+import dev.torc.commands.program.SeededRandom;
+import dev.torc.commands.run.CommandInput;
+import dev.torc.commands.run.CommandLimits;
+import dev.torc.protocol.command.Access;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Runs commands on the merged path: the interpreter works on what reads have found, and its writes are plain ones. */
+final class MergedCommands {
+  /** What an element takes in memory, apart from its name and its value. */
+  private static final long ELEMENT_BYTES = 150;
+
+  private final KeyRequests requests;
+  private final CommandInterpreter interpreter;
+
+  MergedCommands(KeyRequests requests, CommandLimits limits) {
+    this.requests = requests;
+    this.interpreter = new CommandInterpreter(limits);
+  }
+
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply) {
+    if (command instanceof DataCommand.Del del) {
+      requests.sendAll(del.keys().stream().distinct().map(key -> requests.delete(key, by)).toList(), by, reply,
+          outcomes -> RespValue.integer(Arrays.stream(outcomes).filter(ValueReplies::existed).count()));
+    } else {
+      execute(command, key -> levelOfReads(key, command, by), by, reply,
+          (run, executed) -> write(run, executed, by, reply));
+    }
+  }
+
+  /** A command that writes needs no more replicas for its reads than for its writes. */
+  private Terms levelOfReads(Key key, Command command, ConnectionTerms by) {
+    if (command.access() == Access.READ) {
+      return requests.levels().read(key.bytes(), by);
+    }
+    var terms = requests.levels().write(key.bytes(), by);
+    return terms.level() == Level.ANY ? terms.at(Level.ONE) : terms;
+  }
+
+  /**
+   * Reads until the command has all it needs. Nothing is written.
+   *
+   * @param reply gets the error of a read
+   */
+  void execute(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
+      BiConsumer<MergedRun, CommandInterpreter.Executed> then) {
+    new Reading(command, terms, by, reply, then).run();
+  }
+
+  void write(MergedRun run, CommandInterpreter.Executed executed, ConnectionTerms by, Consumer<RespValue> reply) {
+    requests.onSeen(run.greatestHlc());
+    write(run.writes().iterator(), executed, by, reply);
+  }
+
+  private void write(Iterator<MergedRun.Write> writes, CommandInterpreter.Executed executed, ConnectionTerms by,
+      Consumer<RespValue> reply) {
+    if (!writes.hasNext()) {
+      reply.accept(executed.reply());
+      return;
+    }
+    var write = writes.next();
+    requests.ask(request(write, by), by, outcome -> {
+      if (OutcomeReplies.isError(outcome)) {
+        reply.accept(OutcomeReplies.error(outcome));
+        return;
+      }
+      if (write instanceof MergedRun.OfElements) {
+        sendEvents(write.key(), executed);
+      }
+      write(writes, executed, by, reply);
+    });
+  }
+
+  private Request request(MergedRun.Write write, ConnectionTerms by) {
+    var name = write.key().bytes();
+    return switch (write) {
+      case MergedRun.OfKey it when it.content().isTombstone() -> requests.delete(name, by);
+      case MergedRun.OfKey it -> requests.put(name, it.content(), false, by);
+      case MergedRun.OfElements it ->
+        new Request.WriteElements(it.key(), it.type(), it.writes(), it.replaces(), requests.levels().write(name, by))
+            .expiring(it.expiresAtMillis());
+    };
+  }
+
+  /** A key that has expired is only hidden here. Its event follows when it is deleted. */
+  void sendEvents(Key written, CommandInterpreter.Executed executed) {
+    executed.events().stream().filter(event -> event.letter() != 'x' && event.key().name().equals(written.bytes()))
+        .forEach(requests.events()::send);
+  }
+
+  /** The runs of one command, and the reads between them. */
+  private final class Reading {
+    private final Command command;
+    private final Function<Key, Terms> terms;
+    private final ConnectionTerms by;
+    private final Consumer<RespValue> reply;
+    private final BiConsumer<MergedRun, CommandInterpreter.Executed> then;
+    private final long nowMillis = requests.loop().wallMillis();
+    /** Each run draws the same numbers, so it needs the same elements. */
+    private final long seed = requests.loop().random().nextLong();
+    private final MergedRun run = new MergedRun(nowMillis, seed);
+
+    private Reading(Command command, Function<Key, Terms> terms, ConnectionTerms by, Consumer<RespValue> reply,
+        BiConsumer<MergedRun, CommandInterpreter.Executed> then) {
+      this.command = command;
+      this.terms = terms;
+      this.by = by;
+      this.reply = reply;
+      this.then = then;
+    }
+
+    private void run() {
+      var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false);
+      run.run(keyspace -> interpreter.execute(command, keyspace, input))
+          .ifPresentOrElse(executed -> then.accept(run, executed), () -> read(run.needs()));
+    }
+
+    private void read(List<Need.Look> looks) {
+      var reads = looks.stream().map(look -> requests.read(look.key(), terms.apply(look.key()), look.selected(), by))
+          .toList();
+      requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
+    }
+
+    private void onOutcomes(List<Need.Look> looks, Outcome[] outcomes) {
+      var following = new ArrayList<Need.Look>();
+      for (int i = 0; i < outcomes.length; i++) {
+        var look = looks.get(i);
+        if (outcomes[i] instanceof Outcome.Found found) {
+          long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
+          by.memory().charge((found.record().elements().size() + listed) * ELEMENT_BYTES);
+          run.onFound(look, found).ifPresent(following::add);
+        } else if (command.access() != Access.READ && look.isCount()) {
+          run.onUncounted(look);
+        } else {
+          reply.accept(OutcomeReplies.error(command.access() == Access.READ ? outcomes[i] : ofWrite(outcomes[i])));
+          return;
+        }
+      }
+      if (following.isEmpty()) {
+        run();
+      } else {
+        read(following);
+      }
+    }
+
+    private static Outcome ofWrite(Outcome error) {
+      return error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.READ_LEVEL
+          ? new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, refused.detail())
+          : error;
+    }
+  }
+}

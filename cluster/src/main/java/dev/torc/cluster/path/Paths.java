@@ -1,0 +1,117 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.path.CommandPath.Ordered;
+import dev.torc.cluster.path.CommandPath.Unordered;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.Levels;
+import dev.torc.cluster.policy.Policy;
+import dev.torc.protocol.command.Access;
+import dev.torc.protocol.command.CollectionCommand;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.KvCommand.Mode;
+import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.spec.CommandSpec;
+import java.util.List;
+
+/**
+ * Chooses the path of each command, once. The choice follows from the command's row in the table, and from the levels
+ * and policies of its keys.
+ */
+public final class Paths {
+  /** A plain command with more keys is sent in parts, so it joins no ordered request. */
+  private static final int MOST_JOINING_KEYS = 128;
+
+  private final KeyRequests requests;
+  private final Levels levels;
+
+  /** What the levels of all keys of a command demand together. */
+  private final class Demands {
+    private boolean isStrong;
+    private boolean includesMajority = true;
+    private boolean mayLackMajority = true;
+    /** Whether each key has a level without a majority, or the mode MERGE. A command that writes may also read. */
+    private boolean prefersMerging = true;
+
+    private void add(Policy policy, boolean onlyReads, ConnectionTerms by) {
+      var read = levels.read(policy, by);
+      var terms = onlyReads ? read : levels.write(policy, by);
+      var level = terms.level();
+      int replicas = requests.replicas(terms);
+      boolean isMajority = !level.isLocal() && level != Level.ANY && 2 * level.required(replicas) > replicas;
+      isStrong |= level == Level.STRONG;
+      includesMajority &= isMajority;
+      mayLackMajority &= level.countsHints() || !isMajority;
+      prefersMerging &= (!isMajority || policy.mode().orElse(Mode.NORMAL) == Mode.MERGE)
+          && read.level() != Level.STRONG;
+    }
+  }
+
+  public Paths(KeyRequests requests) {
+    this.requests = requests;
+    this.levels = requests.levels();
+  }
+
+  /** @param row of the command; null if it is unknown */
+  public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
+    if (by.requestId().isPresent() || ProgramSteps.isCall(command)
+        || command instanceof TransactionCommand.Exec exec && ProgramSteps.isOrdered(exec, by)) {
+      return Ordered.ONLY;
+    }
+    if (!isOnKeys(command)) {
+      return Unordered.OWN;
+    }
+    boolean counts = command instanceof StrongCommand.Add add && levels.counts(add.key());
+    if (!isPlain(command) && !counts && !row.merges(command)) {
+      return Ordered.ONLY;
+    }
+    var keys = command.keys();
+    var policies = levels.policies();
+    var demands = new Demands();
+    for (int i = 0; i < keys.size(); i++) {
+      demands.add(policies.resolve(keys.get(i)), command.onlyReads(), by);
+    }
+    if (demands.isStrong) {
+      return Ordered.ONLY;
+    }
+    boolean merges = demands.prefersMerging || requests.format() <= Format.SECOND;
+    if (!isPlain(command) && !counts) {
+      return merges ? Unordered.MERGED : demands.mayLackMajority ? Ordered.ELSE_MERGED : Ordered.ONLY;
+    }
+    boolean mayJoin = !counts && demands.includesMajority && keys.size() <= MOST_JOINING_KEYS;
+    // A plain write does not know whether its key is new. So it is ordered while that event is wanted.
+    return mayJoin && command.access() != Access.READ && policies.events().sends('n')
+        ? Ordered.ELSE_PLAIN
+        : new CommandPath.Plain(mayJoin, merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
+  }
+
+  /** Whether it is a single command that the interpreter runs on the keys that it names. */
+  public static boolean isOnKeys(Command command) {
+    return command instanceof DataCommand || command instanceof CollectionCommand
+        || command instanceof StrongCommand && !(command instanceof StrongCommand.KvCas);
+  }
+
+  private static boolean isPlain(Command command) {
+    return command instanceof DataCommand.Get || command instanceof DataCommand.Set
+        || command instanceof DataCommand.MGet || command instanceof DataCommand.MSet
+        || command instanceof DataCommand.Exists;
+  }
+
+  /** The level of an ordered request: QUORUM, unless a key needs more replicas. */
+  public Level level(List<Key> keys, boolean onlyReads, ConnectionTerms by) {
+    for (int i = 0; i < keys.size(); i++) {
+      var key = keys.get(i).bytes();
+      var terms = onlyReads ? levels.read(key, by) : levels.write(key, by);
+      int replicas = requests.replicas(terms);
+      if (terms.level() == Level.EACH_QUORUM || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
+        return terms.level();
+      }
+    }
+    return Level.QUORUM;
+  }
+}

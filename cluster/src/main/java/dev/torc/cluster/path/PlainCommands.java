@@ -1,0 +1,103 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.version.Content;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.StrongCommand;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Expiry;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.path.request.ValueReplies;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.port.Action;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** GET, SET, MGET, MSET, EXISTS, and increments of counters that merge. Each key is one request to the coordinator. */
+final class PlainCommands {
+  private final KeyRequests requests;
+
+  PlainCommands(KeyRequests requests) {
+    this.requests = requests;
+  }
+
+  /**
+   * @param onHash instead of a reply, runs if the command has found a hash. All its fields may have expired, and its
+   *   root does not show that
+   */
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Action onHash) {
+    switch (command) {
+      case DataCommand.Get get -> get(get, by, reply, onHash);
+      case DataCommand.Set set -> set(set, by, reply);
+      case DataCommand.MGet get -> requests.sendAll(get.keys().stream().map(key -> requests.read(key, by)).toList(), by,
+          reply, this::values);
+      case DataCommand.MSet set -> setAll(set, by, reply);
+      case DataCommand.Exists exists -> exists(exists, by, reply, onHash);
+      case StrongCommand.Add add ->
+        requests.send(requests.add(add.key(), add.by(), by), by, reply, ValueReplies::sum);
+      default -> throw new IllegalArgumentException("not plain: " + command);
+    }
+  }
+
+  private void get(DataCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply, Action onHash) {
+    requests.ask(requests.read(get.key(), by), by, outcome -> {
+      if (!(outcome instanceof Outcome.Found found)) {
+        reply.accept(OutcomeReplies.error(outcome));
+        return;
+      }
+      var latest = ValueReplies.latest(found, requests.loop());
+      if (latest.isEmpty() || !latest.get().content().isCollection()) {
+        reply.accept(ValueReplies.bulk(latest));
+      } else if (latest.get().content().collection().type() == ValueType.HASH) {
+        onHash.run();
+      } else {
+        reply.accept(RespValue.error(Errors.WRONG_TYPE));
+      }
+    });
+  }
+
+  private void set(DataCommand.Set set, ConnectionTerms by, Consumer<RespValue> reply) {
+    var content = Content.of(set.value(), requests.expiresAt(set.expiry()));
+    requests.send(requests.put(set.key(), content, set.expiry() instanceof Expiry.KeepTtl, by), by, reply,
+        outcome -> RespValue.OK);
+  }
+
+  private void setAll(DataCommand.MSet mset, ConnectionTerms by, Consumer<RespValue> reply) {
+    var values = new LinkedHashMap<Bytes, Bytes>();
+    mset.entries().forEach(entry -> values.put(entry.key(), entry.value()));
+    var writes = new ArrayList<Request>(values.size());
+    values.forEach((key, value) -> writes.add(requests.put(key, Content.of(value), false, by)));
+    requests.sendAll(writes, by, reply, outcomes -> RespValue.OK);
+  }
+
+  private void exists(DataCommand.Exists exists, ConnectionTerms by, Consumer<RespValue> reply,
+      Action onHash) {
+    requests.readFacts(exists.keys(), by, found -> ValueReplies.type(found, requests.loop()), reply,
+        types -> {
+          if (types.contains(Optional.of(ValueType.HASH))) {
+            onHash.run();
+          } else {
+            reply.accept(RespValue.integer(types.stream().filter(Optional::isPresent).count()));
+          }
+        });
+  }
+
+  /** A collection reads as nil. */
+  private RespValue values(Outcome[] outcomes) {
+    var values = new ArrayList<RespValue>(outcomes.length);
+    for (var outcome : outcomes) {
+      values.add(
+          ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome, requests.loop())
+              .filter(it -> !it.content().isCollection())));
+    }
+    return RespValue.array(values);
+  }
+}

@@ -1,0 +1,42 @@
+package dev.torc.cluster.path;
+
+import dev.torc.commands.CommandInterpreter;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ConnectionCommand;
+import dev.torc.protocol.command.FunctionCommand;
+import dev.torc.protocol.command.PubSubCommand;
+import dev.torc.protocol.command.ScriptCommand;
+import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.cluster.path.request.ConnectionTerms;
+
+/** Which commands an executor runs as the steps of a program. */
+public final class ProgramSteps {
+  private ProgramSteps() {}
+
+  public static boolean isCall(Command command) {
+    return command instanceof ScriptCommand.Eval || command instanceof FunctionCommand.Call;
+  }
+
+  public static boolean isStep(Command command) {
+    return CommandInterpreter.executes(command) || isCall(command) || command instanceof ConnectionCommand.Ping
+        || command instanceof ConnectionCommand.Echo || command instanceof ConnectionCommand.Select
+        || command instanceof ServerCommand.Time;
+  }
+
+  /** Whether the transaction is a program that leaves the connection as it is, so that later commands may follow it. */
+  public static boolean isOrdered(TransactionCommand.Exec exec, ConnectionTerms by) {
+    for (var command : exec.commands()) {
+      if (command instanceof ConnectionCommand.Select
+          || !(isStep(command) || command instanceof PubSubCommand.Publish)) {
+        return false;
+      }
+    }
+    return usesKeys(exec, by);
+  }
+
+  public static boolean usesKeys(TransactionCommand.Exec exec, ConnectionTerms by) {
+    return !by.watched().isEmpty()
+        || exec.commands().stream().anyMatch(command -> !command.keys().isEmpty() || isCall(command));
+  }
+}

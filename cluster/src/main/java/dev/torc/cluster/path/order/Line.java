@@ -1,0 +1,326 @@
+package dev.torc.cluster.path.order;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Caller;
+import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.cluster.path.port.Loop;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramRequest;
+import dev.torc.commands.program.ProgramResult;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/**
+ * The ordered commands of one connection. They take effect in their order, because the line has one request in flight.
+ * At the end of the event loop's turn, it sends the commands that wait as the next request.
+ *
+ * <p>
+ * Each command fails by itself. If a request of several is refused, each of them is sent alone. If the executor has run
+ * only the first ones, the others begin the next request. While the client does not read its replies, nothing is sent.
+ */
+public final class Line extends CommandScope {
+  private static final int MOST_COMMANDS = 128;
+  private static final long MOST_BYTES = 1 << 20;
+  private static final int MOST_VOTERS = 16;
+  private static final int ENOUGH_GATHERED = 32;
+
+  /** @param onEmpty drops the line of a connection */
+  record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, BiConsumer<Caller, Line> onEmpty) {}
+
+  private final Caller connection;
+  private final Sender sender;
+  private final Deque<Place> places = new ArrayDeque<>(2);
+  private final Action send = () -> runNow(this::send);
+  /** Null until commands have arrived during two requests in a row. Then the client has several callers. */
+  private Gathering gathering;
+  private boolean hadLatecomers;
+  private boolean isScheduled;
+  /** Whether the executor of the last request has lacked the text of a script. */
+  private boolean sendsTexts;
+
+  /**
+   * One command in the line. Later commands wait until it leaves. Its steps run in its own scope, so it also leaves
+   * after an exception.
+   */
+  public final class Place extends CommandScope {
+    private final CommandScope command = sender.loop.scopes().scope();
+    private final ConnectionTerms by;
+    private final Consumer<RespValue> reply;
+    /** Null unless it waits to be sent. */
+    private ProgramWork work;
+    private Consumer<ProgramResult> onResult;
+    private Consumer<Outcome> onError;
+    private boolean isSent;
+    private boolean goesAlone;
+    private boolean hasLeft;
+
+    private Place(ConnectionTerms by, Consumer<RespValue> reply) {
+      super(sender.loop.scopes());
+      this.by = by;
+      this.reply = reply;
+    }
+
+    /**
+     * Has the program run. One of the two steps follows, and must end with {@link #leave} or another program.
+     *
+     * @param result follows after the events of the program were sent
+     * @param error gets a refusal of this program alone, or an uncertain outcome
+     */
+    public void send(ProgramWork next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
+      work = null;
+      onResult = result;
+      onError = error;
+      boolean mayMissAPop = next.onlyReads() && sender.blocked.isAwaited();
+      if (!mayMissAPop || !WokenFirst.holdsBack(sender.blocked, next.keys(), sender.loop, () -> queue(next))) {
+        queue(next);
+      }
+    }
+
+    private void queue(ProgramWork next) {
+      work = next;
+      isSent = false;
+      schedule();
+    }
+
+    /** Leaves the line with this reply. */
+    public void answer(RespValue answer) {
+      leave(() -> reply.accept(answer));
+    }
+
+    /** Leaves the line with the error of this outcome. */
+    public void fail(Outcome error) {
+      answer(OutcomeReplies.error(error));
+    }
+
+    /** The replies are passed on first, so the next request sees whether the client reads them. */
+    public void leave(Action nextStep) {
+      if (!hasLeft) {
+        hasLeft = true;
+        command.resume(nextStep);
+        schedule();
+      }
+    }
+
+    @Override
+    public void onFault(Throwable fault) {
+      leave(() -> command.onFault(fault));
+    }
+
+    @Override
+    public void onSpent(Spent spent) {
+      command.onSpent(spent);
+    }
+
+    private boolean isWaiting() { return work != null && !isSent && !hasLeft; }
+
+    /** A request has one level, and teaches one session. */
+    @SuppressWarnings("ReferenceEquality")
+    private boolean goesWith(Place first) {
+      return !goesAlone && !first.goesAlone && work.level().equals(first.work.level())
+          && by.writes() == first.by.writes() && by.session().equals(first.by.session());
+    }
+
+    private Program program() {
+      var identity = by.identity();
+      return new Program(by.version(), by.database(),
+          identity.isUnrestricted() ? Program.UNRESTRICTED : Optional.of(identity.user().name()), work.program());
+    }
+  }
+
+  /** @param sendsTexts for a request with an id, because replicas would keep the answer that a text is lacking */
+  Line(Caller connection, Sender sender, boolean sendsTexts) {
+    super(sender.loop.scopes());
+    this.sendsTexts = sendsTexts;
+    this.connection = connection;
+    this.sender = sender;
+  }
+
+  Place add(ConnectionTerms by, Consumer<RespValue> reply) {
+    var place = new Place(by, reply);
+    places.add(place);
+    return place;
+  }
+
+  private void schedule() {
+    if (!isScheduled) {
+      isScheduled = true;
+      sender.loop.atEnd(send);
+    }
+  }
+
+  // ---- requests
+
+  private void send() {
+    isScheduled = false;
+    while (!places.isEmpty() && places.peek().hasLeft) {
+      places.poll();
+    }
+    if (gathering != null && gathering.holdsBack(places.size())) {
+      return;
+    }
+    if (places.isEmpty()) {
+      sender.onEmpty.accept(connection, this);
+    } else if (connection.isOutputFull()) {
+      connection.afterOutput(this::schedule);
+    } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())) {
+      send(next());
+    }
+  }
+
+  /** After its client has left, a read ends at once. A write still begins for the time of one request. */
+  private boolean dropsAny() {
+    var dropped = places.stream()
+        .filter(place -> place.isWaiting() && (place.work.onlyReads() || connection.isAbandoned())).toList();
+    dropped.forEach(place -> place.answer(OutcomeReplies.CLIENT_HAS_LEFT));
+    return !dropped.isEmpty();
+  }
+
+  /** The first commands that fit into one request. */
+  private List<Place> next() {
+    var first = places.peek();
+    if (places.size() == 1) {
+      return List.of(first);
+    }
+    var next = new ArrayList<Place>();
+    var voters = new LinkedHashSet<NodeId>();
+    long bytes = 0;
+    for (var place : places) {
+      if (place.hasLeft) {
+        continue;
+      }
+      if (!place.isWaiting() || next.size() == MOST_COMMANDS) {
+        break;
+      }
+      bytes += place.work.bytes();
+      if (sender.requests.members() > MOST_VOTERS) {
+        place.work.keys().forEach(key -> voters.addAll(sender.requests.replicasOf(key)));
+      }
+      if (!next.isEmpty() && (bytes > MOST_BYTES || voters.size() > MOST_VOTERS || !place.goesWith(first))) {
+        break;
+      }
+      next.add(place);
+    }
+    return next;
+  }
+
+  private void send(List<Place> sent) {
+    var programs = new ArrayList<Program>(sent.size());
+    var keys = new LinkedHashSet<Key>();
+    var texts = new TreeMap<String, Bytes>();
+    boolean onlyReads = true;
+    boolean callsScripts = false;
+    for (var place : sent) {
+      place.isSent = true;
+      place.command.onSent();
+      programs.add(place.program());
+      keys.addAll(place.work.keys());
+      onlyReads &= place.work.onlyReads();
+      callsScripts |= place.work.callsScripts();
+      if (sendsTexts) {
+        texts.putAll(place.work.texts());
+      }
+    }
+    if (gathering != null) {
+      gathering.onBegun();
+    }
+    var by = sent.getFirst().by;
+    var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
+        sender.requests.levels().policies().events(), programs, texts);
+    sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
+        Terms.of(sent.getFirst().work.level()), onlyReads, by.session().isPresent()), callsScripts, by,
+        outcome -> onOutcome(sent, outcome));
+  }
+
+  // ---- outcomes
+
+  private void onOutcome(List<Place> sent, Outcome outcome) {
+    if (outcome instanceof Outcome.Executed executed) {
+      gather(places.size() > sent.size());
+      onResults(sent, ProgramResult.decode(executed.reply()));
+    } else if (outcome instanceof Outcome.Refused && sent.size() > 1) {
+      for (var place : sent) {
+        place.goesAlone = true;
+        place.isSent = false;
+      }
+    } else {
+      sent.forEach(
+          place -> place.resume(() -> place.onError.accept(errorOf(place.work, outcome))));
+    }
+    schedule();
+  }
+
+  /** A pipeline that arrives in two parts has latecomers once. Its client sends no more, so it gets no pause. */
+  private void gather(boolean hasLatecomers) {
+    if (gathering != null) {
+      gathering.onAnswered(Math.min(ENOUGH_GATHERED, places.size()));
+    } else if (hasLatecomers && hadLatecomers) {
+      gathering = Gathering.on(sender.loop, this::schedule);
+    }
+    hadLatecomers = hasLatecomers;
+  }
+
+  /**
+   * A read changes nothing, whatever became of the other commands of its request. A write lacks replicas also if the
+   * read before its request has failed.
+   */
+  private static Outcome errorOf(ProgramWork work, Outcome error) {
+    var ofLevel = work.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
+    return switch (error) {
+      case Outcome.Uncertain uncertain when work.onlyReads() -> new Outcome.Refused(ofLevel, uncertain.detail());
+      case Outcome.Refused(var reason, var detail) when reason == Outcome.Reason.READ_LEVEL
+          || reason == Outcome.Reason.WRITE_LEVEL ->
+        new Outcome.Refused(ofLevel, detail);
+      default -> error;
+    };
+  }
+
+  private void onResults(List<Place> sent, List<ProgramResult> results) {
+    if (results.isEmpty() && sendsTexts) {
+      throw new IllegalStateException("the executor lacks a script whose text it has got");
+    }
+    sendsTexts = results.isEmpty();
+    for (int i = 0; i < results.size(); i++) {
+      var place = sent.get(i);
+      var result = results.get(i);
+      result.events().forEach(sender.requests.events()::send);
+      place.resume(() -> place.onResult.accept(result));
+    }
+    for (int i = results.size(); i < sent.size(); i++) {
+      sent.get(i).isSent = false;
+    }
+  }
+
+  @Override
+  public void onSpent(Spent spent) {
+    for (var place : places) {
+      if (!place.isSent && !place.hasLeft) {
+        return;
+      }
+      place.onSpent(spent);
+    }
+  }
+
+  /** The exception may concern any command of the line, so all of them end. */
+  @Override
+  public void onFault(Throwable fault) {
+    List.copyOf(places).forEach(place -> place.onFault(fault));
+  }
+}

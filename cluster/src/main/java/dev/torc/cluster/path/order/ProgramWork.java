@@ -1,0 +1,54 @@
+package dev.torc.cluster.path.order;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.commands.program.Program;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A program, with what its request needs to know about it.
+ *
+ * @param keys the declared ones
+ * @param texts of the scripts and libraries that it calls, by their SHA-1
+ * @param onlyReads whether it certainly writes nothing but what has expired
+ * @param level QUORUM, unless a key needs more replicas
+ */
+public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
+    Level level) {
+  /** Another program of the same command. */
+  public ProgramWork with(Program.Work other) {
+    return new ProgramWork(other, keys, texts, onlyReads, level);
+  }
+
+  /** Whether it may use keys that it has not declared. */
+  boolean callsScripts() {
+    return !texts.isEmpty();
+  }
+
+  /** About the size of the program in a request. */
+  long bytes() {
+    return bytes(program);
+  }
+
+  private static long bytes(Program.Work work) {
+    return switch (work) {
+      case Program.Words it -> bytes(it.words());
+      case Program.Retry it -> bytes(it.words());
+      case Program.Call it -> bytes(it.keys()) + bytes(it.arguments());
+      case Program.Watch it -> bytes(it.keys());
+      case Program.Find it -> it.key().size();
+      case Program.Later it -> 1;
+      case Program.Transaction it -> it.steps().stream().mapToLong(ProgramWork::bytes).sum();
+    };
+  }
+
+  private static long bytes(List<Bytes> words) {
+    long bytes = words.size();
+    for (int i = 0; i < words.size(); i++) {
+      bytes += words.get(i).size();
+    }
+    return bytes;
+  }
+}

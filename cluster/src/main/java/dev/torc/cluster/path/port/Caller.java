@@ -1,0 +1,21 @@
+package dev.torc.cluster.path.port;
+
+/** The connection by which a command has arrived. */
+public interface Caller {
+  /** Whether it has connected to the port for cluster clients. */
+  boolean isClusterClient();
+
+  /** Whether the client is still there to take an element. */
+  boolean mayWait();
+
+  boolean isClosed();
+
+  /** Whether the client has left so long ago that its commands no longer begin. */
+  boolean isAbandoned();
+
+  /** Whether the socket takes no more replies. */
+  boolean isOutputFull();
+
+  /** Runs the action once, when the output is no longer full. */
+  void afterOutput(Action action);
+}

@@ -1,0 +1,10 @@
+package dev.torc.cluster.path.port;
+
+/** Counts what a command reads or makes, until its reply. */
+public interface CommandMemory {
+  /** For commands that make nothing but their reply. */
+  CommandMemory NONE = more -> {};
+
+  /** If the memory does not fit, an exception ends the command. */
+  void charge(long more);
+}

@@ -1,0 +1,33 @@
+package dev.torc.cluster.path.port;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.notification.ChangedKeys;
+import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.commands.run.KeyspaceEvent;
+import java.util.List;
+
+/** Receives what commands do to keys. */
+public interface KeyEvents {
+  /** For a change that no client of this node has made, or whose result its client does not know. */
+  long NO_CLIENT = 0;
+
+  /** Whether any event is wanted. */
+  boolean isOn();
+
+  void send(KeyEvent event);
+
+  /** Whether a client of any node caches keys. */
+  boolean isTracked();
+
+  /** @param client the connection that knows the new values, or {@link #NO_CLIENT} */
+  void onChanged(ChangedKeys keys, long client);
+
+  /** A client of this node waits for elements of these keys from now on. */
+  void onAwaited(List<Key> keys);
+
+  /** An event of the interpreter. */
+  default void send(KeyspaceEvent event) {
+    send(new KeyEvent(new KeyEvent.Kind(event.letter(), event.name()),
+        Key.of(event.key().database(), event.key().name())));
+  }
+}

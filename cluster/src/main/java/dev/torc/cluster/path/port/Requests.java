@@ -1,0 +1,22 @@
+package dev.torc.cluster.path.port;
+
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+
+/** Takes the requests that the commands of a client make. */
+public interface Requests {
+  /** Starts a request. Its outcome arrives once. */
+  void request(Request request, Consumer<Outcome> outcome);
+
+  /** Starts all requests at once. The outcome of each arrives once, with its place in the list. */
+  void requestAll(List<? extends Request> requests, ObjIntConsumer<Outcome> outcomes);
+
+  /** Passes on the timestamp that a client has seen, before the client writes. */
+  void onSeen(long hlc);
+
+  /** The {@link dev.torc.cluster.message.Format} of the cluster. */
+  int format();
+}

@@ -1,0 +1,371 @@
+package dev.torc.cluster.path.request;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ChangedKeys;
+import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.path.port.Loop;
+import dev.torc.cluster.path.port.ReadSizes;
+import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.session.RecentWrites;
+import dev.torc.cluster.session.Session;
+import dev.torc.cluster.session.SessionRules;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Expiry;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Sends requests about single keys, with the terms that hold for the key and the connection. From the outcomes it
+ * records the sizes of values and the writes of the connection. There is one for each event loop.
+ */
+public final class KeyRequests {
+  private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
+
+  private final Requests shell;
+  private final ReadSizes sizes;
+  private final Levels levels;
+  private final Supplier<Ring> ring;
+  private final Loop loop;
+  /** The age from which a deletion may have been reaped, by any clock of the cluster. */
+  private final long reapedAfterMillis;
+  private final KeyEvents events;
+
+  /**
+   * @param graceMillis the age from which deletions are reaped; half of it is more than clocks may differ
+   * @param events receives what the requests have done to keys
+   */
+  public KeyRequests(Loop loop, Requests shell, ReadSizes sizes, Levels levels, Supplier<Ring> ring, long graceMillis,
+      KeyEvents events) {
+    this.events = events;
+    this.loop = loop;
+    this.reapedAfterMillis = graceMillis / 2;
+    this.shell = shell;
+    this.ring = ring;
+    this.sizes = sizes;
+    this.levels = levels;
+  }
+
+  /** The {@link dev.torc.cluster.message.Format} of the cluster. */
+  public int format() {
+    return shell.format();
+  }
+
+  /** As in {@link Requests#onSeen}. */
+  public void onSeen(long hlc) {
+    shell.onSeen(hlc);
+  }
+
+  public KeyEvents events() {
+    return events;
+  }
+
+  public Levels levels() {
+    return levels;
+  }
+
+  public Loop loop() {
+    return loop;
+  }
+
+  /** Unix milliseconds. {@link Content#NEVER} if there is no expiry, or if the old one is kept. */
+  public long expiresAt(Expiry expiry) {
+    return switch (expiry) {
+      case Expiry.Never never -> Content.NEVER;
+      case Expiry.KeepTtl keep -> Content.NEVER;
+      case Expiry.At at -> at.unixMillis();
+      case Expiry.In in -> loop.wallMillis() + in.millis();
+    };
+  }
+
+  public int members() {
+    return ring.get().members().size();
+  }
+
+  /** How many nodes hold a key with these terms. */
+  public int replicas(Terms terms) {
+    var current = ring.get();
+    return Math.clamp(current.members().size(), 1, terms.replicas() == 0 ? current.replicas() : terms.replicas());
+  }
+
+  public List<NodeId> replicasOf(Key key) {
+    return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
+  }
+
+  public Request.Read read(Bytes key, ConnectionTerms by) {
+    var read = new Request.Read(by.key(key), levels.read(key, by), levels.latestOnly(key) ? LATEST : ReadBound.NONE);
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+  }
+
+  /**
+   * @param after the context that the answer must cover
+   * @param maxStaleMillis the greatest age of the answer, or {@link ReadBound#ANY_AGE}
+   */
+  public Request.Read read(Bytes key, Terms terms, Context after, long maxStaleMillis, ConnectionTerms by) {
+    var bound = new ReadBound(after, maxStaleMillis, levels.latestOnly(key));
+    var read = new Request.Read(by.key(key), terms, bound);
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+  }
+
+  public Request.Read read(Key key, Terms terms, Selected selected, ConnectionTerms by) {
+    var read = new Request.Read(key, terms, ReadBound.NONE, selected);
+    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+  }
+
+  /** The client learns nothing but that the write was applied. */
+  public Request put(Bytes key, Content content, boolean keepsExpiry, ConnectionTerms by) {
+    return write(by.key(key), content, keepsExpiry, Optional.empty(), levels.write(key, by), true, by);
+  }
+
+  /** At level STRONG the write is ordered, and the context is not used. */
+  public Request put(Bytes key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
+      ConnectionTerms by) {
+    return write(by.key(key), content, keepsExpiry, after, terms, false, by);
+  }
+
+  public Request delete(Bytes key, ConnectionTerms by) {
+    return delete(key, Optional.empty(), levels.write(key, by), by);
+  }
+
+  public Request delete(Bytes key, Optional<Context> after, Terms terms, ConnectionTerms by) {
+    return write(by.key(key), Content.TOMBSTONE, false, after, terms, false, by);
+  }
+
+  private Request write(Key key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
+      boolean isPlain, ConnectionTerms by) {
+    return new Request.Write(key, content, keepsExpiry, causality(key, after, by), terms, by.line(), List.of(),
+        isPlain);
+  }
+
+  private Causality causality(Key key, Optional<Context> after, ConnectionTerms by) {
+    boolean latestOnly = levels.latestOnly(key.bytes());
+    if (!latestOnly && after.isEmpty() && by.session().isEmpty()) {
+      return Causality.BLIND;
+    }
+    return new Causality(after, by.session().map(session -> session.seen(key)).orElse(Context.NOTHING), latestOnly);
+  }
+
+  /** An increment of a counter that merges. */
+  public Request add(Bytes key, long number, ConnectionTerms by) {
+    return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, levels.write(key, by),
+        by.line());
+  }
+
+  /** @param made makes the reply of an outcome that is no error */
+  public void send(Request request, ConnectionTerms by, Consumer<RespValue> reply, Function<Outcome, RespValue> made) {
+    ask(request, by, outcome -> reply
+        .accept(OutcomeReplies.isError(outcome) ? OutcomeReplies.error(outcome) : made.apply(outcome)));
+  }
+
+  public void ask(Request request, ConnectionTerms by, Consumer<Outcome> then) {
+    ask(request, false, by, then);
+  }
+
+  /**
+   * An ordered request asks a majority and takes no context. So it could miss a write of its client, or rank below it.
+   * Reads first bring such writes to a majority.
+   *
+   * @param usesAnyKey whether the request may use keys that it does not name
+   */
+  public void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+    if (!mayLackMajority(by)) {
+      askNow(request, usesAnyKey, by, then);
+      return;
+    }
+    var named = SessionRules.orderedKeys(request);
+    var reads = readsBefore(named, usesAnyKey, by);
+    var error = new Outcome[1];
+    InParts.send(reads, sender(by), sizes, (outcome, place) -> {
+      var key = reads.get(place).key();
+      if (!OutcomeReplies.isError(outcome)) {
+        by.writes().onMajority(key, ((Outcome.Found) outcome).record().version());
+      } else if (named.contains(key)) {
+        error[0] = outcome;
+      }
+    }, () -> {
+      if (error[0] == null) {
+        askNow(request, usesAnyKey, by, then);
+      } else {
+        then.accept(error[0]);
+      }
+    });
+  }
+
+  private static boolean mayLackMajority(ConnectionTerms by) {
+    return by.session().isPresent() || by.writes().hasWeak();
+  }
+
+  private List<Request.Read> readsBefore(List<Key> named, boolean usesAnyKey, ConnectionTerms by) {
+    if (named.isEmpty() && !usesAnyKey) {
+      return List.of();
+    }
+    var weak = by.writes().weak(Hlc.atMillis(loop.wallMillis() - levels.maxTimeoutMillis()));
+    var keys = new LinkedHashSet<>(named);
+    if (usesAnyKey) {
+      keys.addAll(weak.keySet());
+    }
+    var reads = new ArrayList<Request.Read>();
+    for (var key : keys) {
+      var terms = levels.strong(key.bytes()).at(Level.QUORUM);
+      by.session().flatMap(session -> rules(session).before(key, terms)).ifPresent(reads::add);
+      if (weak.containsKey(key)) {
+        var written = Context.of(VersionVector.of(weak.get(key)));
+        reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)));
+      }
+    }
+    return reads;
+  }
+
+  private void askNow(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+    followSession(by);
+    shell.request(by.requestId().isPresent() ? by.requestId().get().attachTo(request) : request, outcome -> {
+      teachSession(request, outcome, by);
+      learn(request, outcome, by.writes());
+      invalidate(request, outcome, usesAnyKey, by);
+      then.accept(outcome);
+    });
+  }
+
+  /** Sends all requests, and gives one reply. They are either all reads or all writes. */
+  public void sendAll(List<? extends Request> requests, ConnectionTerms by, Consumer<RespValue> reply,
+      Function<Outcome[], RespValue> made) {
+    boolean writes = !(requests.getFirst() instanceof Request.Read);
+    gather(requests, by,
+        outcomes -> reply.accept(OutcomeReplies.error(outcomes, writes).orElseGet(() -> made.apply(outcomes))));
+  }
+
+  /**
+   * Sends all requests. When the last one has ended, the outcomes follow in the order of the requests. The values in
+   * them count against the memory of the command.
+   */
+  public void gather(List<? extends Request> requests, ConnectionTerms by, Consumer<Outcome[]> whole) {
+    var outcomes = new Outcome[requests.size()];
+    sendEach(requests, by, (outcome, place) -> {
+      if (outcome instanceof Outcome.Found found) {
+        by.memory().charge(found.record().valueBytes());
+      }
+      outcomes[place] = outcome;
+    }, () -> whole.accept(outcomes));
+  }
+
+  /**
+   * Reads keys for a command that needs only a fact about each. So their values are not kept. A key that is named
+   * several times is read once.
+   *
+   * @param reply gets the first error
+   * @param then gets the facts, in the order of the keys
+   */
+  public <T> void readFacts(List<Bytes> keys, ConnectionTerms by, Function<Outcome.Found, T> fact,
+      Consumer<RespValue> reply, Consumer<List<T>> then) {
+    var places = new LinkedHashMap<Bytes, Integer>();
+    keys.forEach(key -> places.putIfAbsent(key, places.size()));
+    var facts = new Facts<T>(places.size(), fact, reply,
+        distinct -> then.accept(keys.stream().map(key -> distinct.get(places.get(key))).toList()));
+    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, () -> {});
+  }
+
+  private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
+      Action end) {
+    if (mayLackMajority(by) && requests.stream().anyMatch(request -> !SessionRules.orderedKeys(request).isEmpty())) {
+      InParts.send(requests, (part, outcomes) -> IntStream.range(0, part.size())
+          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), sizes, each, end);
+      return;
+    }
+    InParts.send(requests, sender(by), sizes, (outcome, place) -> {
+      learn(requests.get(place), outcome, by.writes());
+      invalidate(requests.get(place), outcome, false, by);
+      each.accept(outcome, place);
+    }, end);
+  }
+
+  private BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender(ConnectionTerms by) {
+    return (part, outcomes) -> {
+      followSession(by);
+      shell.requestAll(part, (outcome, place) -> {
+        teachSession(part.get(place), outcome, by);
+        outcomes.accept(outcome, place);
+      });
+    };
+  }
+
+  /** The next writes get later dots than all that the session has seen. */
+  private void followSession(ConnectionTerms by) {
+    if (by.session().isPresent()) {
+      shell.onSeen(by.session().get().greatestHlc());
+    }
+  }
+
+  private void teachSession(Request request, Outcome outcome, ConnectionTerms by) {
+    if (by.session().isPresent()) {
+      rules(by.session().get()).learn(request, outcome);
+    }
+  }
+
+  private SessionRules rules(Session session) {
+    return new SessionRules(session, members(), ring.get().replicas(),
+        Hlc.atMillis(loop.wallMillis() - reapedAfterMillis));
+  }
+
+  /** A client does not know the result of an uncertain write, nor that its read has removed an expired key. */
+  private void invalidate(Request request, Outcome outcome, boolean usesAnyKey, ConnectionTerms by) {
+    if (events.isTracked() && !(request instanceof Request.Read)) {
+      boolean isKnown = !(outcome instanceof Outcome.Uncertain
+          || request instanceof Request.Ordered it && it.onlyReads());
+      events.onChanged(ChangedKeys.of(request, outcome, usesAnyKey, this::replicas),
+          isKnown ? by.line() : KeyEvents.NO_CLIENT);
+    }
+  }
+
+  private void learn(Request request, Outcome outcome, RecentWrites writes) {
+    if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
+      sizes.onRead(read.key().bytes(), found.record().valueBytes());
+      return;
+    }
+    if (events.isOn()) {
+      KeyEvent.of(request, outcome).forEach(events::send);
+    }
+    if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
+      onWritten(write.key(), write.terms(), written.dot(), written.replicas(), writes);
+    } else if (outcome instanceof Outcome.Executed executed) {
+      writes.wrote(executed);
+    } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
+      replaced.written().ifPresent(it -> onWritten(write.key(), write.terms(), it.dot(), it.replicas(), writes));
+    } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write increment) {
+      onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
+    } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
+      writes.wrote(swap.key(), swapped.version().greatest(), Level.QUORUM.required(replicas(swap.terms())));
+    }
+  }
+
+  private void onWritten(Key key, Terms terms, Dot dot, int acknowledged, RecentWrites writes) {
+    writes.wrote(key, dot, acknowledged);
+    if (2 * acknowledged <= replicas(terms)) {
+      writes.onWeak(key, dot);
+    }
+  }
+}

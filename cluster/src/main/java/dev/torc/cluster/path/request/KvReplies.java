@@ -1,0 +1,135 @@
+package dev.torc.cluster.path.request;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.record.ContextText;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The answers to KV.GET, KV.SET, KV.DEL and KV.CAS. They are maps, so a client can ignore fields that it does not know.
+ */
+public final class KvReplies {
+  private static final RespValue VALUE = RespValue.bulk("value");
+  private static final RespValue CONTEXT = RespValue.bulk("context");
+  private static final RespValue SIBLINGS = RespValue.bulk("siblings");
+  private static final RespValue TTL = RespValue.bulk("ttl");
+  private static final RespValue WRITTEN = RespValue.bulk("written");
+  private static final RespValue LEVEL = RespValue.bulk("level");
+  private static final RespValue REPLICAS = RespValue.bulk("replicas");
+  private static final RespValue STALE = RespValue.bulk("stale");
+  private static final RespValue DELETED = RespValue.bulk("deleted");
+  private static final RespValue SWAPPED = RespValue.bulk("swapped");
+  private static final RespValue NO_TTL = RespValue.integer(-1);
+
+  private KvReplies() {}
+
+  public static RespValue found(Key key, Level level, Outcome.Found found, long now) {
+    var record = found.record();
+    if (record.latestLive(now).filter(it -> it.content().isCollection()).isPresent()) {
+      return RespValue.error(Errors.WRONG_TYPE);
+    }
+    return found(key, record, record.latestLive(now), now, level, found);
+  }
+
+  /** The same for a field of a hash. Its context is not one of the key. */
+  public static RespValue field(Key key, Bytes id, Level level, Outcome.Found found, long now) {
+    var record = found.record();
+    if (record.isOfOtherType(ValueType.HASH, now)) {
+      return RespValue.error(Errors.WRONG_TYPE);
+    }
+    var deleted = record.deleted(now);
+    return found(key.element(id), record.element(id).collapse(deleted), record.find(id, deleted, now), now, level,
+        found);
+  }
+
+  private static RespValue found(Key key, StoredRecord record, Optional<Sibling> value, long now, Level level,
+      Outcome.Found found) {
+    return RespValue.map(VALUE, ValueReplies.bulk(value),
+        CONTEXT, context(key, Context.of(record.version())),
+        SIBLINGS, RespValue.array(siblings(record, now)),
+        LEVEL, level(level), REPLICAS, RespValue.integer(found.replicas()),
+        STALE, found.staleMillis() == Outcome.Found.UNKNOWN_AGE
+            ? RespValue.NIL
+            : RespValue.integer(found.staleMillis()));
+  }
+
+  /**
+   * The latest comes first. The list is empty if there is no value, so that a deleted key looks like one that never
+   * existed. The siblings of a counter are one number.
+   */
+  private static List<RespValue> siblings(StoredRecord record, long now) {
+    if (record.hasCounts()) {
+      return record.latestLive(now).map(number -> List.of(sibling(number, now))).orElse(List.of());
+    }
+    var replies = new ArrayList<RespValue>(record.siblings().size());
+    if (record.siblings().stream().anyMatch(sibling -> sibling.content().isLive(now))) {
+      record.ranked().reversed().forEach(sibling -> replies.add(sibling(sibling, now)));
+    }
+    return replies;
+  }
+
+  private static RespValue sibling(Sibling sibling, long now) {
+    var content = sibling.content();
+    boolean live = content.isLive(now);
+    return RespValue.map(VALUE, live ? RespValue.bulk(content.value()) : RespValue.NIL,
+        TTL, live && content.expiresAtMillis() != Content.NEVER
+            ? RespValue.integer(content.expiresAtMillis() - now)
+            : NO_TTL,
+        WRITTEN, RespValue.integer(Hlc.millis(sibling.dot().hlc())));
+  }
+
+  public static RespValue written(Key key, Level level, Outcome outcome) {
+    return RespValue.map(CONTEXT, context(key, contextOf(outcome)), LEVEL, level(level),
+        REPLICAS, RespValue.integer(replicasOf(outcome)));
+  }
+
+  /** @param after the context of the write; without one, it has superseded all values of the field */
+  public static RespValue writtenField(Key key, Bytes id, Optional<Context> after, Level level,
+      Outcome.Replaced outcome) {
+    var written = outcome.written().orElseThrow();
+    var past = after.map(Context::version).orElseGet(() -> outcome.before().element(id).version());
+    var seen = past.covers(written.dot()) ? Context.of(past) : new Context(past, Optional.of(written.dot()));
+    return RespValue.map(CONTEXT, context(key.element(id), seen), LEVEL, level(level),
+        REPLICAS, RespValue.integer(written.replicas()));
+  }
+
+  public static RespValue deleted(Key key, Level level, Outcome outcome) {
+    return RespValue.map(DELETED, RespValue.integer(ValueReplies.existed(outcome) ? 1 : 0),
+        CONTEXT, context(key, contextOf(outcome)), LEVEL, level(level),
+        REPLICAS, RespValue.integer(replicasOf(outcome)));
+  }
+
+  public static RespValue swapped(Key key, Outcome.Swapped swapped) {
+    return RespValue.map(SWAPPED, RespValue.integer(swapped.isDone() ? 1 : 0), VALUE,
+        swapped.held().filter(held -> !swapped.isDone()).map(RespValue::bulk).orElse(RespValue.NIL), CONTEXT,
+        context(key, Context.of(swapped.version())));
+  }
+
+  private static Context contextOf(Outcome outcome) {
+    return ((Outcome.Written) outcome).context();
+  }
+
+  private static int replicasOf(Outcome outcome) {
+    return ((Outcome.Written) outcome).replicas();
+  }
+
+  private static RespValue context(Key key, Context context) {
+    return RespValue.bulk(ContextText.write(context, key));
+  }
+
+  private static RespValue level(Level level) {
+    return RespValue.bulk(level.toString());
+  }
+}

@@ -1,0 +1,241 @@
+package dev.torc.cluster.path;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.notification.ChangedKeys;
+import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.path.order.KeyOrderTest;
+import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.path.port.Loop;
+import dev.torc.cluster.path.port.ReadSizes;
+import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.Levels;
+import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.session.Session;
+import dev.torc.cluster.sim.kernel.KernelLoop;
+import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.table.CommandTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Three nodes hold each key. */
+class PathsTest implements Requests, KeyEvents, ReadSizes {
+  private static final Bytes A = Bytes.of("a");
+  private static final Ring RING = Ring
+      .of(IntStream.rangeClosed(1, 3).mapToObj(i -> new RingMember(new NodeId(i), 0, 1, "", "")).toList(), 3);
+
+  private final PolicyTable policies = PolicyTable.EMPTY
+      .with(Bytes.of("merge:"), policy(Optional.empty(), Optional.of(KvCommand.Mode.MERGE)))
+      .with(Bytes.of("count:"), policy(Optional.of(KvCommand.Conflict.COUNTER), Optional.empty()));
+  private final Loop loop = new KernelLoop(new SimKernel(1, false), () -> new Moment(0, 1_700_000_000_000L),
+      new SplittableRandom(1), Runnable::run);
+  private final KeyRequests requests = new KeyRequests(loop, this, this,
+      new Levels(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
+  private final Paths paths = new Paths(requests);
+  private final ConnectionTerms by = ConnectionTerms.fresh(1);
+  private final Dot dot = new Dot(7, Hlc.atMillis(loop.wallMillis()));
+  private final List<Request> sent = new ArrayList<>();
+  private final List<Outcome> outcomes = new ArrayList<>();
+  private int acknowledged = 1;
+  private Outcome read = new Outcome.Found(StoredRecord.EMPTY.replacedBy(Content.of(A), VersionVector.EMPTY, dot), 2,
+      0);
+
+  private static Optional<Policy> policy(Optional<KvCommand.Conflict> conflict, Optional<KvCommand.Mode> mode) {
+    return Optional.of(new Policy(conflict, Optional.empty(), Optional.empty(), OptionalInt.empty(), mode));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"one, k, MERGED, quorum", "1, k, MERGED, quorum", "any, k, MERGED, quorum",
+      "local_quorum, k, MERGED, quorum", "sloppy, k, ELSE_MERGED, quorum", "quorum, k, ONLY, quorum",
+      "2, k, ONLY, quorum", "3, k, ONLY, 3", "all, k, ONLY, all", "strong, k, ONLY, quorum",
+      "quorum, merge:k, MERGED, quorum", "strong, merge:k, ONLY, quorum"})
+  void theLevelAndTheModeChooseThePath(String level, String key, String path, String ofOrdered) {
+    var terms = by.withLevels(Optional.empty(), Optional.of(Level.parse(level)));
+
+    assertThat(choose("SADD " + key + " m", terms)).hasToString(path);
+    assertThat(paths.level(List.of(Key.of(Bytes.of(key))), false, terms)).hasToString(ofOrdered);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ZADD k 1 m, MERGED", "ZADD k NX 1 m, ONLY", "ZADD k INCR 1 m, ONLY", "GEOADD k 1 1 m, MERGED",
+      "GEOADD k XX 1 1 m, ONLY", "SPOP k, ONLY", "SET k v NX, ONLY", "INCR k, ONLY", "BITFIELD k GET u8 0, MERGED",
+      "BITFIELD k SET u8 0 1, ONLY", "XREAD STREAMS k 0, MERGED", "XREAD BLOCK 1 STREAMS k 0, ONLY",
+      "LSET k first v, MERGED", "EVAL return 0, ONLY", "KV.GET k, OWN", "DBSIZE, OWN"})
+  void atAWeakLevelTheRowDecidesWhetherACommandMerges(String line, String path) {
+    assertThat(choose(line, at(Level.ONE))).hasToString(path);
+  }
+
+  @Test
+  void aPlainCommandJoinsOrderedOnesOnlyAtAMajorityAndWithFewKeys() {
+    assertThat(choose("GET k", by)).isEqualTo(new CommandPath.Plain(true, CommandPath.Ordered.ELSE_PLAIN));
+    assertThat(choose("GET k", at(Level.ONE))).isEqualTo(new CommandPath.Plain(false, CommandPath.Unordered.MERGED));
+    assertThat(choose("GET k", at(Level.STRONG))).isEqualTo(CommandPath.Ordered.ONLY);
+    assertThat(choose("MGET" + " k".repeat(128), by).mayJoin()).isTrue();
+    assertThat(choose("MGET" + " k".repeat(129), by).mayJoin()).isFalse();
+  }
+
+  @Test
+  void anIncrementOfACounterThatMergesIsPlainAndJoinsNothing() {
+    assertThat(choose("INCR count:k", by).inRun()).isInstanceOf(CommandPath.Plain.class);
+    assertThat(choose("INCR count:k", at(Level.STRONG))).isEqualTo(CommandPath.Ordered.ONLY);
+  }
+
+  @Test
+  void oneKeyThatNeedsAMajorityOrdersTheWholeCommand() {
+    assertThat(choose("SMOVE merge:a merge:b m", at(Level.QUORUM))).isEqualTo(CommandPath.Unordered.MERGED);
+    assertThat(choose("SMOVE merge:a b m", at(Level.QUORUM))).isEqualTo(CommandPath.Ordered.ONLY);
+  }
+
+  private ConnectionTerms at(Level level) {
+    return by.withLevels(Optional.of(level), Optional.of(level));
+  }
+
+  private CommandPath choose(String line, ConnectionTerms terms) {
+    return paths.choose(CommandTable.find(Bytes.of(line.substring(0, (line + " ").indexOf(' ')))),
+        KeyOrderTest.parse(line),
+        terms);
+  }
+
+  @Test
+  void aWriteBelowAMajorityIsBroughtThereOnceBeforeAnOrderedRequestOnItsKey() {
+    write();
+    order("other", false);
+    order("a", false);
+    order("a", false);
+
+    assertThat(kinds()).containsExactly("Write", "Ordered", "Read", "Ordered", "Ordered");
+    assertThat(((Request.Read) sent.get(2)).bound().after().covers(dot)).isTrue();
+  }
+
+  @Test
+  void aWriteOnAMajorityNeedsNoRead() {
+    acknowledged = 2;
+    write();
+    order("a", true);
+
+    assertThat(kinds()).containsExactly("Write", "Ordered");
+  }
+
+  @Test
+  void ifThatFailsOnlyARequestThatNamesTheKeyIsRefused() {
+    read = new Outcome.Refused(Outcome.Reason.READ_LEVEL, "no replica has it");
+    write();
+    order("other", true);
+    order("a", false);
+
+    assertThat(kinds()).containsExactly("Write", "Read", "Ordered", "Read");
+    assertThat(outcomes.getLast()).isEqualTo(read);
+  }
+
+  @Test
+  void theConnectionAndItsSessionLearnWhatABatchHasWritten() {
+    var session = new Session();
+    requests.ask(ordered("a"), by.withSession(Optional.of(session)), outcomes::add);
+
+    assertThat(session.seen(Key.of(A)).covers(dot)).isTrue();
+    assertThat(by.writes().latest()).containsOnly(Map.entry(Key.of(A), dot));
+  }
+
+  private void write() {
+    requests.ask(requests.put(A, Content.of(A), false, by), by, outcomes::add);
+  }
+
+  private static Request ordered(String key) {
+    return new Request.Ordered(List.of(Key.of(Bytes.of(key))), Bytes.EMPTY, Terms.of(Level.QUORUM), false, false);
+  }
+
+  private void order(String key, boolean usesAnyKey) {
+    requests.ask(ordered(key), usesAnyKey, by, outcomes::add);
+  }
+
+  private List<String> kinds() {
+    return sent.stream().map(request -> request.getClass().getSimpleName()).toList();
+  }
+
+  @Override
+  public void request(Request request, Consumer<Outcome> outcome) {
+    sent.add(request);
+    outcome.accept(switch (request) {
+      case Request.Write write -> new Outcome.Written(dot, false, Context.NOTHING, acknowledged);
+      case Request.Ordered ordered -> new Outcome.Executed(Bytes.EMPTY,
+          List.of(new Outcome.Executed.Version(ordered.keys().getFirst(), VersionVector.of(dot), true)), true, 3);
+      default -> read;
+    });
+  }
+
+  @Override
+  public void requestAll(List<? extends Request> all, ObjIntConsumer<Outcome> each) {
+    IntStream.range(0, all.size()).forEach(place -> request(all.get(place), outcome -> each.accept(outcome, place)));
+  }
+
+  @Override
+  public void onSeen(long hlc) {
+    assertThat(hlc).isNotNegative();
+  }
+
+  @Override
+  public int format() {
+    return Format.CURRENT;
+  }
+
+  @Override
+  public boolean isOn() { return false; }
+
+  @Override
+  public void send(KeyEvent event) {
+    throw new AssertionError(event);
+  }
+
+  @Override
+  public boolean isTracked() { return false; }
+
+  @Override
+  public void onChanged(ChangedKeys keys, long client) {}
+
+  @Override
+  public void onAwaited(List<Key> keys) {}
+
+  @Override
+  public long expectedBytes(Bytes key) {
+    return 0;
+  }
+
+  @Override
+  public void onRead(Bytes key, long bytes) {}
+
+  @Override
+  public long mostOpenBytes() {
+    return 0;
+  }
+}

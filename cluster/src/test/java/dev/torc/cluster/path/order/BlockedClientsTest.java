@@ -1,0 +1,145 @@
+package dev.torc.cluster.path.order;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.resp.RespValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class BlockedClientsTest {
+  private static final Key A = Key.of(Bytes.of("a"));
+  private static final Key B = Key.of(Bytes.of("b"));
+  private static final NodeId OTHER = new NodeId(7);
+
+  private final BlockedClients clients = new BlockedClients();
+  private final List<String> called = new ArrayList<>();
+
+  private BlockedClients.Place enter(long client, Key... keys) {
+    return clients.enter(client, List.of(keys), List.of(keys), new BlockedClients.Command() {
+      @Override
+      public void onElements(List<Key> some) {
+        called.add(client + " tries " + some.stream().map(key -> key.bytes().text()).toList());
+      }
+
+      @Override
+      public void end(Optional<RespValue> error) {
+        called.add(client + " ends" + error.map(it -> " with an error").orElse(""));
+      }
+    });
+  }
+
+  private BlockedClients.Place waiting(long client, Key... keys) {
+    var place = enter(client, keys);
+    assertThat(place.onNothing()).isEmpty();
+    return place;
+  }
+
+  @Test
+  void theClientThatHasWaitedLongestTriesFirst() {
+    waiting(1, A);
+    waiting(2, A, B);
+    waiting(3, A);
+    clients.onElement(B);
+    clients.onElement(A);
+    clients.onElement(A);
+    clients.onElement(A);
+    assertThat(called).containsExactly("2 tries [b]", "1 tries [a]", "3 tries [a]");
+  }
+
+  @Test
+  void anElementThatComesDuringAnAttemptInVainGoesToTheSameClient() {
+    var first = waiting(1, A);
+    waiting(2, A);
+    clients.onElement(A);
+    clients.onElement(A);
+    assertThat(first.onNothing()).containsExactly(A);
+    assertThat(called).containsExactly("1 tries [a]");
+  }
+
+  @Test
+  void aLateNoticeDoesNotLetAClientOvertake() {
+    var first = waiting(1, A);
+    var second = waiting(2, A);
+    waiting(3, A);
+    clients.onElement(A);
+    first.leave(Optional.of(A));
+    clients.onElement(A);
+    clients.onElement(A);
+    assertThat(second.onNothing()).containsExactly(A);
+    assertThat(called).containsExactly("1 tries [a]", "2 tries [a]");
+  }
+
+  @Test
+  void aReadFollowsTheAttemptOfAClientThatHasWaited() {
+    var first = enter(1, A);
+    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too early"))).isFalse();
+    first.onNothing();
+    clients.onElement(A);
+    assertThat(clients.afterAttemptOn(List.of(B), () -> called.add("another key"))).isFalse();
+    assertThat(clients.afterAttemptOn(List.of(B, A), () -> called.add("read"))).isTrue();
+    assertThat(called).containsExactly("1 tries [a]");
+    first.leave(Optional.of(A));
+    assertThat(called).containsExactly("1 tries [a]", "read");
+    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too late"))).isFalse();
+  }
+
+  @Test
+  void aClientThatFindsNothingKeepsItsPlace() {
+    var first = waiting(1, A);
+    waiting(2, A);
+    clients.onElement(A);
+    assertThat(first.onNothing()).isEmpty();
+    clients.onElement(A);
+    assertThat(called).containsExactly("1 tries [a]", "1 tries [a]");
+  }
+
+  @Test
+  void anElementThatComesWhileAllTryIsNotForgotten() {
+    var first = enter(1, A, B);
+    clients.onElement(A);
+    clients.onElement(A);
+    clients.onElement(B);
+    assertThat(first.onNothing()).containsExactly(A, B);
+    assertThat(first.onNothing()).isEmpty();
+    assertThat(called).isEmpty();
+  }
+
+  @Test
+  void whatCameForAClientThatEndsGoesToTheNext() {
+    var first = waiting(1, A);
+    clients.onElement(A);
+    clients.onElement(A);
+    waiting(2, A);
+    waiting(3, A);
+    first.leave(Optional.of(A));
+    assertThat(called).containsExactly("1 tries [a]", "2 tries [a]");
+    assertThat(clients.size()).isEqualTo(2);
+  }
+
+  @Test
+  void aClientIsEndedByItsId() {
+    var place = waiting(1, A);
+    assertThat(clients.end(1, Optional.empty())).isTrue();
+    place.leave(Optional.empty());
+    assertThat(clients.end(1, Optional.empty())).isFalse();
+    assertThat(called).containsExactly("1 ends");
+    assertThat(clients.isAwaited()).isFalse();
+  }
+
+  @Test
+  void otherNodesAreKnownUntilTheyNameAKeyNoMore() {
+    clients.onOthers(OTHER, List.of(A), 1_000);
+    assertThat(clients.nodes(A)).containsExactly(OTHER);
+    assertThat(clients.nodes(B)).isEmpty();
+    assertThat(clients.isAwaited()).isTrue();
+    clients.onSecond(4_000);
+    assertThat(clients.nodes(A)).containsExactly(OTHER);
+    clients.onSecond(4_001);
+    assertThat(clients.isAwaited()).isFalse();
+  }
+}
