@@ -1,7 +1,7 @@
 package dev.torc.cli;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.Restore;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.config.file.ConfigException;

@@ -13,7 +13,7 @@ final class PoliciesFile {
     return PolicyCodec.encode(policies);
   }
 
-  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are damaged */
+  /** @throws dev.torc.protocol.binary.MalformedException if the bytes are damaged */
   static PolicyTable decode(byte[] bytes) {
     return PolicyCodec.decode(bytes);
   }

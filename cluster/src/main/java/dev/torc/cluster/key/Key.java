@@ -1,6 +1,10 @@
 package dev.torc.cluster.key;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.ByteWriter.Writable;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.command.KeyspaceCommand;
 import java.util.Arrays;
 
@@ -22,7 +26,7 @@ import java.util.Arrays;
  * @param database clients see those below {@link #DATABASES}. Those from {@link #ELEMENTS} on have elements, and the
  *   others records of Torc's own
  */
-public record Key(Bytes bytes, int slot, long position, int database) implements Comparable<Key> {
+public record Key(Bytes bytes, int slot, long position, int database) implements Comparable<Key>, Writable {
   /** How many databases clients can select. */
   public static final int DATABASES = KeyspaceCommand.DATABASES;
   /** The greatest number of a database that can be stored and sent. */
@@ -152,5 +156,24 @@ public record Key(Bytes bytes, int slot, long position, int database) implements
       hash = (hash ^ b & 0xff) * 0x100000001b3L;
     }
     return Murmur3.mix(hash) >>> 64 - POSITION_BITS;
+  }
+
+  /** Its length with the number of its database above the first 31 bits, then its bytes. */
+  @Override
+  public void write(ByteWriter out) {
+    out.varint((long) database << Integer.SIZE - 1 | bytes.size()).raw(bytes.array(), 0, bytes.size());
+  }
+
+  public static Key read(ByteReader in) {
+    long head = in.varint();
+    long database = head >>> Integer.SIZE - 1;
+    if (database > LAST_DATABASE) {
+      throw new MalformedException("a key in database " + database);
+    }
+    try {
+      return of((int) database, in.raw((int) head & Integer.MAX_VALUE));
+    } catch (IllegalArgumentException noElement) {
+      throw new MalformedException(noElement.getMessage());
+    }
   }
 }

@@ -8,10 +8,10 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.RetiredForms;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -147,7 +147,7 @@ public record FormerState(Stage stage, Ballot accepted, StoredRecord value, Opti
       return Optional.empty();
     }
     var transaction = new Transaction(in.i64(), in.i64());
-    var primary = in.key();
+    var primary = Key.read(in);
     in.i64();
     if (kind != STAMPED) {
       return Optional.of(new Lock(transaction, primary, Optional.empty(), VersionVector.EMPTY));
@@ -170,7 +170,7 @@ public record FormerState(Stage stage, Ballot accepted, StoredRecord value, Opti
 
   /** Empty if the transaction has only locked the key. */
   private static Optional<Write> readWrite(Transaction transaction, ByteReader in) {
-    var key = in.key();
+    var key = Key.read(in);
     int parts = in.u8();
     var content = (parts & HAS_CONTENT) == 0 ? Optional.<Content>empty() : Optional.of(RecordCodec.readContent(in));
     var dot = (parts & HAS_LOCK) == 0 ? Optional.<Dot>empty() : Optional.of(readDot(in));

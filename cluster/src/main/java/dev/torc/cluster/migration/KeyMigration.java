@@ -10,7 +10,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

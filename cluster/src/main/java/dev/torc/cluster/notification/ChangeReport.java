@@ -1,9 +1,9 @@
 package dev.torc.cluster.notification;
 
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 
 /**
  * One message of a {@link ChangeFeed} to a node whose clients cache keys. A report without keys shows that none is

@@ -4,10 +4,10 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Content;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -70,7 +70,7 @@ public record KeyEvent(Kind kind, Key key) {
     } else {
       out.u8(NAMED).u8(kind.letter).text(kind.word);
     }
-    return Bytes.of(out.key(key).toArray());
+    return Bytes.of(out.put(key).toArray());
   }
 
   /** @throws MalformedException if {@link #encoded} has not written these bytes */
@@ -80,7 +80,8 @@ public record KeyEvent(Kind kind, Key key) {
     if (number != NAMED && number >= NUMBERED.size()) {
       throw new MalformedException("an event of number " + number);
     }
-    var event = new KeyEvent(number == NAMED ? new Kind((char) in.u8(), in.text()) : NUMBERED.get(number), in.key());
+    var event = new KeyEvent(number == NAMED ? new Kind((char) in.u8(), in.text()) : NUMBERED.get(number),
+        Key.read(in));
     in.end();
     return event;
   }

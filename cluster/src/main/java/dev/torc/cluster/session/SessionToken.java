@@ -1,12 +1,12 @@
 package dev.torc.cluster.session;
 
 import dev.torc.cluster.time.Hlc;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.bytes.SealedText;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 
 /**

@@ -16,10 +16,10 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -73,7 +73,7 @@ public final class BatchCodec {
       case BatchStep.Fence it ->
         write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));
       case BatchStep.Claim it -> out.u8(CLAIM).i64(it.request()).i64(it.deadlineMillis()).i64(it.executor())
-          .all(it.keys(), (key, to) -> to.key(key)).varint(it.millis());
+          .all(it.keys(), Key::write).varint(it.millis());
       case BatchStep.Review own -> throw notSent(own);
       case BatchStep.Forget own -> throw notSent(own);
       case BatchStep.Adopt own -> throw notSent(own);
@@ -103,7 +103,7 @@ public final class BatchCodec {
     switch (answer) {
       case BatchAnswer.Yes it -> out.u8(YES);
       case BatchAnswer.Conflicting it -> out.u8(CONFLICTING).all(it.conflicts(),
-          (conflict, to) -> to.key(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
+          (conflict, to) -> to.put(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
       case BatchAnswer.Done it -> out.u8(DONE).all(it.replies(), BatchCodec::write);
       case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
       case BatchAnswer.Promised it ->
@@ -123,7 +123,7 @@ public final class BatchCodec {
     return switch (kind) {
       case YES -> new BatchAnswer.Yes();
       case CONFLICTING -> new BatchAnswer.Conflicting(
-          in.all(from -> new Conflict(from.key(), from.oneOf(Conflict.Kind.values()), readSlot(from))));
+          in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from))));
       case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply));
       case FENCED -> new BatchAnswer.Fenced(in.i64());
       case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
@@ -212,7 +212,7 @@ public final class BatchCodec {
   }
 
   private static void write(KeyPart part, ByteWriter out) {
-    RecordCodec.write(part.writes(), out.key(part.key()).i64(part.fingerprint()).u16(part.anchor()));
+    RecordCodec.write(part.writes(), out.put(part.key()).i64(part.fingerprint()).u16(part.anchor()));
   }
 
   private static KeyPart readPart(ByteReader in) {
@@ -221,7 +221,7 @@ public final class BatchCodec {
 
   /** A key of a request, which is no element. */
   static Key readKey(ByteReader in) {
-    var key = in.key();
+    var key = Key.read(in);
     if (key.isElement()) {
       throw new MalformedException("an element in place of a key");
     }

@@ -1,13 +1,14 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -54,12 +55,12 @@ public final class HintCodec {
   static void write(HintStep step, ByteWriter out) {
     switch (step) {
       case HintStep.Keep keep -> {
-        out.u8(KEEP).key(keep.key()).i64(keep.owner().value());
+        out.u8(KEEP).put(keep.key()).i64(keep.owner().value());
         RecordCodec.write(keep.incoming(), out);
       }
       case HintStep.FetchKept fetch -> {
         boolean isPlain = fetch.elements().isEmpty();
-        out.u8(isPlain ? FETCH : FETCH_ELEMENTS).key(fetch.key()).varint(fetch.valueLimitBytes())
+        out.u8(isPlain ? FETCH : FETCH_ELEMENTS).put(fetch.key()).varint(fetch.valueLimitBytes())
             .varint(fetch.owners().size());
         fetch.owners().forEach(owner -> out.i64(owner.value()));
         if (!isPlain) {
@@ -77,11 +78,11 @@ public final class HintCodec {
     int kind = in.u8();
     return switch (kind) {
       case KEEP -> {
-        var key = in.key();
+        var key = Key.read(in);
         yield new HintStep.Keep(new NodeId(in.i64()), key, RecordCodec.read(in));
       }
       case FETCH, FETCH_ELEMENTS -> {
-        var key = in.key();
+        var key = Key.read(in);
         int limit = in.intVarint();
         var owners = readOwners(in);
         yield new HintStep.FetchKept(key, owners, limit, kind == FETCH ? List.of() : StepCodec.readIds(in));

@@ -1,11 +1,12 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /** The binary form of {@link MigrationStep}s and their answers. */
 final class MigrationCodec {
@@ -17,7 +18,7 @@ final class MigrationCodec {
   static void write(MigrationStep step, ByteWriter out) {
     switch (step) {
       case MigrationStep.ListOpen list -> out.u8(OPEN);
-      case MigrationStep.Advance advance -> out.u8(STATE).key(advance.key()).bytes(advance.state());
+      case MigrationStep.Advance advance -> out.u8(STATE).put(advance.key()).bytes(advance.state());
       case MigrationStep.Drop own -> throw new IllegalArgumentException("a drop is for a node's own store");
     }
   }
@@ -26,7 +27,7 @@ final class MigrationCodec {
     int kind = in.u8();
     return switch (kind) {
       case OPEN -> new MigrationStep.ListOpen();
-      case STATE -> new MigrationStep.Advance(in.key(), in.bytes());
+      case STATE -> new MigrationStep.Advance(Key.read(in), in.bytes());
       default -> throw new MalformedException("a step of the migration of kind " + kind);
     };
   }
@@ -35,7 +36,7 @@ final class MigrationCodec {
     switch (answer) {
       case MigrationAnswer.Open open -> {
         out.u8(OPEN).varint(open.keys().size());
-        open.keys().forEach(out::key);
+        open.keys().forEach(out::put);
         out.bool(open.hasReadAll());
       }
       case MigrationAnswer.Held held -> RecordCodec.write(held.record(), out.u8(STATE).bytes(held.state()));
@@ -45,7 +46,7 @@ final class MigrationCodec {
   static MigrationAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case OPEN -> new MigrationAnswer.Open(in.all(ByteReader::key), in.bool());
+      case OPEN -> new MigrationAnswer.Open(in.all(Key::read), in.bool());
       case STATE -> new MigrationAnswer.Held(in.bytes(), RecordCodec.read(in));
       default -> throw new MalformedException("an answer of the migration of kind " + kind);
     };

@@ -1,15 +1,16 @@
 package dev.torc.cluster.wire;
 
 import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.version.Publication;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
@@ -24,12 +25,12 @@ final class OrderedCodec {
   private OrderedCodec() {}
 
   static void write(Request.Execute request, ByteWriter out) {
-    out.i64(request.id()).varint(request.deadlineMillis()).all(request.keys(), (key, to) -> to.key(key));
+    out.i64(request.id()).varint(request.deadlineMillis()).all(request.keys(), Key::write);
     switch (request.work()) {
       case Work.Program program -> out.u8(PROGRAM).bytes(program.encoded());
       case Work.Publish it -> CausalityCodec.writeDot(it.publication().mark(), out.u8(PUBLISH)).u8(it.type().ordinal())
           .varint(it.expiresAtMillis()).bool(it.onlyIfAbsent())
-          .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.key(source.key())))
+          .all(it.sources(), (source, to) -> RecordCodec.writeVersion(source.version(), to.put(source.key())))
           .optional(it.copy(), OrderedCodec::writeCopy);
       case Work.OnRecord it -> out.u8(ON_RECORD).optional(it.expected(), CausalityCodec::writeContext)
           .optional(it.content(), RecordCodec::writeContent).bool(it.keepsExpiry());
@@ -67,7 +68,7 @@ final class OrderedCodec {
   static void write(Outcome.Executed executed, ByteWriter out) {
     out.bytes(executed.reply())
         .all(executed.versions(),
-            (it, to) -> RecordCodec.writeVersion(it.version(), to.key(it.key()).bool(it.isWritten())))
+            (it, to) -> RecordCodec.writeVersion(it.version(), to.put(it.key()).bool(it.isWritten())))
         .u8((executed.isWhole() ? WHOLE : 0) | (executed.spent().isNothing() ? 0 : TIMED)).u8(executed.replicas());
     var spent = executed.spent();
     if (!spent.isNothing()) {
@@ -79,7 +80,7 @@ final class OrderedCodec {
   static Outcome.Executed readExecuted(ByteReader in) {
     var reply = in.bytes();
     var versions = in.all(from -> {
-      var key = from.key();
+      var key = Key.read(from);
       boolean isWritten = from.bool();
       return new Outcome.Executed.Version(key, RecordCodec.readVersion(from), isWritten);
     });
@@ -93,10 +94,10 @@ final class OrderedCodec {
   }
 
   static void write(Outcome.Redirected redirected, ByteWriter out) {
-    out.all(redirected.keys(), (key, to) -> to.key(key)).u16(redirected.anchor());
+    out.all(redirected.keys(), Key::write).u16(redirected.anchor());
   }
 
   static Outcome.Redirected readRedirected(ByteReader in) {
-    return new Outcome.Redirected(in.all(ByteReader::key), BatchCodec.readSlot(in));
+    return new Outcome.Redirected(in.all(Key::read), BatchCodec.readSlot(in));
   }
 }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -8,12 +9,12 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
@@ -207,7 +208,7 @@ public final class PeerCodec {
   }
 
   private static void write(Request.Write write, ByteWriter out) {
-    out.key(write.key());
+    out.put(write.key());
     RecordCodec.writeContent(write.content(), out);
     out.bool(write.keepsExpiry());
     CausalityCodec.write(write.causality(), out);
@@ -215,7 +216,7 @@ public final class PeerCodec {
   }
 
   private static Request.Write readWrite(boolean isPlain, ByteReader in) {
-    var key = in.key();
+    var key = Key.read(in);
     var content = RecordCodec.readContent(in);
     boolean keepsExpiry = in.bool();
     return new Request.Write(key, content, keepsExpiry, CausalityCodec.read(in), readTerms(in), Request.Write.NO_LINE,

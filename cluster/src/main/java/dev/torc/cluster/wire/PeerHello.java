@@ -2,9 +2,9 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /**
  * The first frame in each direction of a connection between nodes. The node that connects sends its latest

@@ -1,11 +1,12 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /** The binary form of {@link ReapStep}s and their answers. */
 final class ReapCodec {
@@ -25,17 +26,17 @@ final class ReapCodec {
   static void write(ReapStep step, ByteWriter out) {
     switch (step) {
       case ReapStep.Inspect inspect ->
-        out.u8(INSPECT).key(inspect.key()).i64(inspect.graceMillis()).i64(inspect.watermark());
-      case ReapStep.Reap reap -> RecordCodec.write(reap.record(), out.u8(REAP).key(reap.key()));
-      case ReapStep.Review it -> out.u8(REVIEW).key(it.key()).i64(it.hlc()).i64(it.graceMillis());
-      case ReapStep.Settle it -> RecordCodec.write(it.past(), out.u8(SETTLE).key(it.key()).i64(it.hlc()));
+        out.u8(INSPECT).put(inspect.key()).i64(inspect.graceMillis()).i64(inspect.watermark());
+      case ReapStep.Reap reap -> RecordCodec.write(reap.record(), out.u8(REAP).put(reap.key()));
+      case ReapStep.Review it -> out.u8(REVIEW).put(it.key()).i64(it.hlc()).i64(it.graceMillis());
+      case ReapStep.Settle it -> RecordCodec.write(it.past(), out.u8(SETTLE).put(it.key()).i64(it.hlc()));
       case ReapStep.Release own -> throw new IllegalArgumentException("a release is for a node's own store");
     }
   }
 
   static ReapStep readStep(ByteReader in) {
     int kind = in.u8();
-    var key = in.key();
+    var key = Key.read(in);
     return switch (kind) {
       case INSPECT -> new ReapStep.Inspect(key, in.i64(), in.i64());
       case REAP -> new ReapStep.Reap(key, RecordCodec.read(in));

@@ -1,8 +1,9 @@
 package dev.torc.cluster.wire;
 
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 
 /**
@@ -130,7 +131,7 @@ public final class RetiredForms {
       case 'x' -> in.raw(2 * Long.BYTES);
       case 'n' -> in.varint();
       case 'b' -> in.bytes();
-      case 'k' -> in.key();
+      case 'k' -> Key.read(in);
       case 'c' -> RecordCodec.readContent(in);
       case 'r' -> RecordCodec.read(in);
       case 'v' -> RecordCodec.readVersion(in);
@@ -143,7 +144,7 @@ public final class RetiredForms {
       case 'S' -> skip(of(LOCK_STEPS, in), in, depth);
       case 'T' -> skip(of(TRANSACTIONS, in), in, depth);
       case 'W' -> {
-        in.key();
+        Key.read(in);
         int parts = in.u8();
         skip(((parts & 1) == 0 ? "" : "c") + ((parts & 2) == 0 ? "" : "x1") + ((parts & 4) == 0 ? "" : KEPT_RESULTS),
             in,

@@ -1,12 +1,13 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /** The binary form of steps on whole slots and their answers. */
 final class SlotCodec {
@@ -39,7 +40,7 @@ final class SlotCodec {
       case SlotAnswer.Records records -> {
         StepCodec.writePoint(records.next(), out.u8(RECORDS)).varint(records.records().size());
         for (var kept : records.records()) {
-          out.key(kept.key()).bytes(kept.record());
+          out.put(kept.key()).bytes(kept.record());
         }
       }
     }
@@ -51,7 +52,7 @@ final class SlotCodec {
       throw new MalformedException("an answer about slots of kind " + kind);
     }
     var next = StepCodec.readPoint(in);
-    return new SlotAnswer.Records(in.all(2, each -> new SlotAnswer.Kept(each.key(), each.bytes())), next);
+    return new SlotAnswer.Records(in.all(2, each -> new SlotAnswer.Kept(Key.read(each), each.bytes())), next);
   }
 
   private static void writeListing(SlotStep.Records listing, ByteWriter out) {

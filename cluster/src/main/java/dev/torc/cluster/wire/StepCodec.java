@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
@@ -23,11 +24,11 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,15 +98,15 @@ final class StepCodec {
   static void write(StoreStep step, ByteWriter out) {
     switch (step) {
       case StoreStep.Fetch fetch when fetch.elements().isEmpty() ->
-        out.u8(fetch.withLocks() ? FETCH_WITH_LOCKS : FETCH).key(fetch.key()).varint(fetch.valueLimitBytes());
+        out.u8(fetch.withLocks() ? FETCH_WITH_LOCKS : FETCH).put(fetch.key()).varint(fetch.valueLimitBytes());
       case StoreStep.Fetch fetch -> writeIds(fetch.elements(),
-          out.u8(FETCH_ELEMENTS).key(fetch.key()).varint(fetch.valueLimitBytes()).bool(fetch.withLocks()));
-      case StoreStep.FetchPage fetch -> out.u8(FETCH_PAGE).key(fetch.key()).u8(fetch.page().type().ordinal())
+          out.u8(FETCH_ELEMENTS).put(fetch.key()).varint(fetch.valueLimitBytes()).bool(fetch.withLocks()));
+      case StoreStep.FetchPage fetch -> out.u8(FETCH_PAGE).put(fetch.key()).u8(fetch.page().type().ordinal())
           .varint(fetch.page().fromPlace()).varint(fetch.page().limit()).varint(fetch.mostSent());
-      case StoreStep.FetchRange fetch -> SurveyCodec.write(fetch.range(), out.u8(FETCH_RANGE).key(fetch.key()));
-      case StoreStep.Look look -> SurveyCodec.write(look.selected(), out.u8(LOOK).key(look.key()));
+      case StoreStep.FetchRange fetch -> SurveyCodec.write(fetch.range(), out.u8(FETCH_RANGE).put(fetch.key()));
+      case StoreStep.Look look -> SurveyCodec.write(look.selected(), out.u8(LOOK).put(look.key()));
       case StoreStep.Merge merge -> {
-        out.u8(MERGE).key(merge.key());
+        out.u8(MERGE).put(merge.key());
         RecordCodec.write(merge.incoming(), out);
       }
       case StoreStep.Scan scan -> {
@@ -122,7 +123,7 @@ final class StepCodec {
       case TreeStep tree -> TreeCodec.write(tree, out.u8(TREE));
       case StoreStep.Confirm confirm ->
         RecordCodec.writeVersion(confirm.version(),
-            out.u8(CONFIRM).key(confirm.key()).bool(confirm.synced()));
+            out.u8(CONFIRM).put(confirm.key()).bool(confirm.synced()));
       case HintStep hint -> HintCodec.write(hint, out.u8(HINT));
       case SlotStep slot -> SlotCodec.write(slot, out.u8(ON_SLOT));
       case BatchStep it -> BatchCodec.write(it, out.u8(OF_BATCH));
@@ -135,13 +136,14 @@ final class StepCodec {
   static StoreStep readStep(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case FETCH -> new StoreStep.Fetch(in.key(), in.intVarint());
-      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(in.key(), in.intVarint(), hasBatches(in));
-      case FETCH_ELEMENTS -> new StoreStep.Fetch(in.key(), in.intVarint(), in.bool() && hasBatches(in), readIds(in));
-      case FETCH_PAGE -> new StoreStep.FetchPage(in.key(), readPage(in), in.intVarint());
-      case FETCH_RANGE -> new StoreStep.FetchRange(in.key(), SurveyCodec.readRange(in));
-      case LOOK -> new StoreStep.Look(in.key(), SurveyCodec.readSelected(in));
-      case MERGE -> new StoreStep.Merge(in.key(), RecordCodec.read(in));
+      case FETCH -> new StoreStep.Fetch(Key.read(in), in.intVarint());
+      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(Key.read(in), in.intVarint(), hasBatches(in));
+      case FETCH_ELEMENTS ->
+        new StoreStep.Fetch(Key.read(in), in.intVarint(), in.bool() && hasBatches(in), readIds(in));
+      case FETCH_PAGE -> new StoreStep.FetchPage(Key.read(in), readPage(in), in.intVarint());
+      case FETCH_RANGE -> new StoreStep.FetchRange(Key.read(in), SurveyCodec.readRange(in));
+      case LOOK -> new StoreStep.Look(Key.read(in), SurveyCodec.readSelected(in));
+      case MERGE -> new StoreStep.Merge(Key.read(in), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
       case SCAN_IN -> readScan(readDatabase(in), in);
       case COUNT -> new StoreStep.Count(0, readRanges(in));
@@ -151,7 +153,7 @@ final class StepCodec {
       case LEFTOVERS -> new StoreStep.Leftovers(readRanges(in), readPoint(in), in.i64(), in.intVarint());
       case TREE -> TreeCodec.readStep(in);
       case CONFIRM -> {
-        var key = in.key();
+        var key = Key.read(in);
         boolean synced = in.bool();
         yield new StoreStep.Confirm(key, RecordCodec.readVersion(in), synced);
       }
@@ -227,7 +229,7 @@ final class StepCodec {
       }
       case StoreAnswer.Page page -> {
         out.u8(PAGE).varint(page.keys().size());
-        page.keys().forEach(out::key);
+        page.keys().forEach(out::put);
         writePoint(page.next(), out);
       }
       case StoreAnswer.Counted counted -> out.u8(COUNTED).i64(counted.keys());
@@ -265,7 +267,7 @@ final class StepCodec {
       case HELD_RANGE -> new StoreAnswer.HeldRange(RecordCodec.read(in), SurveyCodec.readSurvey(in));
       case SEEN -> SurveyCodec.readSeen(in);
       case MERGED -> readMerged(in);
-      case PAGE -> new StoreAnswer.Page(in.all(ByteReader::key), readPoint(in));
+      case PAGE -> new StoreAnswer.Page(in.all(Key::read), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());
       case CONFIRMED -> new StoreAnswer.Confirmed(in.bool());
       case FAILED -> new StoreAnswer.Failed(in.oneOf(StoreAnswer.Cause.values()), in.text());

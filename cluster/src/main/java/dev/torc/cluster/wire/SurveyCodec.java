@@ -6,10 +6,10 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
 
 /** The binary form of selections of elements, and of what replicas answer about the elements of a collection. */

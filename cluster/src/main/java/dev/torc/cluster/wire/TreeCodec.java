@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -7,9 +8,9 @@ import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 
 /**
@@ -91,7 +92,7 @@ final class TreeCodec {
       }
       case TreeAnswer.Digested digested -> {
         out.u8(DIGESTED).varint(digested.keys().size());
-        digested.keys().forEach(digest -> out.key(digest.key()).i64(digest.hash()));
+        digested.keys().forEach(digest -> out.put(digest.key()).i64(digest.hash()));
         StepCodec.writePoint(digested.next(), out);
       }
       case TreeAnswer.Divided divided -> {
@@ -106,7 +107,7 @@ final class TreeCodec {
     return switch (kind) {
       case COMPARED -> readCompared(in);
       case DIGESTED -> {
-        var keys = in.all(9, each -> new TreeAnswer.Digest(each.key(), each.i64()));
+        var keys = in.all(9, each -> new TreeAnswer.Digest(Key.read(each), each.i64()));
         yield new TreeAnswer.Digested(keys, StepCodec.readPoint(in));
       }
       case DIVIDED ->

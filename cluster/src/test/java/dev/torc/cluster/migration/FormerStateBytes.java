@@ -5,9 +5,9 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 
 /** Acceptors' states as formats 1 and 2 stored them, of one transaction. */
 public final class FormerStateBytes {
@@ -22,7 +22,7 @@ public final class FormerStateBytes {
 
   /** @param format 1 or 2 */
   public static FormerState locked(long ballot, StoredRecord value, Key primary, int format) {
-    var out = transaction(head(ballot, value).u8(format)).key(primary).i64(0);
+    var out = transaction(head(ballot, value).u8(format)).put(primary).i64(0);
     if (format == Format.SECOND) {
       RecordCodec.writeVersion(value.version(), out.u8(0).i64(0).i64(0).i64(LOCK.actor()).i64(LOCK.hlc()));
     }
@@ -31,7 +31,7 @@ public final class FormerStateBytes {
 
   /** The state of the primary key after the commit. The other key is to get the text. */
   public static FormerState committed(long ballot, StoredRecord value, Key other, String text, int format) {
-    var out = transaction(head(ballot, value).u8(0).varint(1)).varint(1).key(other);
+    var out = transaction(head(ballot, value).u8(0).varint(1)).varint(1).put(other);
     RecordCodec.writeContent(Content.of(Bytes.of(text)), out.u8(format == Format.SECOND ? 3 : 1));
     return end(format == Format.SECOND ? out.i64(LOCK.actor()).i64(LOCK.hlc()).u8(0) : out);
   }

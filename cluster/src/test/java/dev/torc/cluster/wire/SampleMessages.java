@@ -1,9 +1,9 @@
 package dev.torc.cluster.wire;
 
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.bytes.FrameQueue;
 import dev.torc.cluster.wire.gossip.GossipCodecTest;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;

@@ -5,20 +5,19 @@ import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespVersion;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
 
 /**
  * The bytes of requests and results. They are a part of format 3. A number is unsigned LEB128, and a text or a list
@@ -32,71 +31,74 @@ final class ProgramCodec {
   private static final int WATCH = 4;
   private static final int TRANSACTION = 5;
   private static final int FIND = 6;
+  private static final int USUAL_BYTES = 128;
+  private static final BiConsumer<Bytes, ByteWriter> WORD = (word, out) -> out.bytes(word);
 
   private ProgramCodec() {}
 
   // ---- requests
 
   static Bytes write(ProgramRequest request) {
-    var out = new Writer().number(request.timeMicros()).number(request.seed()).text(request.events().letters());
-    out.list(request.programs(), program -> {
-      out.number(program.version().ordinal()).number(program.database()).flag(program.user().isPresent());
-      program.user().ifPresent(out::bytes);
-      write(program.work(), out);
-    });
-    out.list(request.texts().entrySet(), text -> out.text(text.getKey()).bytes(text.getValue()));
-    return out.written();
+    return new ByteWriter(USUAL_BYTES).varint(request.timeMicros()).varint(request.seed())
+        .text(request.events().letters()).all(request.programs(), ProgramCodec::write)
+        .all(List.copyOf(request.texts().entrySet()), (text, out) -> out.text(text.getKey()).lastBytes(text.getValue()))
+        .finish();
   }
 
-  private static void write(Program.Work work, Writer out) {
+  private static void write(Program program, ByteWriter out) {
+    write(program.work(),
+        out.u8(program.version().ordinal()).varint(program.database()).optional(program.user(), WORD));
+  }
+
+  private static void write(Program.Work work, ByteWriter out) {
     switch (work) {
-      case Program.Words it -> out.number(WORDS).words(it.words());
-      case Program.Call it -> out.number(CALL).text(it.sha1()).text(it.function()).flag(it.isReadOnly())
-          .words(it.keys()).words(it.arguments());
-      case Program.Later it -> out.number(LATER);
-      case Program.Retry it -> out.number(RETRY).words(it.words());
-      case Program.Watch it -> out.number(WATCH).words(it.keys());
-      case Program.Transaction it -> out.number(TRANSACTION)
-          .list(it.watched(), watched -> out.key(watched.key()).number(watched.fingerprint()))
-          .list(it.steps(), step -> write(step, out));
-      case Program.Find it -> out.number(FIND).bytes(it.key());
+      case Program.Words it -> out.u8(WORDS).all(it.words(), WORD);
+      case Program.Call it -> out.u8(CALL).text(it.sha1()).text(it.function()).bool(it.isReadOnly())
+          .all(it.keys(), WORD).all(it.arguments(), WORD);
+      case Program.Later it -> out.u8(LATER);
+      case Program.Retry it -> out.u8(RETRY).all(it.words(), WORD);
+      case Program.Watch it -> out.u8(WATCH).all(it.keys(), WORD);
+      case Program.Transaction it -> out.u8(TRANSACTION)
+          .all(it.watched(), (watched, to) -> write(watched.key(), to).varint(watched.fingerprint()))
+          .all(it.steps(), ProgramCodec::write);
+      case Program.Find it -> out.u8(FIND).bytes(it.key());
     }
   }
 
   static ProgramRequest readRequest(Bytes encoded) {
-    var in = new Reader(encoded);
-    var request = new ProgramRequest(in.number(), in.number(), new EventClasses(in.text()),
-        in.list(() -> new Program(in.oneOf(RespVersion.values()), in.database(),
-            in.flag() ? Optional.of(in.bytes()) : Program.UNRESTRICTED, work(in))),
-        texts(in));
-    in.end();
-    return request;
+    return whole(encoded, in -> new ProgramRequest(in.varint(), in.varint(), new EventClasses(in.text()),
+        in.all(ProgramCodec::program), texts(in)));
   }
 
-  private static Map<String, Bytes> texts(Reader in) {
+  private static Program program(ByteReader in) {
+    return new Program(in.oneOf(RespVersion.values()), in.below(KeyspaceCommand.DATABASES),
+        in.optional(ByteReader::bytes), work(in));
+  }
+
+  private static Map<String, Bytes> texts(ByteReader in) {
     var texts = new TreeMap<String, Bytes>();
-    for (int left = in.size(); left > 0; left--) {
+    for (int left = in.count(1); left > 0; left--) {
       texts.put(in.text(), in.bytes());
     }
     return texts;
   }
 
-  private static Program.Work work(Reader in) {
+  private static Program.Work work(ByteReader in) {
     int kind = in.below(FIND + 1);
     return switch (kind) {
-      case RETRY -> new Program.Retry(in.words());
-      case WATCH -> new Program.Watch(in.words());
-      case TRANSACTION -> new Program.Transaction(in.list(() -> new Program.Watched(in.key(), in.number())),
-          in.list(() -> step(in.below(LATER + 1), in)));
+      case RETRY -> new Program.Retry(words(in));
+      case WATCH -> new Program.Watch(words(in));
+      case TRANSACTION -> new Program.Transaction(in.all(it -> new Program.Watched(key(it), it.varint())),
+          in.all(it -> step(it.below(LATER + 1), it)));
       case FIND -> new Program.Find(in.bytes());
       default -> step(kind, in);
     };
   }
 
-  private static Program.Step step(int kind, Reader in) {
+  private static Program.Step step(int kind, ByteReader in) {
     return switch (kind) {
-      case WORDS -> new Program.Words(in.words());
-      case CALL -> new Program.Call(in.text(), in.text(), in.flag(), in.words(), in.words());
+      case WORDS -> new Program.Words(words(in));
+      case CALL -> new Program.Call(in.text(), in.text(), in.bool(), words(in), words(in));
       default -> new Program.Later();
     };
   }
@@ -104,182 +106,59 @@ final class ProgramCodec {
   // ---- results
 
   static Bytes write(List<ProgramResult> results) {
-    var out = new Writer();
-    out.list(results, result -> out.flag(result.isTooLarge())
-        .list(result.rest().map(List::of).orElse(List.of()), rest -> out.number(rest.removed())
-            .list(rest.indexes().stream().toList(), range -> out.number(range.start()).number(range.stop())))
-        .list(result.events(), event -> out.number(event.letter()).text(event.name()).key(event.key()))
-        .list(result.messages(), message -> out.number(message.step()).number(message.publish().kind().ordinal())
-            .bytes(message.publish().channel()).bytes(message.publish().message()))
-        .list(result.denials(), denied -> out.number(denied.subject().ordinal()).bytes(denied.object()))
-        .list(result.fingerprints(), out::number).bytes(result.reply()));
-    return out.written();
-  }
-
-  static List<ProgramResult> readResults(Bytes encoded) {
-    var in = new Reader(encoded);
-    var results = in.list(() -> result(in));
-    in.end();
-    return results;
+    return new ByteWriter(USUAL_BYTES).all(results, ProgramCodec::write).finish();
   }
 
   /** The reply comes last, so that a large one fills its buffer exactly. */
-  private static ProgramResult result(Reader in) {
-    boolean isTooLarge = in.flag();
-    var rests = in.list(() -> new Rest(in.below(Integer.MAX_VALUE),
-        in.list(() -> new IndexRange(in.number(), in.number())).stream().findFirst()));
-    var events = in.list(() -> new KeyspaceEvent((char) in.below(Byte.MAX_VALUE), in.text(), in.key()));
-    var messages = in.list(() -> new ProgramResult.Message(in.below(Integer.MAX_VALUE),
-        new PubSubCommand.Publish(in.oneOf(PubSubCommand.Kind.values()), in.bytes(), in.bytes())));
-    var denials = in.list(() -> new ProgramResult.Denied(in.oneOf(Denial.Subject.values()), in.bytes()));
-    var fingerprints = in.list(in::number);
-    return new ProgramResult(in.bytes(), isTooLarge, rests.isEmpty() ? Optional.empty() : Optional.of(rests.getFirst()),
-        events, messages, denials, fingerprints);
+  private static void write(ProgramResult result, ByteWriter out) {
+    out.bool(result.isTooLarge())
+        .optional(result.rest(), (rest, to) -> to.varint(rest.removed())
+            .optional(rest.indexes(), (range, into) -> into.varint(range.start()).varint(range.stop())))
+        .all(result.events(), (event, to) -> write(event.key(), to.varint(event.letter()).text(event.name())))
+        .all(result.messages(), (message, to) -> to.varint(message.step()).u8(message.publish().kind().ordinal())
+            .bytes(message.publish().channel()).bytes(message.publish().message()))
+        .all(result.denials(), (denied, to) -> to.u8(denied.subject().ordinal()).bytes(denied.object()))
+        .all(result.fingerprints(), (fingerprint, to) -> to.varint(fingerprint)).lastBytes(result.reply());
   }
 
-  // ---- numbers, texts and lists
-
-  private static final class Writer {
-    private static final int LONGEST_NUMBER = 10;
-    private static final int MOST_SPARE_BYTES = 1 << 20;
-
-    private byte[] array = new byte[128];
-    private int size;
-
-    Writer number(long value) {
-      reserve(LONGEST_NUMBER);
-      long rest = value;
-      for (; (rest & ~0x7fL) != 0; rest >>>= 7) {
-        array[size++] = (byte) (rest | 0x80);
-      }
-      array[size++] = (byte) rest;
-      return this;
-    }
-
-    Writer flag(boolean value) {
-      return number(value ? 1 : 0);
-    }
-
-    Writer bytes(Bytes value) {
-      number(value.size()).reserve(value.size());
-      System.arraycopy(value.array(), 0, array, size, value.size());
-      size += value.size();
-      return this;
-    }
-
-    Writer text(String value) {
-      return bytes(Bytes.of(value));
-    }
-
-    Writer key(KeyName key) {
-      return number(key.database()).bytes(key.name());
-    }
-
-    Writer words(List<Bytes> words) {
-      return list(words, this::bytes);
-    }
-
-    <T> Writer list(Collection<T> items, Consumer<T> write) {
-      number(items.size());
-      items.forEach(write);
-      return this;
-    }
-
-    private void reserve(int more) {
-      if (array.length - size < more) {
-        int spare = Math.max(size / 4, Math.min(size, MOST_SPARE_BYTES));
-        array = Arrays.copyOf(array, Math.addExact(size, Math.max(more, spare)));
-      }
-    }
-
-    Bytes written() {
-      return Bytes.of(size == array.length ? array : Arrays.copyOf(array, size));
-    }
+  static List<ProgramResult> readResults(Bytes encoded) {
+    return whole(encoded, in -> in.all(ProgramCodec::result));
   }
 
-  private static final class Reader {
-    private final Bytes encoded;
-    private int at;
+  private static ProgramResult result(ByteReader in) {
+    boolean isTooLarge = in.bool();
+    var rest = in.optional(
+        it -> new Rest(it.intVarint(), it.optional(range -> new IndexRange(range.varint(), range.varint()))));
+    var events = in.all(it -> new KeyspaceEvent((char) it.below(Byte.MAX_VALUE), it.text(), key(it)));
+    var messages = in.all(it -> new ProgramResult.Message(it.intVarint(),
+        new PubSubCommand.Publish(it.oneOf(PubSubCommand.Kind.values()), it.bytes(), it.bytes())));
+    var denials = in.all(it -> new ProgramResult.Denied(it.oneOf(Denial.Subject.values()), it.bytes()));
+    var fingerprints = in.all(ByteReader::varint);
+    return new ProgramResult(in.bytes(), isTooLarge, rest, events, messages, denials, fingerprints);
+  }
 
-    Reader(Bytes encoded) {
-      this.encoded = encoded;
-    }
+  // ---- parts of both
 
-    long number() {
-      long value = 0;
-      for (int shift = 0;; shift += 7) {
-        require(at < encoded.size() && shift < Long.SIZE);
-        byte next = encoded.at(at++);
-        value |= (next & 0x7fL) << shift;
-        if (next >= 0) {
-          return value;
-        }
-      }
-    }
+  private static ByteWriter write(KeyName key, ByteWriter out) {
+    return out.varint(key.database()).bytes(key.name());
+  }
 
-    int below(int bound) {
-      long value = number();
-      require(value >= 0 && value < bound);
-      return (int) value;
-    }
+  private static KeyName key(ByteReader in) {
+    return new KeyName(in.below(KeyspaceCommand.DATABASES), in.bytes());
+  }
 
-    /** A length that fits into the remaining bytes. */
-    int size() {
-      int size = below(Integer.MAX_VALUE);
-      require(size <= encoded.size() - at);
-      return size;
-    }
+  private static List<Bytes> words(ByteReader in) {
+    return in.all(ByteReader::bytes);
+  }
 
-    boolean flag() {
-      return below(2) == 1;
-    }
-
-    <E> E oneOf(E[] constants) {
-      return constants[below(constants.length)];
-    }
-
-    int database() {
-      return below(KeyspaceCommand.DATABASES);
-    }
-
-    Bytes bytes() {
-      int size = size();
-      at += size;
-      return encoded.slice(at - size, at);
-    }
-
-    String text() {
-      return bytes().text();
-    }
-
-    KeyName key() {
-      return new KeyName(database(), bytes());
-    }
-
-    List<Bytes> words() {
-      return list(this::bytes);
-    }
-
-    <T> List<T> list(Supplier<T> read) {
-      int size = size();
-      if (size == 0) {
-        return List.of();
-      }
-      var items = new ArrayList<T>(size);
-      for (int i = 0; i < size; i++) {
-        items.add(read.get());
-      }
-      return items;
-    }
-
-    void end() {
-      require(at == encoded.size());
-    }
-
-    private void require(boolean holds) {
-      if (!holds) {
-        throw new IllegalArgumentException("a program or its result is malformed at byte " + at);
-      }
+  private static <T> T whole(Bytes encoded, Function<ByteReader, T> form) {
+    var in = new ByteReader(encoded.array());
+    try {
+      var read = form.apply(in);
+      in.end();
+      return read;
+    } catch (MalformedException cause) {
+      throw new IllegalArgumentException("a program or its result is malformed at byte " + in.position(), cause);
     }
   }
 }

@@ -1,7 +1,7 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.concurrent.atomic.LongAdder;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;

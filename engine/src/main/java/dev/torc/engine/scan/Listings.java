@@ -18,13 +18,13 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.slot.SlotCounts;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.MalformedException;
 import org.rocksdb.RocksDBException;
 
 /** Answers steps that read many committed keys. If the disk fails, the whole answer is an error. */

@@ -2,11 +2,11 @@ package dev.torc.engine.slot;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.storage.slot.TreeNodes;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 

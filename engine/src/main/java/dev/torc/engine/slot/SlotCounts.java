@@ -2,8 +2,8 @@ package dev.torc.engine.slot;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
@@ -20,7 +20,7 @@ public final class SlotCounts {
     return new SlotCounts();
   }
 
-  /** @throws dev.torc.cluster.wire.bytes.MalformedException if these are not {@link #bytes} */
+  /** @throws dev.torc.protocol.binary.MalformedException if these are not {@link #bytes} */
   static SlotCounts parse(byte[] bytes) {
     var in = new ByteReader(bytes);
     var parsed = new SlotCounts();

@@ -1,8 +1,8 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.wire.bytes.ByteReader;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;

@@ -7,7 +7,6 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.slot.Expiries;
 import dev.torc.engine.slot.HashForest;
@@ -19,6 +18,7 @@ import dev.torc.engine.slot.SlotKnowledge;
 import dev.torc.engine.table.KeyCursor;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.MalformedException;
 import org.rocksdb.RocksDBException;
 
 /**

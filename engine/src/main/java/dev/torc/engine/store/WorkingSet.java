@@ -1,10 +1,10 @@
 package dev.torc.engine.store;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,9 +1,9 @@
 package dev.torc.engine.table;
 
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.rocksdb.RocksDBException;

@@ -1,9 +1,9 @@
 package dev.torc.engine.table;
 
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,10 +2,10 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;

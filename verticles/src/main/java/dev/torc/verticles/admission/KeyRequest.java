@@ -1,7 +1,7 @@
 package dev.torc.verticles.admission;
 
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 
 /**
  * The question of a login or an offer. It travels sealed, as does its {@link Answer}.
@@ -44,7 +44,7 @@ public record KeyRequest(String cluster, String password, String key) {
     return new ByteWriter(128).text(cluster).text(password).text(key).toArray();
   }
 
-  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are no such request */
+  /** @throws dev.torc.protocol.binary.MalformedException if the bytes are no such request */
   public static KeyRequest decode(byte[] bytes) {
     var in = new ByteReader(bytes);
     var request = new KeyRequest(in.text(), in.text(), in.text());

@@ -3,7 +3,7 @@ package dev.torc.verticles.gossip;
 import dev.torc.cluster.membership.Contact;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.PeerTls;

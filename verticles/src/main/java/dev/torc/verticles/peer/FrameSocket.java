@@ -1,9 +1,9 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.bytes.FrameAssembler;
 import dev.torc.cluster.wire.bytes.FrameQueue;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.gossip.Cable;
 import dev.torc.verticles.loop.ByteBudget;

@@ -1,6 +1,6 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.admission.KeyRequest;
 import dev.torc.verticles.security.ClusterKey;

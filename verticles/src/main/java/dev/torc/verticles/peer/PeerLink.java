@@ -6,7 +6,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.time.Backoff;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.gossip.HostNames;

@@ -9,7 +9,7 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
-import dev.torc.cluster.wire.bytes.ByteWriter;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.admission.KeyDesk;
 import dev.torc.verticles.config.PeerSettings;
 import dev.torc.verticles.gossip.ClusterView;

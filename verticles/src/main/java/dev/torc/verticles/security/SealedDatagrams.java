@@ -1,6 +1,6 @@
 package dev.torc.verticles.security;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -21,7 +21,7 @@ public final class MembersFile {
     return GossipCodec.encode(new GossipMessage.Ack2("", members), Format.ofCluster(members));
   }
 
-  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the bytes are damaged */
+  /** @throws dev.torc.protocol.binary.MalformedException if the bytes are damaged */
   public static List<Member> decode(byte[] bytes) {
     return GossipCodec.decode(bytes) instanceof GossipMessage.Ack2 kept ? kept.entries() : List.of();
   }

@@ -3,7 +3,7 @@ package dev.torc.verticles.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

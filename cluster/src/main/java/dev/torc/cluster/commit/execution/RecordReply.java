@@ -5,10 +5,10 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
 
 /**

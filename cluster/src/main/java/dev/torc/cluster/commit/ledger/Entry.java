@@ -5,10 +5,10 @@ import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Proposal;
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.wire.BatchCodec;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.Optional;
 
 /**

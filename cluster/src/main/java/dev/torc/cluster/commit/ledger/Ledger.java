@@ -17,8 +17,8 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -96,7 +96,7 @@ public final class Ledger<T> {
     locks.clear();
   }
 
-  /** @throws dev.torc.cluster.wire.bytes.MalformedException if the row is damaged */
+  /** @throws dev.torc.protocol.binary.MalformedException if the row is damaged */
   public void load(Bytes name, Bytes value, Moment now) {
     entries.load(name, value, now);
   }

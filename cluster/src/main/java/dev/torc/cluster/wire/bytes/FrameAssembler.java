@@ -1,5 +1,8 @@
 package dev.torc.cluster.wire.bytes;
 
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

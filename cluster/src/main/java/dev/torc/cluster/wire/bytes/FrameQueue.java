@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire.bytes;
 
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;

@@ -1,6 +1,9 @@
 package dev.torc.cluster.wire.bytes;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.zip.CRC32C;

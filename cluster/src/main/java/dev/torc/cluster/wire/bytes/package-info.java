@@ -1,8 +1,7 @@
 /**
- * What all binary forms are built from: numbers and strings with checked bounds, and the frames that send many messages
- * over one connection.
+ * The frames that send many messages over one connection, and bytes as a text for clients.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.wire.bytes.ByteReader}, {@link dev.torc.cluster.wire.bytes.FrameQueue}.
+ * Read first: {@link dev.torc.cluster.wire.bytes.FrameQueue}.
  */
 package dev.torc.cluster.wire.bytes;

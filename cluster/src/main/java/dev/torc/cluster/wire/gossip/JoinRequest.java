@@ -3,10 +3,10 @@ package dev.torc.cluster.wire.gossip;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.Optional;
 

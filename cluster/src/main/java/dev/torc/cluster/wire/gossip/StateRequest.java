@@ -1,9 +1,9 @@
 package dev.torc.cluster.wire.gossip;
 
 import dev.torc.cluster.message.Format;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /**
  * The first frame of a connection that only requests the other node's table of members. The answer is one frame. Then

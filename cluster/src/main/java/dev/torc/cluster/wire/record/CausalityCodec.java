@@ -3,9 +3,9 @@ package dev.torc.cluster.wire.record;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.Optional;
 
 /**

@@ -2,10 +2,10 @@ package dev.torc.cluster.wire.record;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Context;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.cluster.wire.bytes.SealedText;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 
 /** A context as text for clients: a {@link SealedText} for its key. The empty text is {@link Context#NOTHING}. */
 public final class ContextText {
@@ -22,7 +22,7 @@ public final class ContextText {
 
   /** In database 0 only the key's bytes, as in format 1. */
   private static Bytes subject(Key key) {
-    return key.database() == 0 ? key.bytes() : Bytes.of(new ByteWriter(8 + key.bytes().size()).key(key).toArray());
+    return key.database() == 0 ? key.bytes() : Bytes.of(new ByteWriter(8 + key.bytes().size()).put(key).toArray());
   }
 
   /** The result of reading a client's text. */

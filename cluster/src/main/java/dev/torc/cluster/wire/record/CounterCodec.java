@@ -2,9 +2,9 @@ package dev.torc.cluster.wire.record;
 
 import dev.torc.cluster.version.Counter;
 import dev.torc.cluster.version.Tally;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.OptionalLong;
 

@@ -2,6 +2,7 @@ package dev.torc.cluster.wire.bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.wire.ArbitraryTopology;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;

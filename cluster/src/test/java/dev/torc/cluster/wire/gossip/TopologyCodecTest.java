@@ -14,7 +14,7 @@ import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.Allocation;
 import dev.torc.cluster.wire.ArbitraryTopology;
 import dev.torc.cluster.wire.PeerCodec;
-import dev.torc.cluster.wire.bytes.MalformedException;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

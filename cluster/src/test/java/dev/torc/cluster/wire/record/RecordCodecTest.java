@@ -10,8 +10,8 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.RecordGenerator;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.bytes.MalformedException;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 

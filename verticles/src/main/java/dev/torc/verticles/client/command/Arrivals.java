@@ -3,11 +3,11 @@ package dev.torc.verticles.client.command;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
-import dev.torc.protocol.Bytes;
 import dev.torc.cluster.path.order.BlockedClients;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class Arrivals {
     for (int from = 0; from < keys.size(); from += KEYS_OF_NOTICE) {
       var some = keys.subList(from, Math.min(from + KEYS_OF_NOTICE, keys.size()));
       var text = new ByteWriter(64).i64(shared.current().self().id().value()).varint(some.size());
-      some.forEach(text::key);
+      some.forEach(text::put);
       shared.postToAll(new Notice(PeerMessage.Subject.AWAITED, Bytes.EMPTY, Bytes.of(text.toArray())));
     }
   }
@@ -62,7 +62,7 @@ public final class Arrivals {
     var node = new NodeId(in.i64());
     var keys = new ArrayList<Key>();
     for (int left = in.count(1); left > 0; left--) {
-      keys.add(in.key());
+      keys.add(Key.read(in));
     }
     blocked.change(all -> all.onOthers(node, keys, SystemClock.now().steadyMillis()));
   }
@@ -72,14 +72,14 @@ public final class Arrivals {
     onElement(key);
     var nodes = blocked.ask(all -> all.nodes(key));
     if (!nodes.isEmpty()) {
-      var text = Bytes.of(new ByteWriter(key.bytes().size() + 8).key(key).toArray());
+      var text = Bytes.of(new ByteWriter(key.bytes().size() + 8).put(key).toArray());
       nodes.forEach(node -> shared.post(node, new Notice(PeerMessage.Subject.ADDED, Bytes.EMPTY, text)));
     }
   }
 
   /** Another node has added an element. */
   public void onAdded(Notice notice) {
-    onElement(new ByteReader(notice.text().array()).key());
+    onElement(Key.read(new ByteReader(notice.text().array())));
   }
 
   /** Called once a second, on one event loop. */

@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.connection;
 
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;

@@ -2,9 +2,9 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;

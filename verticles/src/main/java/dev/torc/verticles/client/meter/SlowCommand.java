@@ -1,9 +1,9 @@
 package dev.torc.verticles.client.meter;
 
 import dev.torc.cluster.message.Spent;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 
 /**
  * An entry of the slow log.

@@ -2,10 +2,10 @@ package dev.torc.verticles.client.server;
 
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.wire.bytes.ByteReader;
-import dev.torc.cluster.wire.bytes.ByteWriter;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;

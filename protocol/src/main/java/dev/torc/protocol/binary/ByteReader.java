@@ -1,7 +1,5 @@
-package dev.torc.cluster.wire.bytes;
+package dev.torc.protocol.binary;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,7 +15,7 @@ public final class ByteReader {
   private final byte[] buffer;
   private final int end;
   private int position;
-  private int format = Format.FIRST;
+  private int format = ByteWriter.FIRST_FORMAT;
 
   public ByteReader(byte[] buffer) {
     this(buffer, 0, buffer.length);
@@ -108,8 +106,13 @@ public final class ByteReader {
 
   /** A variable-length number that must fit into a non-negative int. */
   public int intVarint() {
+    return below(Integer.MAX_VALUE + 1L);
+  }
+
+  /** The same below a bound. */
+  public int below(long bound) {
     long value = varint();
-    if (value < 0 || value > Integer.MAX_VALUE) {
+    if (value < 0 || value >= bound) {
       throw new MalformedException("a number of " + Long.toUnsignedString(value));
     }
     return (int) value;
@@ -138,19 +141,6 @@ public final class ByteReader {
 
   public Bytes bytes() {
     return raw(count(1));
-  }
-
-  public Key key() {
-    long head = varint();
-    long database = head >>> Integer.SIZE - 1;
-    if (database > Key.LAST_DATABASE) {
-      throw new MalformedException("a key in database " + database);
-    }
-    try {
-      return Key.of((int) database, raw((int) head & Integer.MAX_VALUE));
-    } catch (IllegalArgumentException noElement) {
-      throw new MalformedException(noElement.getMessage());
-    }
   }
 
   public String text() {

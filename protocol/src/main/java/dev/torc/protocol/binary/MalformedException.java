@@ -1,4 +1,4 @@
-package dev.torc.cluster.wire.bytes;
+package dev.torc.protocol.binary;
 
 /** Bytes that are truncated, forged, or of an unsupported version. It is caught in one place for each socket. */
 public final class MalformedException extends RuntimeException {

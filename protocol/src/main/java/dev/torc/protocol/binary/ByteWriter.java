@@ -1,7 +1,5 @@
-package dev.torc.cluster.wire.bytes;
+package dev.torc.protocol.binary;
 
-import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.protocol.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -14,13 +12,19 @@ import java.util.function.BiConsumer;
  * with their length.
  */
 public final class ByteWriter {
+  static final int FIRST_FORMAT = 1;
   private static final int LARGE_BYTES = 1 << 20;
   /** Room after a large value, so that what follows does not copy it again. */
   private static final int AFTER_LARGE_BYTES = 1024;
 
+  /** A value that writes its own form. */
+  public interface Writable {
+    void write(ByteWriter out);
+  }
+
   private byte[] buffer;
   private int size;
-  private int format = Format.FIRST;
+  private int format = FIRST_FORMAT;
 
   public ByteWriter(int expectedBytes) {
     buffer = new byte[Math.max(16, expectedBytes)];
@@ -39,8 +43,8 @@ public final class ByteWriter {
   }
 
   /**
-   * The {@link Format} that both nodes can read. The reader must use the same one. Stored bytes do not name their
-   * format, so it is the first one for them: see "Formats" in ARCHITECTURE.md.
+   * The format that both nodes can read. The reader must use the same one. Stored bytes do not name their format, so it
+   * is the first one for them: see "Formats" in ARCHITECTURE.md.
    */
   public int format() {
     return format;
@@ -93,13 +97,15 @@ public final class ByteWriter {
     return raw(value.array(), 0, value.size());
   }
 
-  /**
-   * A key: its length with the number of its database above the first 31 bits, then its bytes. In database 0 this is
-   * the same as {@link #bytes}.
-   */
-  public ByteWriter key(Key key) {
-    varint((long) key.database() << Integer.SIZE - 1 | key.bytes().size());
-    return raw(key.bytes().array(), 0, key.bytes().size());
+  /** As {@link #bytes}, without room after a large value. If nothing follows, {@link #finish} need not copy it. */
+  public ByteWriter lastBytes(Bytes value) {
+    varint(value.size()).reserve(value.size(), 0);
+    return raw(value.array(), 0, value.size());
+  }
+
+  public ByteWriter put(Writable value) {
+    value.write(this);
+    return this;
   }
 
   public ByteWriter text(String value) {
@@ -122,6 +128,11 @@ public final class ByteWriter {
     return Arrays.copyOf(buffer, size);
   }
 
+  /** What was written. It may be the buffer itself, so the writer is not used again. */
+  public Bytes finish() {
+    return Bytes.of(size == buffer.length ? buffer : toArray());
+  }
+
   /** The buffer itself. The first {@link #size()} bytes are valid until the next write. */
   public byte[] buffer() {
     return buffer;
@@ -136,9 +147,13 @@ public final class ByteWriter {
   }
 
   private void reserve(int more) {
+    reserve(more, AFTER_LARGE_BYTES);
+  }
+
+  private void reserve(int more, int afterLarge) {
     if (buffer.length - size < more) {
       int roomy = buffer.length + (buffer.length < LARGE_BYTES ? buffer.length : buffer.length / 4);
-      int enough = Math.addExact(size, more) + (more < LARGE_BYTES ? 0 : AFTER_LARGE_BYTES);
+      int enough = Math.addExact(size, more) + (more < LARGE_BYTES ? 0 : afterLarge);
       buffer = Arrays.copyOf(buffer, Math.max(roomy, enough));
     }
   }
