@@ -111,7 +111,7 @@ public abstract class RangeContract extends ElementContract {
         ? List.<Bytes>of()
         : random.ints(4, 0, MEMBERS).mapToObj(i -> Element.id(type, Bytes.of("m" + i))).sorted().distinct().toList();
     if (random.nextInt(3) == 0) {
-      return Selected.Range.count(type).apartFrom(apart);
+      return new Selected.Range(type, Optional.empty(), Optional.empty(), false, 0, 0, apart);
     }
     return new Selected.Range(type, place(type, random), place(type, random), random.nextBoolean(), random.nextInt(5),
         random.nextInt(8), apart);

@@ -96,11 +96,6 @@ public record EngineConfig(Path directory, int shards, long blockCacheBytes, lon
         maxQueuedSteps, bytes, maxClockSkewMillis, lowSpaceBytes, rebuildEveryMillis, maxAbsenceMillis);
   }
 
-  public EngineConfig withRebuildEveryMillis(long millis) {
-    return new EngineConfig(directory, shards, blockCacheBytes, memtableBytes, hotRecordsBytes, writeSync,
-        maxQueuedSteps, maxQueuedBytes, maxClockSkewMillis, lowSpaceBytes, millis, maxAbsenceMillis);
-  }
-
   public EngineConfig withMaxAbsenceMillis(long millis) {
     return new EngineConfig(directory, shards, blockCacheBytes, memtableBytes, hotRecordsBytes, writeSync,
         maxQueuedSteps, maxQueuedBytes, maxClockSkewMillis, lowSpaceBytes, rebuildEveryMillis, millis);

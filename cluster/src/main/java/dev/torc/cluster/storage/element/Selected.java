@@ -135,10 +135,6 @@ public sealed interface Selected {
       return new Range(type, isReversed ? from : page.next(), isReversed ? page.next() : to, isReversed,
           Math.max(0, skipped - page.count()), limit, apart);
     }
-
-    public Range apartFrom(List<Bytes> ids) {
-      return new Range(type, from, to, isReversed, skipped, limit, ids);
-    }
   }
 
   /** The elements up to a place. */
