@@ -3,25 +3,15 @@ package dev.torc.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.commit.batch.Batch;
-import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.KeyPart;
-import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -81,19 +71,10 @@ class BackupHoldTest {
   }
 
   private static BatchStep prepare(long id) {
-    long wall = Scratch.NOW.wallMillis();
-    var place = new Place(KEY.slot(), 0, Scratch.ALONE.preferenceList(KEY.slot()));
-    var header = new BatchHeader(id, Scratch.ALONE.epoch(), wall, wall + 1_000, wall + 1_000, 150, List.of(place),
-        List.of(Scratch.SELF));
-    var write = StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(Dot.BATCHES, id), Content.of(Bytes.of("v")));
-    var part = new KeyPart(KEY, Summary.NONE.fingerprint(KEY, StoredRecord.EMPTY), 0, write);
-    return new BatchStep.Prepare(new Batch(header, List.of(part), List.of()), false);
+    return LedgerSteps.creating(id, KEY);
   }
 
-  private StoreAnswer ask(BatchStep step) throws Exception {
-    var answer = new CompletableFuture<StoreAnswer>();
-    engine.ledger().add(step, 1, (tickets, answers) -> answer.complete(answers.getFirst()));
-    engine.ledger().wake();
-    return answer.get();
+  private StoreAnswer ask(BatchStep step) {
+    return LedgerSteps.ask(engine.ledger(), step);
   }
 }

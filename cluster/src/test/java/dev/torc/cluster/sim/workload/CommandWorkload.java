@@ -236,15 +236,15 @@ public final class CommandWorkload implements JudgedWorkload {
   /** What the keys hold at the end belongs to the history. */
   @Override
   public void check() {
-    keys().forEach(this::checkSummaries);
+    keys().forEach(this::checkOwners);
     var show = "EVAL show " + commands.keys().size() + " " + String.join(" ", commands.keys());
     pipeline(clients, random.nextInt(cluster.nodes().size()), List.of(show), () -> {});
     cluster.kernel().runUntil(cluster.kernel().now() + READ_MILLIS);
     judge.judge();
   }
 
-  /** The store in memory makes a summary from all elements. A collection that no batch has deleted has an element. */
-  private void checkSummaries(Key key) {
+  /** All owners hold the same elements. A collection that no batch has deleted has an element. */
+  private void checkOwners(Key key) {
     var fingerprints = new TreeSet<Long>();
     for (var owner : cluster.ring().preferenceList(key.slot()).owned().nodes()) {
       var store = cluster.node(cluster.indexOf(owner)).disk().store();

@@ -1,0 +1,214 @@
+package dev.torc.engine;
+
+import static dev.torc.engine.LedgerSteps.YES;
+import static dev.torc.engine.LedgerSteps.ask;
+import static dev.torc.engine.LedgerSteps.creating;
+import static dev.torc.engine.LedgerSteps.end;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.config.EngineHost;
+import dev.torc.engine.database.Database;
+import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.store.RocksReplicaStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Until a test starts the ledger's thread, steps stay in the queue and votes stay unsynced. */
+class LedgerWorkerTest {
+  /** These two are in different shards. */
+  private static final Key KEY = Batches.key("a");
+  private static final Key OTHER = Batches.key("b");
+
+  @TempDir
+  private Path directory;
+  private volatile Moment now = Scratch.NOW;
+  private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+  private Database database;
+  private LateAnswers late;
+  private DiskReaders readers;
+  private List<StorageShard> shards;
+  private KeyLocks locks;
+  private LedgerWorker ledger;
+
+  @BeforeEach
+  void open() {
+    var config = Scratch.config(directory).withShards(2).withMaxQueuedBytes(100);
+    var host = new EngineHost(() -> now, new SplittableRandom(1), Scratch.boot(Scratch.BOOT), broken::complete);
+    database = Database.open(config, host);
+    database.onRing(Scratch.ALONE, Scratch.SELF);
+    database.onFormat(Format.CURRENT);
+    late = new LateAnswers(database);
+    readers = new DiskReaders(() -> false, 1);
+    locks = new KeyLocks(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
+    shards = IntStream.range(0, 2).mapToObj(number -> new StorageShard(number,
+        new RocksReplicaStore(database, number, host.actorIds(), new StoreMeters()), locks, late, readers,
+        new ExpiredKeys(), host, config)).toList();
+    ledger = new LedgerWorker(database, shards, locks, host);
+  }
+
+  @AfterEach
+  void close() throws InterruptedException {
+    ledger.stop();
+    readers.close();
+    late.close();
+    database.close();
+  }
+
+  @Test
+  void aVoteIsAnsweredOnlyWhenItIsOnDisk() {
+    var wasOnDisk = add(creating(1, KEY)).thenApply(vote -> vote.equals(YES) && isAllOnDisk());
+    ledger.start();
+    assertThat(wasOnDisk.join()).isTrue();
+  }
+
+  @Test
+  void anExecutorFindsTheWritesOfItsBatchInAllShardsWithoutASync() {
+    var vote = add(creating(1, KEY, OTHER));
+    ledger.performWaiting();
+    assertThat(record(KEY).isEmpty()).isTrue();
+    add(end(1, Verdict.COMMITTED));
+    ledger.performWaiting();
+    assertThat(KEY.slot() % 2).isNotEqualTo(OTHER.slot() % 2);
+    assertThat(List.of(KEY, OTHER)).noneMatch(key -> record(key).isEmpty());
+    assertThat(vote).isNotDone();
+  }
+
+  @Test
+  void theLocksOfTheLastProcessAreThereAfterTheStart() throws InterruptedException {
+    ledger.start();
+    assertThat(ledger.hasEntries()).isFalse();
+    assertThat(ask(ledger, creating(1, KEY))).isEqualTo(YES);
+    assertThat(ledger.overdueAtMillis()).isLessThan(Long.MAX_VALUE);
+    close();
+    open();
+    ledger.start();
+    assertThat(locks.matter()).isTrue();
+    assertThat(ledger.hasEntries()).isTrue();
+    assertThat(ask(ledger, creating(2, KEY))).isInstanceOf(BatchAnswer.Conflicting.class);
+    ask(ledger, end(1, Verdict.COMMITTED));
+    assertThat(record(KEY).isEmpty()).isFalse();
+    assertThat(ledger.overdueAtMillis()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void aFullQueueRefusesBatchesButTakesOutcomes() {
+    add(creating(1, Batches.key("k".repeat(100))));
+    assertFailed(add(creating(2, KEY)), StoreAnswer.Cause.BUSY);
+    assertThat(add(end(1, Verdict.ABORTED))).isNotDone();
+    ledger.performWaiting();
+    assertThat(add(creating(3, KEY))).as("the queue has room again").isNotDone();
+  }
+
+  @Test
+  void aReceiverGetsItsOwnAnswersInOneCall() {
+    var calls = new ArrayList<String>();
+    LedgerWorker.Receiver receiver = (tickets, answers) -> calls.add(Arrays.toString(tickets));
+    var review = new BatchStep.Review(false);
+    ledger.add(review, 7, receiver);
+    var foreign = add(review);
+    ledger.add(review, Effect.Store.UNANSWERED, receiver);
+    ledger.add(review, 9, receiver);
+    ledger.performWaiting();
+    assertThat(calls).containsExactly("[7, 9]");
+    assertThat(foreign).isCompleted();
+  }
+
+  @Test
+  void aVoteFailsIfTheDatabaseIsOpenedAgainBeforeItsSync() {
+    var vote = add(creating(1, KEY));
+    ledger.performWaiting();
+    database.fail(new IOException("the test's fault"));
+    now = Scratch.NOW.plus(60_000);
+    database.onSecond();
+    add(new BatchStep.Review(false));
+    ledger.performWaiting();
+    assertFailed(vote, StoreAnswer.Cause.COMMIT);
+  }
+
+  /** The review is answered between the write of the vote and its sync. */
+  @Test
+  void aVoteFailsIfTheDiskFailsBeforeItsSync() {
+    var vote = add(creating(1, KEY));
+    ledger.add(new BatchStep.Review(false), 2,
+        (tickets, answers) -> database.fail(new IOException("the test's fault")));
+    ledger.start();
+    vote.join();
+    assertFailed(vote, StoreAnswer.Cause.COMMIT);
+  }
+
+  @Test
+  void aWaitForALockEndsAtItsTimeWithoutAnotherStep() {
+    ledger.start();
+    ask(ledger, creating(1, KEY));
+    var wait = add(new BatchStep.Await(List.of(1L), 50));
+    ledger.performWaiting();
+    assertThat(wait).isNotDone();
+    now = Scratch.NOW.plus(51);
+    assertThat(wait).succeedsWithin(1, TimeUnit.MINUTES);
+  }
+
+  @Test
+  void aStopAnswersTheWaitingStepsAndRefusesLaterOnes() throws InterruptedException {
+    ledger.start();
+    var vote = add(creating(1, KEY));
+    ledger.stop();
+    assertThat(vote).isCompletedWithValue(YES);
+    assertFailed(add(creating(2, OTHER)), StoreAnswer.Cause.BUSY);
+  }
+
+  @Test
+  void anExceptionStopsTheNode() {
+    var fault = new IllegalStateException("the test's fault");
+    ledger.add(new BatchStep.Review(false), 1, (tickets, answers) -> {
+      throw fault;
+    });
+    ledger.start();
+    assertThat(broken).succeedsWithin(1, TimeUnit.MINUTES).isSameAs(fault);
+    assertFailed(add(creating(1, KEY)), StoreAnswer.Cause.BUSY);
+  }
+
+  private CompletableFuture<StoreAnswer> add(BatchStep step) {
+    return LedgerSteps.add(ledger, step);
+  }
+
+  private static void assertFailed(CompletableFuture<StoreAnswer> answer, StoreAnswer.Cause cause) {
+    assertThat(answer).isCompletedWithValueMatching(it -> it instanceof StoreAnswer.Failed failed
+        && failed.cause() == cause);
+  }
+
+  private StoredRecord record(Key key) {
+    var answers = shards.get(key.slot() % 2).performNow(List.of(new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT)));
+    return ((StoreAnswer.Held) answers.getFirst().content()).record();
+  }
+
+  private boolean isAllOnDisk() {
+    try {
+      return database.enter().isAllOnDisk();
+    } finally {
+      database.leave();
+    }
+  }
+}
