@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
@@ -109,5 +111,20 @@ class BaselinesTest {
     onAll(writtenBy(9));
     pass(2 * HOUR);
     assertThat(net.performed).isEmpty();
+  }
+
+  /** Requests of clients would wait behind the steps for all keys. */
+  @Test
+  void theKeysOfAPageAreReviewedAFewAtATime() {
+    for (int i = 0; i < 200; i++) {
+      for (int node = 0; node < 3; node++) {
+        net.at(node, new StoreStep.Merge(Key.of(Bytes.of("{key}" + i)), writtenBy(9)));
+      }
+    }
+    follow(net.ring);
+    pass(2 * HOUR);
+    assertThat(net.performed.stream().map(EpochStep::within).takeWhile(it -> !(it instanceof ReapStep.Settle))
+        .filter(ReapStep.Review.class::isInstance).count()).isBetween(1L, 3 * 32L);
+    assertThat(net.stores.getFirst().records().values()).allMatch(it -> it.version().size() == 1);
   }
 }

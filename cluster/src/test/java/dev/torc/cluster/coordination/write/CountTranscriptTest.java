@@ -1,18 +1,24 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.Transcript;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** An increment of a counter that merges. */
@@ -53,6 +59,33 @@ class CountTranscriptTest extends Transcript {
     says(stores(7, failed(StoreAnswer.Cause.WRONG_TYPE, Errors.NOT_AN_INTEGER)),
         reply(new Outcome.NotIncremented(Errors.NOT_AN_INTEGER)));
     nothingIsOpen();
+  }
+
+  @Test
+  void ifABatchHasTakenItOverTheAnswerIsTheNumberOfTheBatch() {
+    begin();
+    stores(2, stored(MINE));
+    var batch = MINE.replacedBy(Content.of(Bytes.of("42")), VersionVector.EMPTY, new Dot(Dot.BATCHES, HLC + 1));
+    says(answers(3, new StoreAnswer.Merged(Before.NOTHING, batch)), reply(number(42)));
+  }
+
+  /** A refusal would say that the first round is not applied. */
+  @Test
+  void aSetBesideUnseenCountsIsUncertainIfItsSecondRoundIsRefused() {
+    var set = record("v", 8, HLC + 1);
+    var other = new MemoryReplicaStore(new HybridClock(0, SKEW), new SplittableRandom(1));
+    ask(write("v", Level.QUORUM));
+    stores(1, stored(set));
+    var read = answers(2, other.perform(List.of(merge(MINE), merge(set)), now).getLast());
+    stores(storeCall(read), held(MINE.merge(set)));
+    var again = answers(storeCall(read) + 1, held(MINE.merge(set)));
+    says(stores(storeCall(again), failed(StoreAnswer.Cause.BUSY, "full")),
+        reply(new Outcome.Uncertain("the write may have left a collection beside it, and was not repeated")));
+  }
+
+  private static long storeCall(List<Effect> effects) {
+    return effects.stream().filter(Effect.Store.class::isInstance).map(Effect.Store.class::cast).findFirst()
+        .orElseThrow().ticket() - FIRST;
   }
 
   /** The read of the own store ends after the batches that lock the key. */

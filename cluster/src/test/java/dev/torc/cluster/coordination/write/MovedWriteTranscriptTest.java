@@ -27,6 +27,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -92,6 +93,35 @@ class MovedWriteTranscriptTest extends Transcript {
     assertThat(receivers(stores(5, stored(MINE)))).containsExactlyElementsOf(OWNERS);
     says(answers(6, merged()));
     says(answers(7, merged()), reply(written(MINE, 2)));
+  }
+
+  @Test
+  void atAQuorumAFormerReplicaIsNoFallbackForAnOwnerThatIsDown() {
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.QUORUM)));
+    stores(2, held(StoredRecord.EMPTY));
+    coordinator.onRing(AFTER, now);
+    answers(3, held(StoredRecord.EMPTY));
+    coordinator.onPeerDown(OWNERS.getFirst(), now);
+    var sent = stores(5, stored(MINE)).stream()
+        .flatMap(it -> it instanceof Effect.Send send && OWNERS.contains(send.to()) ? Stream.of(send) : Stream.empty())
+        .map(it -> ((PeerMessage.Perform) it.message()).id() - FIRST).toList();
+    says(answers(sent.getFirst(), merged()));
+    assertThat(answers(sent.getLast(), merged())).hasAtLeastOneElementOfType(Effect.Reply.class);
+  }
+
+  @Test
+  void aSecondRefusalByAFormerOwnerDoesNotConcernTheNewOwners() {
+    ask(write("v", Level.ALL));
+    stores(1, stored(MINE));
+    answers(2, MOVED);
+    answers(3, MOVED);
+    assertThat(receivers(coordinator.onRing(AFTER, now))).containsExactlyElementsOf(OWNERS);
+    var topology = AFTER.topology().orElseThrow();
+    says(coordinator.onRing(Ring.of(topology.withMembers(topology.members()), AFTER), now));
+    says(answers(4, merged()));
+    says(answers(5, merged()));
+    says(answers(6, merged()), reply(written(MINE, 3)));
+    nothingIsOpen();
   }
 
   /** The calls 4 to 6 go to the new owners. */

@@ -6,11 +6,15 @@ import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -19,6 +23,7 @@ import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -88,6 +93,18 @@ class WriteBesideBatchTest extends Transcript {
     holds(other, batch(record("older", 7, Hlc.atMillis(WALL - 9)), Hlc.atMillis(WALL - 9)));
     assertThat(finish(begin()).dot()).isEqualTo(WRITE);
     assertThat(other.records().get(KEY).latest().orElseThrow().dot()).isEqualTo(WRITE);
+  }
+
+  /** Under CONFLICT LATEST, a read removes a hidden write as a batch does. */
+  @Test
+  void aWriteThatAReadHasDroppedBehindAnOlderValueIsMadeAgain() {
+    var older = record("older", 7, Hlc.atMillis(WALL + 300));
+    holds(other, older);
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), false, new Causality(Optional.empty(), Context.NOTHING, true),
+        Terms.of(Level.QUORUM)));
+    holds(own, MINE.merge(older).latestOnly());
+    finish(stores(1, stored(MINE)));
+    assertThat(other.records().get(KEY).latest().orElseThrow().content().value()).isEqualTo(Bytes.of("v"));
   }
 
   private static StoredRecord batch(StoredRecord read, long rank) {

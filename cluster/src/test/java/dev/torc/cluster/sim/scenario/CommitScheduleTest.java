@@ -232,4 +232,15 @@ class CommitScheduleTest {
 
     assertThat(read.reply()).isEqualTo("1");
   }
+
+  @Test
+  void aSloppyReadDoesNotGiveUpItsWaitForALockWhileAllMembersAreUp() {
+    var ends = test.hold(BatchStep.End.class, Schedule.ANY);
+    test.hold(BatchStep.Recover.class, Schedule.ANY);
+    assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
+    var read = test.send(second, new Request.Read(Schedule.key("k"), Level.SLOPPY));
+    test.pass(test.config().timeoutMillis() * 3 / 4);
+    ends.release();
+    assertThat(read.reply()).isEqualTo("1");
+  }
 }

@@ -1,0 +1,96 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.effect.Bundles;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.topology.OperatorChange;
+import java.util.ArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Reads wait for the locks of a batch. So its executor ends it where it can, and does not leave it to a recovery. */
+class LockDurationTest {
+  private static final String KEY = "key14";
+
+  @Test
+  void theExecutorWaitsForASlowAcceptorIfAnotherOneHasFailed() {
+    var test = new Schedule().begin(3, false, KEY);
+    int[] replicas = test.replicas(KEY);
+    test.hold(BatchStep.Recover.class, Schedule.ANY);
+    test.hold((node, effect) -> {
+      if (effect instanceof Effect.Send send && test.cluster.indexOf(send.to()) == replicas[2]
+          && send.message() instanceof PeerMessage.Perform perform) {
+        test.cluster.kernel().after(1, () -> test
+            .effects(node, Bundles.apart(node.coordinator().onUndelivered(perform.id(), node.moment())))
+            .forEach(node::perform));
+        return true;
+      }
+      return false;
+    });
+    var slow = test.hold(BatchStep.Accept.class, replicas[0], replicas[1]);
+    var sent = test.sendAlone(replicas[0], "INCR " + KEY);
+    slow.awaitOne();
+    test.pass(70);
+    slow.release();
+    assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  /** Next owners accept nothing while they copy the slot. */
+  @Test
+  void anAbortNeedsNoMajorityOfTheNextOwners() {
+    var test = new Schedule().begin(4, true, KEY);
+    int executor = test.replicas(KEY)[0];
+    int leaves = test.replicas(KEY)[2];
+    test.hold(SlotStep.IsReady.class, Schedule.ANY);
+    test.cluster.node(executor).topology()
+        .change(new OperatorChange.Stand(test.cluster.node(leaves).id(), TopologyMember.Standing.OUT));
+    test.pass(3_000);
+    assertThat(test.cluster.node(executor).ring().preferenceList(Schedule.key(KEY).slot()).isMoving()).isTrue();
+    test.hold(BatchStep.Recover.class, Schedule.ANY);
+    test.hold(BatchStep.Accept.class, executor,
+        IntStream.range(0, 4).filter(node -> node != executor && node != leaves).toArray());
+
+    var late = test.hold(BatchStep.Prepare.class, executor);
+    var sent = test.sendAlone(executor, "INCR " + KEY);
+    late.awaitOne();
+    test.set(leaves, KEY, "5").outcome();
+    var aborts = test.hold((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.End end
+        && end.verdict() == Verdict.ABORTED);
+    late.release();
+    aborts.awaitOne();
+    assertThat(sent.isAnswered()).isFalse();
+  }
+
+  /** The timeout is below the patience of a batch. Reaping relies on it as the longest life of a message. */
+  @Test
+  void aBatchThatBeginsLateOutlastsItsRequestByAtMostOneTimeout() {
+    long timeoutMillis = 120;
+    var test = new Schedule() {
+      @Override
+      public CoordinatorConfig config() {
+        return new CoordinatorConfig(timeoutMillis, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN,
+            SimConfig.SKEW_MILLIS);
+      }
+    }.begin(3, false, KEY);
+    var validMillis = new ArrayList<Long>();
+    var prepares = test.hold((node, effect) -> effect instanceof Effect.Send send
+        && send.message() instanceof PeerMessage.Perform perform && perform.step() instanceof BatchStep.Prepare
+        && validMillis.add(perform.deadlineMillis() - node.moment().wallMillis()));
+    var round = test.hold((node, effect) -> effect instanceof Effect.Execute);
+    test.sendAlone(test.replicas(KEY)[0], "INCR " + KEY);
+    round.awaitOne();
+    test.pass(timeoutMillis / 2);
+    round.release();
+    prepares.awaitOne();
+    assertThat(validMillis).containsOnly(timeoutMillis);
+  }
+}
