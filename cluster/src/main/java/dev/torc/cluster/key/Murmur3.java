@@ -1,6 +1,9 @@
 package dev.torc.cluster.key;
 
-/** The finalizer of MurmurHash3 (Appleby). It spreads a 64-bit number over all its bits. */
+/**
+ * The finalizer of MurmurHash3 (Appleby). It spreads a 64-bit number over all its bits. Stored keys depend on it, and
+ * hash4j keeps its own one private.
+ */
 public final class Murmur3 {
   private Murmur3() {}
 
