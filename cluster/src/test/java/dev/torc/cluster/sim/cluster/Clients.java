@@ -9,14 +9,19 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Open requests, each with the node that received it, and their outcomes. */
+/** Open commands and requests, each with the node that received it, and their outcomes. */
 public final class Clients {
   /** The id of a request without a client. */
   public static final long NO_CLIENT = -1;
 
+  private record OpenCommand(int node, String text, Consumer<SimReply> then) {}
+
   private final SimCluster cluster;
   private final ClientOracle oracle;
   private final TreeMap<Long, Operation> open = new TreeMap<>();
+  private final TreeMap<Long, OpenCommand> commands = new TreeMap<>();
+  private long lastCommand;
+  private long connections;
   private long requests;
   private long writes;
   private long succeeded;
@@ -55,6 +60,27 @@ public final class Clients {
 
   public long strongSucceeded() {
     return strongSucceeded;
+  }
+
+  public SimConnection connect(int node) {
+    return new SimConnection(cluster.node(node), ++connections);
+  }
+
+  /** The result takes the reply. */
+  Consumer<SimReply> onCommand(int node, String text, Consumer<SimReply> then) {
+    long number = ++lastCommand;
+    commands.put(number, new OpenCommand(node, text, then));
+    cluster.kernel().trace(() -> "client: " + text + " at " + node);
+    return reply -> answer(number, reply, 0);
+  }
+
+  private void answer(long number, SimReply reply, long afterMillis) {
+    var command = commands.remove(number);
+    cluster.violations().check(command != null, Invariant.ANSWERED_ONCE, () -> "command " + number + ": " + reply);
+    if (command != null) {
+      cluster.kernel().trace(() -> "client: " + command.text + " -> " + reply);
+      cluster.kernel().after(afterMillis, () -> command.then.accept(reply));
+    }
   }
 
   /** @param then receives the outcome, or null if the node goes down first */
@@ -132,9 +158,13 @@ public final class Clients {
       open.remove(operation.id);
       cluster.kernel().after(5, () -> operation.then.accept(null));
     }
+    commands.keySet().stream().filter(number -> commands.get(number).node == node).toList()
+        .forEach(number -> answer(number, SimReply.LOST, 5));
   }
 
   public void checkAllAnswered() {
+    commands.values().forEach(
+        it -> cluster.violations().report(Invariant.ANSWERED_ONCE, it.text + " at node " + it.node + " has no reply"));
     open.values().forEach(o -> cluster.violations().report(Invariant.ANSWERED_ONCE,
         o.request + " of " + o.startedAt + " ms at node " + o.node + " has no answer"));
   }

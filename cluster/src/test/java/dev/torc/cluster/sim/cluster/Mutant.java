@@ -6,6 +6,9 @@ import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.CommandPath;
+import dev.torc.cluster.path.order.KeyOrder;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -18,6 +21,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
+import dev.torc.protocol.command.Command;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -66,6 +70,20 @@ public class Mutant {
 
   public int shards() {
     return 1;
+  }
+
+  /** The terms with which a command runs. */
+  public ConnectionTerms terms(ConnectionTerms ofConnection) {
+    return ofConnection;
+  }
+
+  public CommandPath path(Command command, CommandPath chosen) {
+    return chosen;
+  }
+
+  /** The order in which a command takes its place. */
+  public KeyOrder order(KeyOrder ofConnection) {
+    return ofConnection;
   }
 
   public Request asked(SimNode node, long id, Request request) {

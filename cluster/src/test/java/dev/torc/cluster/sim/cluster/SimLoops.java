@@ -48,6 +48,11 @@ final class SimLoops {
     return ofClient;
   }
 
+  /** The next request is one of this connection. */
+  void use(long line) {
+    ofClient = all.get(Math.floorMod(line, all.size()));
+  }
+
   /** The writes of one connection stay on one loop. */
   Loop takeFor(Request request) {
     var taken = request instanceof Request.Write write && write.line() != Request.Write.NO_LINE

@@ -27,6 +27,7 @@ import dev.torc.cluster.upkeep.Upkeep;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -65,6 +66,7 @@ public final class SimNode {
   private boolean paused;
   private HybridClock storeClock;
   private SimLoops loops;
+  private SimWaiters waiters;
   private Upkeep upkeep;
   private final SimTopology topology;
 
@@ -100,6 +102,10 @@ public final class SimNode {
 
   public List<Coordinator> coordinators() {
     return loops.all().stream().map(Loop::coordinator).toList();
+  }
+
+  public SimWaiters waiters() {
+    return waiters;
   }
 
   public Upkeep upkeep() {
@@ -188,6 +194,7 @@ public final class SimNode {
     disk.store().onOwners(ring, id);
     loops = new SimLoops(cluster.mutant().loops(), number -> newLoop(number, floor),
         cluster.kernel().stream("loops", starts * 100 + index));
+    waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
         SimTasks.of(cluster, disk, ceiling, topology::onProgress));
     disk.store().trees().setComplete(cluster.compares());
@@ -226,6 +233,10 @@ public final class SimNode {
     backlog.clear();
     // One of the events may end the process.
     waiting.stream().takeWhile(event -> up).forEach(Runnable::run);
+  }
+
+  void useLoopOf(long line) {
+    loops.use(line);
   }
 
   public void onRequest(long request, Request asked) {
@@ -339,6 +350,7 @@ public final class SimNode {
     if (isAwake()) {
       lease();
       disk.sweep();
+      waiters.onSecond();
       if (cluster.moves()) {
         topology.ask(cluster.node((int) cluster.kernel().between(0, cluster.nodes().size() - 1)));
       }
@@ -422,7 +434,7 @@ public final class SimNode {
     }
   }
 
-  private void onThrown(RuntimeException thrown) {
+  void onThrown(Throwable thrown) {
     var cause = thrown.getCause() == null ? thrown : thrown.getCause();
     cluster.kernel().trace(() -> index + " throws " + stackOf(cause));
     cluster.violations().report(Invariant.NEVER_THROWS, cause + " at " + cause.getStackTrace()[0]);
@@ -502,13 +514,19 @@ public final class SimNode {
 
   /** It happens a little later, unless the process has ended by then. */
   private void onOtherThread(Runnable what) {
-    var process = loops;
+    var process = process();
     var kernel = cluster.kernel();
-    kernel.after(kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1), () -> whenAwake(() -> {
-      if (process == loops) {
-        what.run();
+    kernel.after(kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1), () -> process.execute(what));
+  }
+
+  /** Runs events in the present process, and drops them once it has ended. */
+  Executor process() {
+    var present = loops;
+    return event -> whenAwake(() -> {
+      if (present == loops) {
+        event.run();
       }
-    }));
+    });
   }
 
   void whenAwake(Runnable event) {

@@ -34,6 +34,8 @@ import java.util.stream.Stream;
  * name of one of the {@link #SCRIPTS} in place of a text.
  */
 public final class SimPrograms {
+  static final CommandLimits LIMITS = new CommandLimits(1 << 20, 64 << 20);
+
   /** Each begins the reply to a program. No other reply of an executor begins with it. */
   private static final byte MARK = 'P';
   private static final int HEAD_BYTES = 1 + 2 * Long.BYTES;
@@ -72,7 +74,7 @@ public final class SimPrograms {
       "expire",
       "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
   private static final ProgramRunner RUNNER = new ProgramRunner(
-      new ProgramLimits(1 << 10, new CommandLimits(1 << 20, 64 << 20), 64 << 20, 1_000, 1_000));
+      new ProgramLimits(1 << 10, LIMITS, 64 << 20, 1_000, 1_000));
   private static final ProgramHost HOST = new Host();
 
   /**
@@ -122,7 +124,14 @@ public final class SimPrograms {
   }
 
   public static Program.Step step(String line) {
-    var words = Stream.of(line.split(" ")).map(Bytes::of).toList();
+    return step(words(line));
+  }
+
+  static List<Bytes> words(String line) {
+    return Stream.of(line.split(" ")).map(Bytes::of).toList();
+  }
+
+  static Program.Step step(List<Bytes> words) {
     if (!words.getFirst().isWord("EVAL")) {
       return new Program.Words(words);
     }
@@ -132,7 +141,7 @@ public final class SimPrograms {
         words.subList(arguments, words.size()));
   }
 
-  private static Stream<Bytes> keys(Program.Work work) {
+  static Stream<Bytes> keys(Program.Work work) {
     return switch (work) {
       case Program.Words it ->
         CommandTable.find(it.words()).keyUses(it.words()).stream().map(use -> it.words().get(use.at()));
@@ -145,7 +154,7 @@ public final class SimPrograms {
     };
   }
 
-  private static boolean onlyReads(Program.Work work) {
+  public static boolean onlyReads(Program.Work work) {
     return switch (work) {
       case Program.Words it -> !CommandTable.find(it.words()).flags().contains("write");
       case Program.Call it -> it.isReadOnly();
@@ -177,7 +186,28 @@ public final class SimPrograms {
   }
 
   public static String text(List<ProgramResult> results) {
-    return results.stream().map(it -> it.reply().text()).collect(Collectors.joining()).replaceFirst("\r\n\\z", "")
+    return oneLine(results.stream().map(it -> it.reply().text()).collect(Collectors.joining()));
+  }
+
+  /** For a reader. It names all keys that the program uses. */
+  public static String text(Program.Work work) {
+    return switch (work) {
+      case Program.Words it -> it.words().stream().map(Bytes::text).collect(Collectors.joining(" "));
+      case Program.Call it -> "EVAL " + it.sha1() + " " + it.keys() + " " + it.arguments();
+      case Program.Transaction it -> "MULTI " + it.steps().stream().map(SimPrograms::text).toList();
+      default -> work.toString();
+    };
+  }
+
+  /** The outcome as the executor of a real node gives it. */
+  static Outcome withoutHead(Outcome outcome) {
+    return outcome instanceof Outcome.Executed(var reply, var versions, var isWhole, var replicas, var spent)
+        ? new Outcome.Executed(reply.slice(HEAD_BYTES, reply.size()), versions, isWhole, replicas, spent)
+        : outcome;
+  }
+
+  static String oneLine(String resp) {
+    return resp.replaceFirst("\r\n\\z", "")
         .replace("\r\n", " ");
   }
 

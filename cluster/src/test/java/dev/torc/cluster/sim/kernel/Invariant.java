@@ -43,6 +43,10 @@ public enum Invariant {
    * one request at a time, in the order of real time.
    */
   COMMANDS_ARE_SERIALIZABLE,
+  /** The pipelines of a client that is alone on its keys get the replies of one server, whatever their paths are. */
+  PIPELINES_KEEP_THEIR_ORDER,
+  /** Each item of a list reaches at most one blocked client, and none is lost without an error. */
+  ITEMS_ARE_TAKEN_ONCE,
   /** No node sends another outcome of a batch than the first one did. */
   BATCH_HAS_ONE_OUTCOME,
   /** At the end, no ledger has a lock or an entry. */

@@ -36,7 +36,7 @@ final class CollectionJudge {
   private void judge(CollectionOp read, int field) {
     var got = read.found.get(field);
     if (got == null) {
-      check(read.string.isPresent() || !mustExist(read, field), "an acknowledged field is lost: " + field, read);
+      check(read.isOtherType || !mustExist(read, field), "an acknowledged field is lost: " + field, read);
       return;
     }
     check(!mustBeAbsent(read, field), "a deleted field is back: " + field, read);
@@ -85,7 +85,7 @@ final class CollectionJudge {
     check(sets().noneMatch(set -> set.end < read.start
         && whole().noneMatch(other -> other != set && overlaps(other, set.start, read.end))), "a string is lost", read);
     for (int field = 0; field < CollectionWorkload.FIELDS; field++) {
-      check(read.isHash || !mustExist(read, field), "the key of a field is lost: " + field, read);
+      check(read.isOtherType || !mustExist(read, field), "the key of a field is lost: " + field, read);
     }
   }
 

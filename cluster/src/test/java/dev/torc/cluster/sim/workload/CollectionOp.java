@@ -1,12 +1,12 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.version.Sibling;
-import dev.torc.cluster.version.StoredRecord;
-import dev.torc.protocol.Bytes;
+import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimReply;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** An operation on the key of {@link CollectionWorkload}, with its answer. The number of a write is its value. */
 final class CollectionOp {
@@ -45,8 +45,8 @@ final class CollectionOp {
   /** The scores from which and up to which a range was read. */
   double from = Double.NEGATIVE_INFINITY;
   double to = Double.POSITIVE_INFINITY;
-  /** Whether a read of the key has found a hash. */
-  boolean isHash;
+  /** Whether a read of the key has found a hash, or a read of fields has found a string. */
+  boolean isOtherType;
 
   CollectionOp(int number, Kind kind, List<Integer> fields, long start) {
     this.number = number;
@@ -57,33 +57,17 @@ final class CollectionOp {
 
   boolean isAnswered() { return end != NEVER; }
 
-  /** @param outcome null if the node went down first */
-  void onOutcome(Outcome outcome, long now, long wallMillis) {
-    if (outcome instanceof Outcome.Refused) {
-      isRefused = true;
-    } else if (outcome != null && !(outcome instanceof Outcome.Uncertain)) {
-      end = now;
-    }
-    if (outcome instanceof Outcome.Found found) {
-      onFound(found.record(), wallMillis);
-    }
-  }
-
-  private void onFound(StoredRecord record, long wallMillis) {
-    var visible = record.latestLive(wallMillis).map(Sibling::content);
-    isHash = visible.isPresent() && visible.get().isCollection();
-    string = visible.filter(content -> !content.isCollection()).map(content -> number(content.value()));
-    if (string.isEmpty()) {
-      var deleted = record.deleted(wallMillis);
-      for (int field : fields) {
-        record.find(CollectionWorkload.id(field), deleted, wallMillis)
-            .ifPresent(sibling -> found.put(field, number(sibling.content().value())));
+  /** @param result gets the reply, if the command has run */
+  void send(SimCluster cluster, int node, String line, Consumer<SimReply> result, Runnable then) {
+    cluster.clients().connect(node).at(Level.QUORUM).send(line, reply -> {
+      isRefused = reply.isRefused();
+      if (reply.isResult()) {
+        end = cluster.kernel().now();
+        isOtherType = reply.isWrongType();
+        result.accept(reply);
       }
-    }
-  }
-
-  private static int number(Bytes value) {
-    return Integer.parseInt(value.text());
+      then.run();
+    });
   }
 
   @Override
@@ -91,6 +75,6 @@ final class CollectionOp {
     return kind + "#" + number + fields + " [" + start + ", " + (end == NEVER ? "?" : end) + "]"
         + (isRefused ? " refused" : "") + (found.isEmpty() ? "" : " " + found)
         + string.map(it -> " '" + it + "'").orElse("")
-        + (isHash ? " hash" : "");
+        + (isOtherType ? " other type" : "");
   }
 }

@@ -1,30 +1,24 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.ReadBound;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
-import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.ElementWrite;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
- * Clients that use one key as a hash and as a string, at the level {@code QUORUM}. {@link CollectionJudge} compares the
- * answers with what was written, in real time.
+ * Clients that use one key as a hash and as a string, in the mode MERGE at the level {@code QUORUM}.
+ * {@link CollectionJudge} compares the answers with what was written, in real time.
  */
 public final class CollectionWorkload implements JudgedWorkload {
-  public static final Key KEY = Key.of(Bytes.of("cart"));
+  public static final Key KEY = Key.of(Bytes.of(SimConnection.MERGED + "cart"));
   static final int FIELDS = 3;
 
   private static final ValueType HASH = ValueType.HASH;
-  private static final Selected.Page ALL = new Selected.Page(HASH, 0, 100);
 
   private final SimCluster cluster;
   private final List<CollectionOp> history = new ArrayList<>();
@@ -91,38 +85,39 @@ public final class CollectionWorkload implements JudgedWorkload {
 
   private void write(int node, CollectionOp.Kind kind, List<Integer> fields) {
     var op = begin(kind, fields);
-    var content = kind == CollectionOp.Kind.PUT ? Content.of(Bytes.of("" + op.number)) : Content.TOMBSTONE;
-    var writes = fields.stream().map(field -> new ElementWrite(id(field), content)).toList();
-    ask(op, node, new Request.WriteElements(KEY, HASH, writes, false, Terms.of(Level.QUORUM)), this::go);
+    boolean puts = kind == CollectionOp.Kind.PUT;
+    var words = fields.stream().map(field -> " f" + field + (puts ? " " + op.number : ""))
+        .collect(Collectors.joining());
+    op.send(cluster, node, (puts ? "HSET " : "HDEL ") + KEY.bytes() + words,
+        reply -> op.isRefused = reply.isWrongType(), this::go);
   }
 
   private void replace(int node, CollectionOp.Kind kind) {
     var op = begin(kind, List.of());
-    var content = kind == CollectionOp.Kind.SET ? Content.of(Bytes.of("" + op.number)) : Content.TOMBSTONE;
-    ask(op, node, Request.Write.blind(KEY, content, Level.QUORUM), this::go);
+    var line = kind == CollectionOp.Kind.SET ? "SET " + KEY.bytes() + " " + op.number : "DEL " + KEY.bytes();
+    op.send(cluster, node, line, reply -> {}, this::go);
   }
 
   private void get(int node, int field, Runnable then) {
-    read(begin(CollectionOp.Kind.GET, List.of(field)), node, new Selected.Ids(List.of(id(field))), then);
+    var op = begin(CollectionOp.Kind.GET, List.of(field));
+    op.send(cluster, node, "HGET " + KEY.bytes() + " f" + field,
+        reply -> reply.strings().forEach(value -> op.found.put(field, Integer.valueOf(value))), then);
   }
 
   private void list(int node, Runnable then) {
-    read(begin(CollectionOp.Kind.LIST, List.of(0, 1, 2)), node, ALL, then);
+    var op = begin(CollectionOp.Kind.LIST, List.of(0, 1, 2));
+    op.send(cluster, node, "HGETALL " + KEY.bytes(), reply -> {
+      var pairs = reply.strings();
+      for (int i = 0; i < pairs.size(); i += 2) {
+        op.found.put(Integer.valueOf(pairs.get(i).substring(1)), Integer.valueOf(pairs.get(i + 1)));
+      }
+    }, then);
   }
 
   private void look(int node, Runnable then) {
-    read(begin(CollectionOp.Kind.LOOK, List.of()), node, Selected.NONE, then);
-  }
-
-  private void read(CollectionOp op, int node, Selected selected, Runnable then) {
-    ask(op, node, new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, selected), then);
-  }
-
-  private void ask(CollectionOp op, int node, Request request, Runnable then) {
-    cluster.clients().ask(node, request, -1, false, outcome -> {
-      op.onOutcome(outcome, cluster.kernel().now(), cluster.node(node).moment().wallMillis());
-      then.run();
-    });
+    var op = begin(CollectionOp.Kind.LOOK, List.of());
+    op.send(cluster, node, "GET " + KEY.bytes(),
+        reply -> op.string = reply.strings().stream().findFirst().map(Integer::valueOf), then);
   }
 
   @Override
@@ -136,7 +131,6 @@ public final class CollectionWorkload implements JudgedWorkload {
       cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
     }
     new CollectionJudge(history, cluster.violations()).judge();
-
   }
 
   static Bytes id(int field) {

@@ -4,11 +4,18 @@ import dev.torc.cluster.check.Call;
 import dev.torc.cluster.check.Linearizability;
 import dev.torc.cluster.check.Verdict;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.cluster.SimReply;
+import dev.torc.cluster.sim.cluster.SimRequests;
 import dev.torc.cluster.sim.history.BatchOracle;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.commands.program.Program;
+import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,6 +23,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Checks that ordered requests, with plain reads and writes at a quorum, are strictly serializable. All keys together
@@ -24,12 +35,20 @@ import java.util.TreeSet;
  * <p>
  * The {@link BatchOracle} knows the committed runs. Each takes effect between the begin of its request and the decision
  * of its batch, whatever its client has got. So only plain writes have unknown outcomes.
+ *
+ * <p>
+ * The judge also follows each command through its requests. It is applied at most once, and its reply is that of its
+ * run.
  */
 final class CommandJudge {
+  /** Without faults, a request ends within this time. */
+  static final long READ_MILLIS = 1_500;
+
   /** An ordered request. */
-  static final class Asked {
+  private static final class Asked {
     final int client;
     final List<Program> programs;
+    final long number;
     final String text;
     final boolean onlyReads;
     final long invoked;
@@ -37,11 +56,13 @@ final class CommandJudge {
     /** Null without an answer. */
     Outcome outcome;
 
-    Asked(int client, List<Program> programs, String text, boolean onlyReads, long invoked) {
+    Asked(int client, Request.Ordered ordered, long invoked) {
+      var request = ProgramRequest.decode(ordered.program());
       this.client = client;
-      this.programs = programs;
-      this.text = text;
-      this.onlyReads = onlyReads;
+      this.programs = request.programs();
+      this.number = request.seed();
+      this.text = programs.stream().map(it -> SimPrograms.text(it.work())).collect(Collectors.joining("; "));
+      this.onlyReads = programs.stream().allMatch(it -> SimPrograms.onlyReads(it.work()));
       this.invoked = invoked;
     }
 
@@ -61,20 +82,89 @@ final class CommandJudge {
     this.cluster = cluster;
   }
 
-  int nextNumber() {
-    return ordered.size() + 1;
+  /** @param mayBeStale whether fallbacks may complete a plain read. Its answer then says that it may be old */
+  Connection connection(int client, boolean mayBeStale) {
+    return new Connection(client, mayBeStale);
   }
 
-  void add(Asked asked) {
-    ordered.add(asked);
-  }
+  /** The requests of one connection. */
+  final class Connection implements SimRequests.Observer {
+    private final int client;
+    private final boolean mayBeStale;
+    private final List<Asked> own = new ArrayList<>();
 
-  void add(Call<RedisModel.Op, String> call) {
-    plain.add(call);
-  }
+    private Connection(int client, boolean mayBeStale) {
+      this.client = client;
+      this.mayBeStale = mayBeStale;
+    }
 
-  void onWrittenByBatch(Bytes value) {
-    inBatches.add(value);
+    @Override
+    public Consumer<Outcome> onRequest(Request request) {
+      long invoked = cluster.kernel().now();
+      boolean mustSucceed = cluster.isHealthy()
+          || invoked > cluster.config().activeMillis() + READ_MILLIS && cluster.isWell();
+      Consumer<Outcome> noting = switch (request) {
+        case Request.Ordered it -> onOrdered(new Asked(client, it, invoked));
+        case Request.Read it -> outcome -> onRead(it, outcome, invoked);
+        case Request.Write it when !it.content().isTombstone() -> outcome -> onWritten(it, outcome, invoked);
+        default ->
+          outcome -> cluster.violations().report(Invariant.COMMANDS_ARE_SERIALIZABLE, "a command merges: " + request);
+      };
+      return noting.andThen(outcome -> cluster.violations().check(!mustSucceed || !OutcomeReplies.isError(outcome),
+          Invariant.RECOVERS, () -> "without faults, " + request + " gets " + outcome));
+    }
+
+    private Consumer<Outcome> onOrdered(Asked asked) {
+      own.add(asked);
+      ordered.add(asked);
+      return outcome -> {
+        asked.outcome = outcome;
+        asked.returned = cluster.kernel().now();
+      };
+    }
+
+    private void onRead(Request.Read read, Outcome outcome, long invoked) {
+      if (outcome instanceof Outcome.Found found && (found.staleMillis() == 0 || !mayBeStale)) {
+        var value = found.record().latestLive(0).map(Sibling::content).filter(it -> !it.isCollection());
+        plain.add(Call.known(client, new RedisModel.Get(read.key().bytes().text()),
+            value.map(it -> it.value().text()).orElse(RedisModel.NO_STRING), invoked, cluster.kernel().now()));
+      }
+    }
+
+    private void onWritten(Request.Write write, Outcome outcome, long invoked) {
+      var put = new RedisModel.Put(write.key().bytes().text(), write.content().value());
+      if (outcome instanceof Outcome.Written written) {
+        plain.add(Call.known(client, put, "OK", invoked, cluster.kernel().now()));
+        if (written.dot().actor() == Dot.BATCHES) {
+          inBatches.add(put.value());
+        }
+      } else if (!(outcome instanceof Outcome.Refused)) {
+        plain.add(Call.unknown(client, put, invoked));
+      }
+    }
+
+    /** @param lines all commands of the connection, without duplicates */
+    void onReplies(List<String> lines, List<SimReply> replies) {
+      IntStream.range(0, lines.size())
+          .forEach(place -> onReply(SimPrograms.program(lines.get(place)), replies.get(place)));
+    }
+
+    private void onReply(Program program, SimReply reply) {
+      var violations = cluster.violations();
+      var sent = own.stream().filter(it -> it.programs.contains(program) && !(it.outcome instanceof Outcome.Refused))
+          .toList();
+      Supplier<String> story = () -> SimPrograms.text(program.work()) + " answers " + reply + " after " + sent;
+      violations.check(sent.size() < 2, Invariant.APPLIED_ONCE, story);
+      for (var asked : reply.equals(SimReply.LOST) ? List.<Asked>of() : sent) {
+        if (asked.outcome instanceof Outcome.Executed it) {
+          var result = SimPrograms.Run.of(it.reply()).orElseThrow().results().get(asked.programs.indexOf(program));
+          violations.check(SimPrograms.text(List.of(result)).equals(reply.text()), Invariant.ANSWERS_BELONG, story);
+        } else {
+          violations.check(reply.isUncertain() || SimPrograms.onlyReads(program.work()),
+              Invariant.REFUSED_IS_NOT_APPLIED, story);
+        }
+      }
+    }
   }
 
   void judge() {
@@ -84,9 +174,7 @@ final class CommandJudge {
       SimPrograms.Run.of(it.reply())
           .ifPresent(run -> committed.computeIfAbsent(run.number(), none -> new ArrayList<>()).add(it));
     }
-    for (int i = 0; i < ordered.size(); i++) {
-      addRuns(ordered.get(i), committed.getOrDefault(i + 1L, List.of()), calls);
-    }
+    ordered.forEach(asked -> addRuns(asked, committed.getOrDefault(asked.number, List.of()), calls));
     plain.forEach(call -> calls.addAll(Collections.nCopies(times(call), call)));
     var verdict = Linearizability.check(new RedisModel(), calls);
     cluster.violations().check(verdict instanceof Verdict.Linearizable, Invariant.COMMANDS_ARE_SERIALIZABLE,

@@ -1,40 +1,31 @@
 package dev.torc.cluster.sim.workload;
 
-import dev.torc.cluster.check.Call;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.version.Causality;
-import dev.torc.cluster.version.Content;
-import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * Clients that send ordered commands on all types: alone, in pipelines, in transactions with and without {@code WATCH},
- * and in scripts with undeclared keys. They also read and set the same keys plainly. {@link CommandJudge} checks the
- * answers under all faults.
+ * Clients that send commands on all types: alone, in pipelines, in transactions with and without {@code WATCH}, and in
+ * scripts with undeclared keys. The levels of their connections make some of them plain. {@link CommandJudge} checks
+ * the answers under all faults.
  */
 public final class CommandWorkload implements JudgedWorkload {
   /** The reply to a transaction whose watched key has changed. */
   static final String DISCARDED = "*-1";
   private static final List<String> KINDS = List.of("s", "sn", "l", "nl", "h", "ez", "lhz", RandomCommands.ALL_KINDS);
   private static final int NAMES = 4;
-  private static final long READ_MILLIS = 1_500;
 
   private final SimCluster cluster;
   private final RandomGenerator random;
@@ -94,12 +85,12 @@ public final class CommandWorkload implements JudgedWorkload {
     } else if (dice < 58) {
       pipeline(client, node, lines(random.nextInt(2, 5)), then);
     } else if (dice < 66) {
-      transaction(client, node, List.of(), lines(random.nextInt(2, 5)), run -> then.run());
+      connect(client, node).send(transaction(List.of(), lines(random.nextInt(2, 5))), result -> {},
+          reply -> then.run());
     } else if (dice < 72) {
       watch(client, node, commands.filled("$k"), then);
     } else if (dice < 74) {
-      var key = commands.filled("$k");
-      ask(client, node, List.of(Program.of(0, new Program.Find(Bytes.of(key)))), "find " + key, run -> then.run());
+      connect(client, node).send(new Program.Find(Bytes.of(commands.filled("$k"))), result -> {}, reply -> then.run());
     } else if (dice < 88 || !setsPlainly) {
       get(client, node, commands.filled("$s"), then);
     } else {
@@ -127,80 +118,60 @@ public final class CommandWorkload implements JudgedWorkload {
     return Stream.generate(commands::next).limit(count).toList();
   }
 
-  private void pipeline(int client, int node, List<String> lines, Runnable then) {
-    ask(client, node, lines.stream().map(SimPrograms::program).toList(), String.join("; ", lines), run -> then.run());
+  private SimConnection connect(int client, int node) {
+    return cluster.clients().connect(node).at(level(true), level(setsPlainly))
+        .observedBy(judge.connection(client, false));
   }
 
-  private void transaction(int client, int node, List<Program.Watched> watched, List<String> lines,
-      Consumer<Optional<SimPrograms.Run>> then) {
-    var program = Program.of(0, new Program.Transaction(watched, lines.stream().map(SimPrograms::step).toList()));
-    ask(client, node, List.of(program), "MULTI " + String.join("; ", lines), then);
+  /** Without faults, the default level promises as much as QUORUM. */
+  private Level level(boolean mayBePlain) {
+    return !mayBePlain || random.nextInt(3) == 0 ? Level.STRONG : cluster.isHealthy() ? Level.SLOPPY : Level.QUORUM;
+  }
+
+  private void pipeline(int client, int node, List<String> lines, Runnable then) {
+    send(client, node, level(true), level(setsPlainly), lines.stream().distinct().toList(), then);
+  }
+
+  private void send(int client, int node, Level read, Level write, List<String> lines, Runnable then) {
+    var judged = judge.connection(client, read == Level.SLOPPY);
+    cluster.clients().connect(node).at(read, write).observedBy(judged).send(lines, replies -> {
+      judged.onReplies(lines, replies);
+      then.run();
+    });
+  }
+
+  private static Program.Work transaction(List<Program.Watched> watched, List<String> lines) {
+    return new Program.Transaction(watched, lines.stream().map(SimPrograms::step).toList());
   }
 
   /** The transaction reads the key again. If it runs, it must find the same. */
   private void watch(int client, int node, String key, Runnable then) {
     var show = "EVAL show 1 " + key;
-    var programs = List.of(Program.of(0, new Program.Watch(List.of(Bytes.of(key)))), SimPrograms.program(show));
-    ask(client, node, programs, "WATCH " + key + "; " + show, watch -> {
-      if (watch.isEmpty() || !cluster.node(node).isUp()) {
+    var connection = connect(client, node);
+    var watched = new ArrayList<Program.Watched>();
+    connection.send(new Program.Watch(List.of(Bytes.of(key))),
+        result -> watched.add(new Program.Watched(new KeyName(0, Bytes.of(key)), result.fingerprints().getFirst())),
+        reply -> {});
+    connection.send(show, seen -> {
+      if (watched.isEmpty() || !seen.isResult()) {
         then.run();
         return;
       }
-      var results = watch.get().results();
-      var watched = new Program.Watched(new KeyName(0, Bytes.of(key)), results.getFirst().fingerprints().getFirst());
-      var same = "*2 " + SimPrograms.text(results.subList(1, 2)) + " ";
-      transaction(client, node, List.of(watched), List.of(show, commands.next()), run -> {
-        run.map(SimPrograms.Run::text).ifPresent(reply -> cluster.violations().check(
-            reply.equals(DISCARDED) || reply.startsWith(same), Invariant.COMMANDS_ARE_SERIALIZABLE,
-            () -> "WATCH " + key + " saw " + same + "and EXEC answers " + reply));
+      connection.send(transaction(watched, List.of(show, commands.next())), result -> {}, reply -> {
+        cluster.violations().check(
+            !reply.isResult() || reply.text().equals(DISCARDED) || reply.text().startsWith("*2 " + seen + " "),
+            Invariant.COMMANDS_ARE_SERIALIZABLE, () -> "WATCH " + key + " saw " + seen + " and EXEC answers " + reply);
         then.run();
       });
     });
   }
 
-  private void ask(int client, int node, List<Program> programs, String text,
-      Consumer<Optional<SimPrograms.Run>> then) {
-    var request = SimPrograms.request(judge.nextNumber(), programs);
-    var asked = new CommandJudge.Asked(client, programs, text, request.onlyReads(), cluster.kernel().now());
-    judge.add(asked);
-    send(node, request, text, outcome -> {
-      asked.outcome = outcome;
-      asked.returned = cluster.kernel().now();
-      then.accept(outcome instanceof Outcome.Executed it ? SimPrograms.Run.of(it.reply()) : Optional.empty());
-    });
-  }
-
-  /** An answer that fallbacks have completed may be old, and says so. */
   private void get(int client, int node, String key, Runnable then) {
-    long invoked = cluster.kernel().now();
-    var read = new Request.Read(Key.of(Bytes.of(key)), random.nextInt(3) == 0 ? Level.SLOPPY : Level.QUORUM);
-    send(node, read, "plain GET " + key, outcome -> {
-      if (outcome instanceof Outcome.Found found && found.staleMillis() == 0) {
-        var value = found.record().latestLive(0).map(Sibling::content).filter(it -> !it.isCollection());
-        judge.add(
-            Call.known(client, new RedisModel.Get(key), value.map(it -> it.value().text()).orElse(RedisModel.NO_STRING),
-                invoked, cluster.kernel().now()));
-      }
-      then.run();
-    });
+    send(client, node, random.nextInt(3) == 0 ? Level.SLOPPY : Level.QUORUM, Level.QUORUM, List.of("GET " + key), then);
   }
 
   private void set(int client, int node, String key, Runnable then) {
-    long invoked = cluster.kernel().now();
-    var put = new RedisModel.Put(key, Bytes.of(commands.filled("$v")));
-    var write = new Request.Write(Key.of(Bytes.of(key)), Content.of(put.value()), false, Causality.BLIND,
-        Terms.of(Level.QUORUM), Request.Write.NO_LINE, List.of(), true);
-    send(node, write, "plain SET " + key + " " + put.value(), outcome -> {
-      if (outcome instanceof Outcome.Written written) {
-        judge.add(Call.known(client, put, "OK", invoked, cluster.kernel().now()));
-        if (written.dot().actor() == Dot.BATCHES) {
-          judge.onWrittenByBatch(put.value());
-        }
-      } else if (!(outcome instanceof Outcome.Refused)) {
-        judge.add(Call.unknown(client, put, invoked));
-      }
-      then.run();
-    });
+    send(client, node, Level.QUORUM, Level.QUORUM, List.of(commands.filled("SET " + key + " $v")), then);
   }
 
   /** Plain writes of one key through one node, one after the other. */
@@ -220,26 +191,13 @@ public final class CommandWorkload implements JudgedWorkload {
     }
   }
 
-  private void send(int node, Request request, String text, Consumer<Outcome> then) {
-    boolean mustSucceed = cluster.isHealthy() || cluster.kernel().now() > cluster.config().activeMillis() + READ_MILLIS
-        && cluster.isWell();
-    cluster.kernel().trace(() -> "client: " + text);
-    cluster.clients().ask(node, request, -1, false, outcome -> {
-      cluster.kernel().trace(() -> "client: " + text + " -> " + SimPrograms.text(outcome));
-      cluster.violations().check(
-          !mustSucceed || !(outcome instanceof Outcome.Refused || outcome instanceof Outcome.Uncertain),
-          Invariant.RECOVERS, () -> "without faults, " + text + " gets " + outcome);
-      then.accept(outcome);
-    });
-  }
-
   /** What the keys hold at the end belongs to the history. */
   @Override
   public void check() {
     keys().forEach(this::checkOwners);
     var show = "EVAL show " + commands.keys().size() + " " + String.join(" ", commands.keys());
     pipeline(clients, random.nextInt(cluster.nodes().size()), List.of(show), () -> {});
-    cluster.kernel().runUntil(cluster.kernel().now() + READ_MILLIS);
+    cluster.kernel().runUntil(cluster.kernel().now() + CommandJudge.READ_MILLIS);
     judge.judge();
   }
 

@@ -1,11 +1,8 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
-import dev.torc.cluster.sim.cluster.SimPrograms;
-import dev.torc.cluster.version.Content;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -41,7 +38,7 @@ public final class CounterWorkload implements JudgedWorkload {
   }
 
   private static Key key(int number) {
-    return Key.of(Bytes.of("{n}" + number));
+    return Key.of(Bytes.of(SimConnection.COUNTED + "{n}" + number));
   }
 
   @Override
@@ -84,20 +81,18 @@ public final class CounterWorkload implements JudgedWorkload {
     long by = 1L << 2 * count(key, CounterOp.Kind.ADD);
     var drawn = onlyCounts ? LEVELS.get((int) cluster.kernel().between(0, LEVELS.size() - 1)) : Level.QUORUM;
     var level = drawn.countsHints() && cluster.hasFewHints() ? Level.ONE : drawn;
-    ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong
-        ? SimPrograms.request("INCRBY " + key(key).bytes() + " " + by)
-        : Request.Write.blind(key(key), Content.adding(by), level), this::go);
+    ask(begin(key, CounterOp.Kind.ADD, by), node, isStrong ? Level.STRONG : level,
+        "INCRBY " + key(key).bytes() + " " + by, this::go);
   }
 
   private void replace(int node, int key, boolean deletes) {
     long start = deletes ? 0 : 1L + count(key, CounterOp.Kind.REPLACE) << 2 * MOST_INCREMENTS;
-    var content = deletes ? Content.TOMBSTONE : Content.of(Bytes.of("" + start));
-    ask(begin(key, CounterOp.Kind.REPLACE, start), node, Request.Write.blind(key(key), content, Level.QUORUM),
-        this::go);
+    var line = deletes ? "DEL " + key(key).bytes() : "SET " + key(key).bytes() + " " + start;
+    ask(begin(key, CounterOp.Kind.REPLACE, start), node, Level.QUORUM, line, this::go);
   }
 
   private void read(int node, int key, Runnable then) {
-    ask(begin(key, CounterOp.Kind.READ, 0), node, new Request.Read(key(key), Level.QUORUM), then);
+    ask(begin(key, CounterOp.Kind.READ, 0), node, Level.QUORUM, "GET " + key(key).bytes(), then);
   }
 
   private CounterOp begin(int key, CounterOp.Kind kind, long number) {
@@ -106,19 +101,12 @@ public final class CounterWorkload implements JudgedWorkload {
     return op;
   }
 
-  private void ask(CounterOp op, int node, Request request, Runnable then) {
-    cluster.clients().ask(node, request, -1, false, outcome -> {
-      if (outcome instanceof Outcome.Refused) {
+  private void ask(CounterOp op, int node, Level level, String line, Runnable then) {
+    cluster.clients().connect(node).at(Level.QUORUM, level).send(line, reply -> {
+      if (reply.isRefused()) {
         op.refuse();
-      } else if (outcome instanceof Outcome.Found found) {
-        op.end(cluster.kernel().now(), found.record().latestLive(cluster.node(node).moment().wallMillis())
-            .map(it -> Long.parseLong(it.content().value().text())).orElse(0L));
-      } else if (outcome instanceof Outcome.Incremented sum) {
-        op.end(cluster.kernel().now(), sum.number());
-      } else if (outcome instanceof Outcome.Executed) {
-        op.end(cluster.kernel().now(), Long.parseLong(SimPrograms.text(outcome).substring(1)));
-      } else if (outcome instanceof Outcome.Written) {
-        op.end(cluster.kernel().now(), 0);
+      } else if (reply.isResult()) {
+        op.end(cluster.kernel().now(), op.kind() == CounterOp.Kind.REPLACE ? 0 : reply.number());
       }
       then.run();
     });

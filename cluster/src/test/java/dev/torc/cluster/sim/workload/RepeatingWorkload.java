@@ -5,14 +5,16 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.commands.program.ProgramRequest;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Clients that give each command an id, and send it through other nodes until it has a reply. They also give up on a
@@ -32,12 +34,13 @@ public final class RepeatingWorkload implements JudgedWorkload {
   /** One command with all its attempts. */
   private final class Repeated {
     private final int number = commands.size() + 1;
-    private final long id = cluster.kernel().random().nextLong();
+    /** The numbers of the requests of its attempts. */
+    private final List<Long> requests = new ArrayList<>();
     private final long begunAt = cluster.kernel().now();
     private final boolean isPush = cluster.kernel().happens(0.5);
-    private final Request request = SimPrograms.request(number, List.of(SimPrograms.program(isPush
+    private final String line = isPush
         ? "RPUSH " + anyList() + " name" + number
-        : "LMOVE " + anyList() + " " + anyList() + " LEFT RIGHT")));
+        : "LMOVE " + anyList() + " " + anyList() + " LEFT RIGHT";
     private long deadlineMillis;
     private int attempts;
     private boolean isInDoubt;
@@ -56,26 +59,32 @@ public final class RepeatingWorkload implements JudgedWorkload {
       } else {
         deadlineMillis = attempts == 0 ? node.moment().wallMillis() + DEADLINE_MILLIS : deadlineMillis;
         int attempt = ++attempts;
-        var sending = isInDoubt ? Request.Sending.AFTER_LOSS : Request.Sending.FIRST;
-        cluster.clients().ask(node.index(), new Request.Once(request, id, deadlineMillis, sending), -1, false,
-            outcome -> onOutcome(attempt, outcome));
+        cluster.clients().connect(node.index()).observedBy(this::onRequest).send(
+            "KV.ONCE id" + number + " " + deadlineMillis + " " + (isInDoubt ? attempt : 1) + " " + line,
+            answer -> onReply(attempt, answer));
         if (kernel.happens(0.4)) {
-          kernel.after(kernel.between(0, 30), () -> onOutcome(attempt, null));
+          kernel.after(kernel.between(0, 30), () -> onReply(attempt, SimReply.LOST));
         }
       }
     }
 
-    /** @param outcome null if the connection has ended. The client reads nothing from it afterwards */
-    private void onOutcome(int attempt, Outcome outcome) {
+    private Consumer<Outcome> onRequest(Request request) {
+      var sent = request instanceof Request.Once once ? once.request() : request;
+      requests.add(ProgramRequest.decode(((Request.Ordered) sent).program()).seed());
+      return outcome -> {};
+    }
+
+    /** The client reads nothing from a connection that it has given up. */
+    private void onReply(int attempt, SimReply answer) {
       if (attempt != attempts || hasEnded) {
         return;
       }
       attempts++;
-      if (outcome instanceof Outcome.Executed) {
-        reply = SimPrograms.text(outcome);
+      if (answer.isResult()) {
+        reply = answer.text();
         end();
       } else {
-        isInDoubt |= !(outcome instanceof Outcome.Refused);
+        isInDoubt |= answer.isUncertain();
         cluster.kernel().after(cluster.kernel().happens(0.02) ? 4 * DEADLINE_MILLIS : 10, this::attempt);
       }
     }
@@ -123,16 +132,14 @@ public final class RepeatingWorkload implements JudgedWorkload {
     }
     var pushed = new ArrayList<String>();
     for (var command : commands) {
-      var replies = applied.getOrDefault((long) command.number, List.of());
+      var replies = command.requests.stream().flatMap(it -> applied.getOrDefault(it, List.of()).stream()).toList();
       judge(command, replies);
       if (command.isPush && !replies.isEmpty()) {
         pushed.add("name" + command.number);
       }
     }
     var found = new ArrayList<String>();
-    cluster.clients().ask(0, SimPrograms.request("EVAL show 3 " + String.join(" ", LISTS)), -1, false,
-        outcome -> Stream.of(SimPrograms.text(outcome).split(" ")).filter(it -> it.startsWith("name"))
-            .forEach(found::add));
+    cluster.clients().connect(0).send("EVAL show 3 " + String.join(" ", LISTS), reply -> found.addAll(reply.strings()));
     cluster.kernel().runUntil(cluster.kernel().now() + 1_500);
     Collections.sort(pushed);
     Collections.sort(found);

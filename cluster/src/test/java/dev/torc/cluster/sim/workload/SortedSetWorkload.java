@@ -6,10 +6,9 @@ import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
-import dev.torc.cluster.version.ElementWrite;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
@@ -17,14 +16,14 @@ import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
- * Clients that use one key as a sorted set, at the level {@code QUORUM}. They change scores, and read members by their
- * scores, in pages of one or several members. {@link CollectionJudge} compares the answers with what was written.
+ * Clients that use one key as a sorted set, in the mode MERGE at the level {@code QUORUM}. They change scores, and read
+ * members by their scores. No command on so few members needs a second page, so half of the reads are requests for
+ * small pages. {@link CollectionJudge} compares the answers with what was written.
  */
 public final class SortedSetWorkload implements JudgedWorkload {
-  private static final Key KEY = Key.of(Bytes.of("board"));
+  private static final Key KEY = Key.of(Bytes.of(SimConnection.MERGED + "board"));
   private static final ValueType TYPE = ValueType.SORTED_SET;
   private static final int MEMBERS = 4;
   private static final int PLACES = 6;
@@ -79,7 +78,7 @@ public final class SortedSetWorkload implements JudgedWorkload {
       count(node, this::go);
     } else {
       var op = begin(CollectionOp.Kind.DELETE, List.of());
-      ask(op, node, Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM), outcome -> go());
+      op.send(cluster, node, "DEL " + KEY.bytes(), reply -> {}, this::go);
     }
   }
 
@@ -92,15 +91,23 @@ public final class SortedSetWorkload implements JudgedWorkload {
   private void write(int node, int member, boolean adds) {
     var op = begin(adds ? CollectionOp.Kind.PUT : CollectionOp.Kind.REMOVE, List.of(member));
     op.score = (double) cluster.kernel().between(0, PLACES - 1) * WRITES + op.number;
-    var content = adds ? Content.of(StoredScore.of(op.score)) : Content.TOMBSTONE;
-    ask(op, node, new Request.WriteElements(KEY, TYPE, List.of(new ElementWrite(id(member), content)), false,
-        Terms.of(Level.QUORUM)), outcome -> go());
+    var line = adds ? "ZADD " + KEY.bytes() + " " + op.score : "ZREM " + KEY.bytes();
+    op.send(cluster, node, line + " " + (char) ('a' + member), reply -> {}, this::go);
   }
 
   private void range(int node, double fromPlace, double toPlace, Runnable then) {
     var op = begin(CollectionOp.Kind.RANGE, List.of(0, 1, 2, 3));
     op.from = fromPlace * WRITES;
     op.to = toPlace * WRITES;
+    if (cluster.kernel().happens(0.5)) {
+      op.send(cluster, node, "ZRANGEBYSCORE " + KEY.bytes() + " " + op.from + " (" + op.to + " WITHSCORES", reply -> {
+        var pairs = reply.strings();
+        for (int i = 0; i < pairs.size(); i += 2) {
+          op.found.put(pairs.get(i).charAt(0) - 'a', Integer.parseInt(pairs.get(i + 1)) % WRITES);
+        }
+      }, then);
+      return;
+    }
     boolean isReversed = cluster.kernel().happens(0.5);
     int limit = (int) cluster.kernel().between(1, MEMBERS);
     page(op, node, new Selected.Range(TYPE, Optional.of(StoredScore.of(op.from)), Optional.of(StoredScore.of(op.to)),
@@ -108,7 +115,8 @@ public final class SortedSetWorkload implements JudgedWorkload {
   }
 
   private void page(CollectionOp op, int node, Selected.Range range, Runnable then) {
-    ask(op, node, read(range), outcome -> {
+    var read = new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, range);
+    cluster.clients().ask(node, read, -1, false, outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         op.isRefused = true;
         then.run();
@@ -121,9 +129,9 @@ public final class SortedSetWorkload implements JudgedWorkload {
         op.found.put(element.name().text().charAt(0) - 'a', (int) (score % WRITES));
       }
       if (survey.next().isPresent()) {
-        op.end = CollectionOp.NEVER;
         page(op, node, range.behind(survey), then);
       } else {
+        op.end = cluster.kernel().now();
         then.run();
       }
     });
@@ -131,23 +139,7 @@ public final class SortedSetWorkload implements JudgedWorkload {
 
   private void count(int node, Runnable then) {
     var op = begin(CollectionOp.Kind.COUNT, List.of(0, 1, 2, 3));
-    ask(op, node, read(Selected.Range.count(TYPE)), outcome -> {
-      if (outcome instanceof Outcome.Found found) {
-        op.count = found.surveys().getFirst().count();
-      }
-      then.run();
-    });
-  }
-
-  private static Request read(Selected.Range range) {
-    return new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, range);
-  }
-
-  private void ask(CollectionOp op, int node, Request request, Consumer<Outcome> then) {
-    cluster.clients().ask(node, request, -1, false, outcome -> {
-      op.onOutcome(outcome, cluster.kernel().now(), cluster.node(node).moment().wallMillis());
-      then.accept(outcome);
-    });
+    op.send(cluster, node, "ZCARD " + KEY.bytes(), reply -> op.count = reply.number(), then);
   }
 
   @Override

@@ -1,0 +1,107 @@
+package dev.torc.cluster.sim.workload;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimConnection;
+import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.random.RandomGenerator;
+
+/**
+ * Producers that push jobs onto two lists, and workers that wait for them with BLPOP. Some workers hang up while they
+ * wait. No job is taken twice, and only an uncertain pop may lose one.
+ */
+public final class QueueWorkload implements JudgedWorkload {
+  private static final List<String> LISTS = List.of("jobs0", "jobs1");
+
+  private final SimCluster cluster;
+  private final RandomGenerator random;
+  private final Set<String> acknowledged = new TreeSet<>();
+  private final Set<String> refused = new TreeSet<>();
+  private final Set<String> taken = new TreeSet<>();
+  private int jobs;
+  private int uncertainPops;
+
+  public QueueWorkload(SimCluster cluster) {
+    this.cluster = cluster;
+    this.random = cluster.kernel().stream("queues", 0);
+    cluster.oracle().leaveOut(keys());
+  }
+
+  @Override
+  public List<Key> keys() {
+    return LISTS.stream().map(name -> Key.of(Bytes.of(name))).toList();
+  }
+
+  /** Workers are quicker than producers, so most of them wait. */
+  @Override
+  public void go() {
+    repeat(4L * cluster.config().thinkMillis(), this::push);
+    repeat(cluster.config().thinkMillis(), this::pop);
+  }
+
+  private void repeat(long mostMillis, BiConsumer<SimConnection, Runnable> client) {
+    if (cluster.kernel().now() < cluster.config().activeMillis()) {
+      cluster.kernel().after(1 + random.nextLong(mostMillis), () -> {
+        int node = random.nextInt(cluster.nodes().size());
+        if (cluster.node(node).isUp()) {
+          client.accept(cluster.clients().connect(node).at(Level.QUORUM), () -> repeat(mostMillis, client));
+        } else {
+          repeat(mostMillis, client);
+        }
+      });
+    }
+  }
+
+  private void push(SimConnection connection, Runnable then) {
+    var job = "job" + jobs++;
+    var list = anyList();
+    connection.send(List.of("RPUSH " + list + " " + job, "LLEN " + list), replies -> {
+      if (!replies.getFirst().isUncertain()) {
+        (replies.getFirst().isResult() ? acknowledged : refused).add(job);
+      }
+      then.run();
+    });
+  }
+
+  private void pop(SimConnection connection, Runnable then) {
+    boolean hangsUp = random.nextInt(4) == 0;
+    long millis = random.nextLong(1, 2_000);
+    connection.send("BLPOP " + anyList() + " " + anyList() + " " + (hangsUp ? 0 : millis / 1_000.0), reply -> {
+      uncertainPops += reply.isUncertain() ? 1 : 0;
+      reply.strings().stream().skip(1).forEach(this::onTaken);
+      then.run();
+    });
+    if (hangsUp) {
+      cluster.kernel().after(millis / 10, connection::hangUp);
+    }
+  }
+
+  private String anyList() {
+    return LISTS.get(random.nextInt(LISTS.size()));
+  }
+
+  private void onTaken(String job) {
+    cluster.violations().check(taken.add(job), Invariant.ITEMS_ARE_TAKEN_ONCE, () -> job + " is taken twice");
+  }
+
+  @Override
+  public void check() {
+    cluster.clients().connect(0).send("EVAL show 2 " + String.join(" ", LISTS),
+        rest -> rest.strings().forEach(this::onTaken));
+    cluster.kernel().runUntil(cluster.kernel().now() + CommandJudge.READ_MILLIS);
+    acknowledged.removeAll(taken);
+    refused.retainAll(taken);
+    var violations = cluster.violations();
+    violations.check(acknowledged.size() <= uncertainPops, Invariant.ITEMS_ARE_TAKEN_ONCE,
+        () -> uncertainPops + " uncertain pops have lost " + acknowledged);
+    violations.check(refused.isEmpty(), Invariant.REFUSED_IS_NOT_APPLIED, refused::toString);
+    cluster.nodes().forEach(node -> violations.check(!node.waiters().isAwaited(), Invariant.NOTHING_STAYS_OPEN,
+        () -> "node " + node.index() + " has a blocked client"));
+  }
+}
