@@ -261,10 +261,19 @@ public final class Line extends CommandScope {
         place.isSent = false;
       }
     } else {
-      sent.forEach(
-          place -> place.resume(() -> place.onError.accept(errorOf(place.work, outcome))));
+      sent.forEach(place -> place.resume(() -> onError(place, sent, outcome)));
     }
     schedule();
+  }
+
+  /** A read must not run again if a later write of its request may be applied, because it could see that write. */
+  private static void onError(Place place, List<Place> sent, Outcome outcome) {
+    var later = sent.subList(sent.indexOf(place) + 1, sent.size());
+    if (place.work.onlyReads() && later.stream().anyMatch(it -> it.work.mayChange(place.work.keys()))) {
+      place.fail(errorOf(place.work, outcome));
+    } else {
+      place.onError.accept(errorOf(place.work, outcome));
+    }
   }
 
   /** A pipeline that arrives in two parts has latecomers once. Its client sends no more, so it gets no pause. */

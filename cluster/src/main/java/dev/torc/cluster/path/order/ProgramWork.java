@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -25,6 +26,10 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
   /** Whether it may use keys that it has not declared. */
   boolean callsScripts() {
     return !texts.isEmpty();
+  }
+
+  boolean mayChange(List<Key> others) {
+    return !onlyReads && (callsScripts() || keys.stream().anyMatch(new LinkedHashSet<>(others)::contains));
   }
 
   /** About the size of the program in a request. */
