@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Seeds;
+import dev.torc.cluster.sim.workload.PipelineWorkload;
+import dev.torc.cluster.sim.workload.QueueWorkload;
 import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +40,16 @@ class CollectionSimulationTest {
   @Test
   void orderedCommandsAreSerializableUnderAnySeed() {
     check(seed -> true, CollectionSimulation::runCommands);
+  }
+
+  @Test
+  void pipelinesKeepTheirOrderOnAllPathsUnderAnySeed() {
+    check(seed -> true, (seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, PipelineWorkload::new));
+  }
+
+  @Test
+  void blockedClientsTakeEachItemOnceUnderAnySeed() {
+    check(seed -> true, (seed, mutant, trace) -> CollectionSimulation.run(seed, mutant, trace, QueueWorkload::new));
   }
 
   static void check(LongPredicate isFit, Run run) {

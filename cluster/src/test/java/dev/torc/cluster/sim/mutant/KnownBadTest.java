@@ -8,6 +8,8 @@ import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.workload.CounterWorkload;
+import dev.torc.cluster.sim.workload.PipelineWorkload;
+import dev.torc.cluster.sim.workload.QueueWorkload;
 import dev.torc.cluster.sim.workload.RepeatingWorkload;
 import dev.torc.cluster.sim.workload.SortedSetWorkload;
 import java.io.IOException;
@@ -42,12 +44,14 @@ class KnownBadTest {
     ELEMENTS,
     SORTED_SETS,
     COUNTERS,
-    REPETITIONS;
+    REPETITIONS,
+    PIPELINES,
+    QUEUES;
 
     /** Whether the laws of the workload hold under the faults of this seed. */
     boolean fits(long seed) {
       return switch (this) {
-        case STRINGS, MOVES, COMMANDS -> true;
+        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
         case REPETITIONS -> !SimConfig.of(seed).farJumps();
       };
@@ -61,6 +65,8 @@ class KnownBadTest {
         case SORTED_SETS -> CollectionSimulation.run(seed, mutant, null, SortedSetWorkload::new);
         case COUNTERS -> CollectionSimulation.run(seed, mutant, null, CounterWorkload::new);
         case REPETITIONS -> CollectionSimulation.run(seed, mutant, null, RepeatingWorkload::new);
+        case PIPELINES -> CollectionSimulation.run(seed, mutant, null, PipelineWorkload::new);
+        case QUEUES -> CollectionSimulation.run(seed, mutant, null, QueueWorkload::new);
       };
     }
   }
@@ -181,6 +187,10 @@ class KnownBadTest {
     DELETES_WITH_A_TOMBSTONE(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.DeletesWithATombstone::new, Run.COUNTERS),
     SHARES_ONE_TOTAL(Invariant.COUNTERS_ARE_RIGHT, CounterMutants.SharesOneTotal::new, Run.COUNTERS),
     HIDES_WHAT_IS_UNSEEN(Invariant.COUNTERS_ARE_RIGHT, CollectionMutants.HidesWhatIsUnseen::new, Run.COUNTERS),
+    STARTS_ALL_AT_ONCE(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.StartsAllAtOnce::new, Run.PIPELINES),
+    FORGETS_WEAK_WRITES(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.ForgetsWeakWrites::new, Run.PIPELINES),
+    MERGES_POPS(Invariant.ITEMS_ARE_TAKEN_ONCE, PathMutants.MergesPops::new, Run.QUEUES),
+    MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS),
     REPEATS_UNDER_ANOTHER_ID(Invariant.APPLIED_ONCE, BatchMutants.RepeatsUnderAnotherId::new, Run.REPETITIONS),
     REPEATS_AS_A_FIRST_ATTEMPT(Invariant.ANSWERS_BELONG, BatchMutants.RepeatsAsAFirstAttempt::new, Run.REPETITIONS);
 

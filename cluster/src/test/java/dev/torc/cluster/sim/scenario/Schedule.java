@@ -11,6 +11,7 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.kernel.SimConfig;
@@ -151,6 +152,23 @@ class Schedule extends Mutant {
 
   Sent sendAlone(int node, String... lines) {
     return send(node, SimPrograms.request(lines));
+  }
+
+  /** Sends the commands as one pipeline. The result is empty until it has all replies. */
+  List<String> pipe(SimConnection connection, String... lines) {
+    var texts = new ArrayList<String>();
+    connection.send(List.of(lines), replies -> replies.forEach(reply -> texts.add(reply.text())));
+    return texts;
+  }
+
+  List<String> call(SimConnection connection, String... lines) {
+    var replies = pipe(connection, lines);
+    passUntil(() -> !replies.isEmpty());
+    return replies;
+  }
+
+  SimConnection connect(int node) {
+    return cluster.clients().connect(node);
   }
 
   Sent set(int node, String key, String value) {

@@ -30,6 +30,8 @@ public final class PipelineWorkload implements JudgedWorkload {
   private static final Pattern KEY = Pattern.compile("\\b[" + RandomCommands.ALL_KINDS + "]([01])\\b");
   /** The model has no clock. */
   private static final Pattern TIMED = Pattern.compile("(?i)expire");
+  /** A session holds only hashes of its keys. So it does not cover those that a script does not declare. */
+  private static final Pattern UNDECLARED = Pattern.compile("EVAL (showUndeclared|skew)");
   private static final int MOST_COMMANDS = 8;
 
   private final SimCluster cluster;
@@ -81,7 +83,7 @@ public final class PipelineWorkload implements JudgedWorkload {
           .generate(() -> random.nextInt(3) > 0
               ? commands.next()
               : commands.filled(PLAIN_FORMS.get(random.nextInt(PLAIN_FORMS.size()))))
-          .filter(line -> !TIMED.matcher(line).find())
+          .filter(line -> !TIMED.matcher(line).find() && !(isWeak && UNDECLARED.matcher(line).find()))
           .filter(line -> isWeak || !line.matches("SET \\S+ \\S+") || set.add(line.substring(0, line.lastIndexOf(' '))))
           .limit(1 + random.nextInt(MOST_COMMANDS)).map(line -> KEY.matcher(line).replaceAll(name)).toList();
     }

@@ -1,0 +1,123 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.commands.program.ProgramLimits;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Redis commands on three nodes, where a fault changes their path or they wait for each other. */
+class CommandPathTest {
+  private final Schedule schedule = new Schedule() {
+    @Override
+    public CoordinatorConfig config() {
+      return SimConfig.COORDINATOR;
+    }
+  }.begin(3, false, "a", "b");
+
+  @AfterEach
+  void noInvariantIsBroken() {
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+  }
+
+  @Test
+  void aJoinedReadDoesNotSeeALaterWriteAfterAnUncertainRequest() {
+    schedule.hold((node, effect) -> node.index() != 0 && effect instanceof Effect.Answer it
+        && it.message() instanceof PeerMessage.Performed done && done.answer() instanceof BatchAnswer);
+    var ends = schedule.hold(BatchStep.Recover.class, Schedule.ANY);
+    var replies = schedule.pipe(schedule.connect(0), "STRLEN a", "GET a", "GET b", "APPEND a later");
+    schedule.pass(900);
+    ends.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+
+    assertThat(replies.get(1)).startsWith("-CLUSTERDOWN");
+    assertThat(replies.get(2)).isEqualTo("$-1");
+    assertThat(replies.get(3)).startsWith("-UNCERTAIN");
+    assertThat(schedule.call(schedule.connect(0), "GET a")).containsExactly("$5 later");
+  }
+
+  @Test
+  void withoutAMajorityOnlyCommandsThatMergeSucceed() {
+    schedule.part(0, 1);
+    schedule.part(0, 2);
+    schedule.pass(2_000);
+    var replies = schedule.call(schedule.connect(0).at(Level.ONE), "SADD a m", "SPOP a", "SMEMBERS a");
+
+    assertThat(replies.get(0)).isEqualTo(":1");
+    assertThat(replies.get(1)).startsWith("-NOREPLICAS");
+    assertThat(replies.get(2)).isEqualTo("*1 $1 m");
+  }
+
+  @Test
+  void theDefaultLevelMergesOnTheSmallerSideOfAPartitionAndQuorumDoesNot() {
+    var five = new Schedule().begin(5, false, "a");
+    var replicas = five.replicas("a");
+    IntStream.range(0, 5).filter(node -> node != replicas[1] && node != replicas[2]).forEach(node -> {
+      five.part(node, replicas[1]);
+      five.part(node, replicas[2]);
+    });
+    five.pass(2_000);
+
+    assertThat(five.call(five.connect(replicas[0]), "SADD a here")).containsExactly(":1");
+    assertThat(five.call(five.connect(replicas[0]).at(Level.QUORUM), "SADD a no").getFirst()).startsWith("-NOREPLICAS");
+    assertThat(five.call(five.connect(replicas[1]), "SADD a there")).containsExactly(":1");
+    five.cluster.network().heal();
+    five.pass(5_000);
+    assertThat(five.call(five.connect(0), "SORT_RO a ALPHA")).containsExactly("*2 $4 here $5 there");
+  }
+
+  @Test
+  void blockedClientsOfANodeAreServedInTheOrderOfTheirArrival() {
+    var waiting = Stream.generate(() -> {
+      var replies = schedule.pipe(schedule.connect(0), "BLPOP a 0");
+      schedule.pass(400);
+      return replies;
+    }).limit(3).toList();
+    schedule.call(schedule.connect(1), "RPUSH a 1 2 3");
+    schedule.passUntil(() -> waiting.stream().noneMatch(List::isEmpty));
+
+    assertThat(waiting).extracting(List::getFirst).containsExactly("*2 $1 a $1 1", "*2 $1 a $1 2", "*2 $1 a $1 3");
+  }
+
+  @Test
+  void aReadAfterAPushFindsThatABlockedClientHasTakenTheItem() {
+    schedule.pipe(schedule.connect(0), "BLPOP a 0");
+    schedule.pass(400);
+    var pusher = schedule.connect(0);
+    schedule.call(pusher, "RPUSH a 1");
+
+    assertThat(schedule.call(pusher, "LLEN a")).containsExactly(":0");
+  }
+
+  @Test
+  void aClientThatHasHungUpTakesNoItem() {
+    var gone = schedule.connect(0);
+    schedule.pipe(gone, "BLPOP a 0");
+    schedule.pass(400);
+    gone.hangUp();
+    schedule.call(schedule.connect(0), "RPUSH a 1");
+    schedule.pass(2_000);
+
+    assertThat(schedule.call(schedule.connect(1), "LLEN a")).containsExactly(":1");
+  }
+
+  @Test
+  void aCommandInSeveralBatchesKeepsItsPlaceInThePipeline() {
+    var client = schedule.connect(0);
+    schedule.call(client, "RPUSH a" + " x".repeat(ProgramLimits.MOST_ELEMENTS_ALONE + 2));
+    long before = schedule.cluster.clients().requests();
+
+    assertThat(schedule.call(client, "LTRIM a -1 -1", "LLEN a")).containsExactly("+OK", ":1");
+    assertThat(schedule.cluster.clients().requests() - before).isGreaterThan(1);
+  }
+}
