@@ -34,11 +34,15 @@
     <format.goal>validate</format.goal>
     <lint.failure>-Werror</lint.failure>
     <error-prone.level>-XepDisableAllWarnings</error-prone.level>
-    <!-- The tag of the tests that do not run. Tests with the tag system take long, or need more than a JDK. -->
-    <tests.excluded>system</tests.excluded>
+    <!-- The tags of the tests that do not run. The profile of the same name adds the tests of a tag. -->
+    <tests.excluded>system,long</tests.excluded>
+    <!-- Whether tests have their full size: TestSize. -->
+    <tests.full>false</tests.full>
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
+    <!-- When the packages other than the Debian package for amd64 are built. Their tests have the tag long. -->
+    <other-packages.phase>package</other-packages.phase>
     <!-- Whether a library gets no jars with sources and Javadoc. -->
     <library.skip>false</library.skip>
 
@@ -282,6 +286,17 @@
               <arg>-J-XX:+UseParallelGC</arg>
             </compilerArgs>
           </configuration>
+          <executions>
+            <execution>
+              <id>default-testCompile</id>
+              <configuration>
+                <compileSourceRoots>
+                  <root>${project.build.testSourceDirectory}</root>
+                  <root>${maven.multiModuleProjectDirectory}/.ci/times</root>
+                </compileSourceRoots>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -290,9 +305,15 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <argLine>--enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading -XX:+UseParallelGC ${tests.compiler}</argLine>
+            <additionalClasspathElements>
+              <element>${maven.multiModuleProjectDirectory}/.ci/times</element>
+            </additionalClasspathElements>
             <excludedGroups>${tests.excluded}</excludedGroups>
             <systemPropertyVariables>
               <tests.excluded>${tests.excluded}</tests.excluded>
+              <tests.full>${tests.full}</tests.full>
+              <!-- For ClassTimes. -->
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -380,13 +401,14 @@
 
   <profiles>
     <profile>
-      <!-- mvn -Psystem verify: all tests. With -Dgroups=system, only those that mvn verify leaves out. -->
+      <!-- mvn -Psystem verify: the tests of .ci/run. With -Dgroups=system, only those that mvn verify leaves out. -->
       <id>system</id>
       <modules>
         <module>deploy/packages</module>
       </modules>
       <properties>
-        <tests.excluded>nothing</tests.excluded>
+        <tests.excluded>long</tests.excluded>
+        <other-packages.phase>none</other-packages.phase>
         <library.skip>true</library.skip>
       </properties>
     </profile>
@@ -449,6 +471,7 @@
       </activation>
       <properties>
         <tests.excluded>nothing</tests.excluded>
+        <other-packages.phase>package</other-packages.phase>
       </properties>
     </profile>
     <profile>
@@ -508,31 +531,13 @@
       </build>
     </profile>
     <profile>
-      <!-- mvn -Psystem,nightly verify: also the simulation of 10,000 worlds, an hour of a thousand nodes' gossip, and longer chaos. -->
-      <id>nightly</id>
+      <!-- mvn -Psystem,long verify: all tests in their full sizes. It takes hours, so .ci/long runs it in parts. -->
+      <id>long</id>
       <properties>
         <tests.excluded>nothing</tests.excluded>
+        <other-packages.phase>package</other-packages.phase>
+        <tests.full>true</tests.full>
       </properties>
-      <build>
-        <pluginManagement>
-          <plugins>
-            <plugin>
-              <groupId>org.apache.maven.plugins</groupId>
-              <artifactId>maven-surefire-plugin</artifactId>
-              <configuration>
-                <systemPropertyVariables>
-                  <sim.seeds>10000</sim.seeds>
-                  <detection.hour>true</detection.hour>
-                  <chaos.minutes>20</chaos.minutes>
-                  <chaos.seed>drawn</chaos.seed>
-                  <availability.seconds>600</availability.seconds>
-                  <availability.period>30</availability.period>
-                </systemPropertyVariables>
-              </configuration>
-            </plugin>
-          </plugins>
-        </pluginManagement>
-      </build>
     </profile>
     <profile>
       <!-- mvn -Pwarnings clean test-compile: prints Error Prone's warnings too. They are for files that a change adds. -->

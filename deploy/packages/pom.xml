@@ -12,6 +12,8 @@
   <name>Torc: packages, in deploy/packages/target</name>
 
   <properties>
+    <!-- The tests of the packages are in compat-tests. -->
+    <maven.test.skip>true</maven.test.skip>
     <home>${project.build.directory}/torc</home>
     <!-- The same for arm64. It has no Java, because jlink needs a JDK of that kind. -->
     <home.arm64>${project.build.directory}/torc-arm64</home.arm64>
@@ -109,7 +111,7 @@
           </execution>
           <execution>
             <id>arm64</id>
-            <phase>package</phase>
+            <phase>${other-packages.phase}</phase>
             <goals>
               <goal>run</goal>
             </goals>
@@ -198,7 +200,7 @@
         <executions>
           <execution>
             <id>tar</id>
-            <phase>package</phase>
+            <phase>${other-packages.phase}</phase>
             <goals>
               <goal>single</goal>
             </goals>
@@ -300,7 +302,7 @@
           </execution>
           <execution>
             <id>deb-arm64</id>
-            <phase>package</phase>
+            <phase>${other-packages.phase}</phase>
             <goals>
               <goal>jdeb</goal>
             </goals>
@@ -399,7 +401,7 @@
             <executions>
               <execution>
                 <id>base-layer</id>
-                <phase>package</phase>
+                <phase>${other-packages.phase}</phase>
                 <goals>
                   <goal>exec</goal>
                 </goals>
@@ -420,7 +422,7 @@
             <executions>
               <execution>
                 <id>image</id>
-                <phase>package</phase>
+                <phase>${other-packages.phase}</phase>
                 <goals>
                   <goal>buildTar</goal>
                 </goals>

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Assumptions;
  */
 public final class Requirement {
   private static final boolean CI = "true".equals(System.getenv("CI"));
-  private static final boolean IS_JDK_ONLY = "system".equals(System.getProperty("tests.excluded"));
+  private static final boolean IS_JDK_ONLY = System.getProperty("tests.excluded", "").contains("system");
 
   private Requirement() {}
 

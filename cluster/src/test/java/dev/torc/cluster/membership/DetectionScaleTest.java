@@ -2,6 +2,7 @@ package dev.torc.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.membership.GossipEffect.PeerDown;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -19,7 +20,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("system")
 class DetectionScaleTest {
   private static final double LOSS = 0.05;
-  private static final boolean HOUR = Boolean.getBoolean("detection.hour");
 
   @ParameterizedTest
   @ValueSource(ints = {10, 100, 1_000})
@@ -64,10 +64,9 @@ class DetectionScaleTest {
     assertNoneIsDown(60, 3_600, 60);
   }
 
-  /** With {@code -Ddetection.hour=true} it runs for an hour. */
   @Test
   void duringLossAndPausesNoneOfAThousandNodesIsDown() {
-    assertNoneIsDown(1_000, HOUR ? 3_600 : 60, 300);
+    assertNoneIsDown(1_000, TestSize.of(60, 3_600), 300);
   }
 
   private static void assertNoneIsDown(int size, int seconds, int secondsBetweenPauses) {
@@ -94,7 +93,6 @@ class DetectionScaleTest {
     assertThat(suspicions).isPositive();
   }
 
-  /** With {@code -Ddetection.hour=true} it also runs with a thousand members. */
   @ParameterizedTest
   @MethodSource("sizes")
   void afterAMinuteOfHalfLossAllNodesAreUpAgainAndTrafficIsNormal(int size) {
@@ -102,7 +100,7 @@ class DetectionScaleTest {
   }
 
   static IntStream sizes() {
-    return HOUR ? IntStream.of(5, 60, 1_000) : IntStream.of(5, 60);
+    return TestSize.of(IntStream.of(5, 60), IntStream.of(5, 60, 1_000));
   }
 
   /** The votes of such a minute must also end. Otherwise they would keep a thousand nodes busy long after it. */
