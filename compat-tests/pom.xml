@@ -9,6 +9,11 @@
   <artifactId>torc-compat-tests</artifactId>
   <name>Torc: compat-tests</name>
 
+  <properties>
+    <!-- All tests, unless -Dgroups names a tag. -->
+    <groups>any() | none()</groups>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>dev.torc</groupId>
@@ -106,7 +111,19 @@
               <forkCount>3</forkCount>
               <!-- In this order, no long class runs last. -->
               <runOrder>reversealphabetical</runOrder>
-              <excludedGroups>quiet,alone,last,${tests.excluded}</excludedGroups>
+              <excludedGroups>shared,quiet,alone,last,${tests.excluded}</excludedGroups>
+            </configuration>
+          </execution>
+          <!-- With several processes, Surefire would start JUnit, and so the shared cluster, again for each class. -->
+          <execution>
+            <id>shared</id>
+            <phase>integration-test</phase>
+            <goals>
+              <goal>test</goal>
+            </goals>
+            <configuration>
+              <runOrder>alphabetical</runOrder>
+              <groups>shared &amp; (${groups})</groups>
             </configuration>
           </execution>
           <!-- These classes tolerate one other class: they mostly wait, or measure memory and not time. -->

@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
@@ -11,10 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Torc's own commands refuse bad input, and a refused command changes nothing. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class BadInputTest {
   private static final String KEY = "bad:key";
   private static final List<String> REFUSED_READS = List.of("R 4", "R 0", "R -1", "R 17", "R abc",

@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import java.time.Duration;
@@ -13,10 +14,9 @@ import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients that wait for an element. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class BlockingTest {
   private static final int WORKERS = 30;
   private static final int JOBS = 300;

@@ -4,8 +4,10 @@ import static dev.torc.compat.client.KeyValueClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.client.ClientKind;
 import dev.torc.compat.client.KeyValueClient;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,13 +18,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Every client finds the same in every mode. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @ParameterizedClass
 @EnumSource(ClientKind.class)
 class ClientMatrixTest {
@@ -135,9 +136,9 @@ class ClientMatrixTest {
 
   /** All clients write their own values to the same keys, so that later scans have few keys to read. */
   @Test
-  void aPipelineOfTenThousandIsAnsweredInOrder() {
-    var keys = IntStream.range(0, 5_000).mapToObj(i -> bytes("pipelined:" + i)).toList();
-    var values = IntStream.range(0, 5_000).mapToObj(i -> bytes(kind + ":" + i)).toList();
+  void aLongPipelineIsAnsweredInOrder() {
+    var keys = IntStream.range(0, TestSize.of(1_000, 5_000)).mapToObj(i -> bytes("pipelined:" + i)).toList();
+    var values = IntStream.range(0, keys.size()).mapToObj(i -> bytes(kind + ":" + i)).toList();
     List<byte[]> found = client.pipeline(keys, values);
     assertThat(found).usingElementComparator(Arrays::compare).containsExactlyElementsOf(values);
   }

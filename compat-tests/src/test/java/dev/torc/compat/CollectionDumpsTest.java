@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
@@ -10,10 +11,9 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Data moves between Redis and Torc by DUMP and RESTORE. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class CollectionDumpsTest {
   /** Redis packs small collections, and large ones in another way. */

@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import java.util.List;
@@ -12,10 +13,9 @@ import java.util.function.ToLongBiFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Clients of all nodes change one collection at the same time. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class ContendedCollectionsTest {
   private static final int NODES = 3;

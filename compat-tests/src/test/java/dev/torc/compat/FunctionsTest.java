@@ -2,15 +2,15 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Libraries belong to the whole cluster, and move between Redis and Torc. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class FunctionsTest {
   private static final String LIBRARY = "#!lua name=functions_test\n"

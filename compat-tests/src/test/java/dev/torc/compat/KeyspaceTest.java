@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.RespSocket;
@@ -21,10 +22,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The client ports answer for all keys of the cluster. Each key is at exactly one of the ports for cluster clients. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class KeyspaceTest {
   private static final int KEYS = 1_000;
 

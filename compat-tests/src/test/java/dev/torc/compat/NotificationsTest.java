@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
@@ -11,10 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The same requests cause the same messages as in Redis, also for the clients of another node. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class NotificationsTest {
   private static final List<String> REQUESTS = List.of("DEL notify:bits notify:n {notify}2 {notify}3 {notify}4",

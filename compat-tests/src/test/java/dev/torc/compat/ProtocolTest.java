@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static dev.torc.compat.resp.RespSocket.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import dev.torc.compat.resp.RespSocket.ErrorReply;
@@ -11,12 +12,11 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The exact bytes of the protocol. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class ProtocolTest {
   private RespSocket socket;
 

@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import io.lettuce.core.RedisClient;
@@ -12,12 +13,11 @@ import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.JedisPubSub;
 
 /** Messages from each node reach the clients of all nodes. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class PubSubTest {
   private static final int EACH = 50;
 

@@ -2,6 +2,8 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
@@ -16,7 +18,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,10 +25,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Commands about bits and strings with random arguments from a seed: Redis and Torc give the same replies, byte by
  * byte.
  */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class RandomComparisonTest {
-  private static final int COMMANDS = 500;
+  private static final int COMMANDS = TestSize.of(200, 500);
   private static final List<String> KEYS = List.of("a", "b", "c", "d", "none");
 
   private static RedisServer redis;

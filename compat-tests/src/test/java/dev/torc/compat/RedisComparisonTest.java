@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.CommandScript;
@@ -18,12 +19,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Redis and Torc give the same replies to the same commands, byte by byte. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class RedisComparisonTest {
   private static final List<String> CHANGED_AFTER_7_0 = List.of("wait", "command|getkeys", "command|getkeysandflags",

@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.SharedCluster;
 import java.nio.charset.StandardCharsets;
@@ -15,10 +16,9 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** redis-cli and redis-benchmark, in the versions of Debian. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class RedisToolsTest {
   private static final List<String> TOOLS = List.of("redis-cli", "redis-benchmark");

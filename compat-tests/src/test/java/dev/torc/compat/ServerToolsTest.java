@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.RedisServer;
@@ -27,10 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** What operators and their tools ask a node. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class ServerToolsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);

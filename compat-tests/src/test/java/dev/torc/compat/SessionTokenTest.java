@@ -6,6 +6,7 @@ import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionToken;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
@@ -17,13 +18,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * A session moves from node to node with its token, and an invalid token changes nothing. WAIT and WAITAOF report where
  * the writes of a connection are.
  */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 class SessionTokenTest {
   private static final int ROUNDS = 100;
   private static final String BASE64URL = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.compat.client.ClientKind;
 import dev.torc.compat.client.TypedClient;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,13 +14,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Strong commands through the methods of every client, and Torc's own commands as words, in every mode. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @ParameterizedClass
 @EnumSource(ClientKind.class)
 class TypedMatrixTest {

@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
@@ -18,7 +19,6 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Every command with too many, too few, repeated and wrong arguments from a seed. Redis and Torc give the same replies,
  * byte by byte, in both versions of the protocol.
  */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class WrongArgumentsTest {
   private static final int COMMANDS = 500;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.SharedCluster;
@@ -26,13 +27,12 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** deploy/torc, as an operator uses it. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class CommandLineTest {
   private final Cluster shared = SharedCluster.get();

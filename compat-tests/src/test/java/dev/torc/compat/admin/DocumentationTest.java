@@ -3,6 +3,7 @@ package dev.torc.compat.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.SharedCluster;
 import java.io.IOException;
@@ -14,10 +15,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** The commands in the documentation print what the pages say. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class DocumentationTest {
   private static final Path PAGE = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("conflicts.md");

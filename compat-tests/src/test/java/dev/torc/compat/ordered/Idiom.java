@@ -2,6 +2,7 @@ package dev.torc.compat.ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.resp.RespSocket.ErrorReply;
 import java.time.Duration;
@@ -36,7 +37,7 @@ enum Idiom {
   PIPELINE_KEEPS_ITS_ORDER,
   PIPELINE_WRITES_BEFORE_IT_PUBLISHES;
 
-  private static final int ROUNDS = Integer.getInteger("idioms.rounds", 100);
+  private static final int ROUNDS = Integer.getInteger("idioms.rounds", TestSize.of(20, 100));
   private static final int CLIENTS = 6;
   private static final int WRITERS = CLIENTS - 1;
 

@@ -1,6 +1,7 @@
 package dev.torc.compat.ordered;
 
 import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.SharedCluster;
 import java.util.List;
@@ -8,10 +9,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Each {@link Idiom} holds on clusters of each size, and no request fails. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class IdiomsTest {
   /** Shows that the idioms ask for no more than Redis gives. */

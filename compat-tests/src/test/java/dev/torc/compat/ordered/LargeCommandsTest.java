@@ -2,6 +2,7 @@ package dev.torc.compat.ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -11,10 +12,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Single commands on more elements than such a command writes in one batch. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class LargeCommandsTest {
   private static final int SIZE = 12_000;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Budgets;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import dev.torc.compat.resp.RespSocket.ErrorReply;
@@ -14,12 +15,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A short request that asks for too much is refused and writes nothing. All nodes serve on, with all their memory. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class ProgramLimitsTest {
   private static final String SLOW_PATTERN = "string.find(string.rep('a', 1e6), '[' .. string.rep('b', 1e5) .. 'a]*c')";

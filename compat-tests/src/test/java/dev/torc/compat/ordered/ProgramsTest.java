@@ -3,6 +3,7 @@ package dev.torc.compat.ordered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import java.time.Duration;
 import java.util.List;
@@ -11,12 +12,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What libraries for caches, queues and limits do with scripts and collections, beyond small declared keys. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class ProgramsTest {
   private final Client client = Client.at(SharedCluster.get().port(1));
@@ -110,6 +110,7 @@ class ProgramsTest {
 
   /** As set_many of Django's cache does. */
   @Test
+  @Tag("long")
   void aTransactionSetsMoreThanTenThousandKeys() {
     var sets = IntStream.rangeClosed(0, 10_000).mapToObj(i -> List.of("SET", key + i, i, "PX", 600_000)).toList();
     assertThat(client.transaction(sets)).hasSize(10_001).allMatch("OK"::equals);
@@ -117,6 +118,7 @@ class ProgramsTest {
   }
 
   @Test
+  @Tag("long")
   void aListOfMoreThanAHundredThousandItemsIsTrimmed() {
     for (int first = 0; first < 104_000; first += 4_000) {
       client.call(Stream.concat(Stream.of("RPUSH", key), IntStream.range(first, first + 4_000).boxed()).toArray());

@@ -3,6 +3,7 @@ package dev.torc.compat.ordered;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnSharedCluster;
 import dev.torc.compat.process.SharedCluster;
 import dev.torc.compat.resp.RespSocket;
 import java.time.Duration;
@@ -15,10 +16,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Streams through three nodes: clients that wait, long streams, weak levels and rights. */
-@ExtendWith(SharedCluster.class)
+@OnSharedCluster
 @Tag("system")
 class StreamNodesTest {
   private static final Duration PATIENCE = Duration.ofSeconds(30);

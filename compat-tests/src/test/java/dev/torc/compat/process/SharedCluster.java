@@ -1,12 +1,13 @@
 package dev.torc.compat.process;
 
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Three nodes for all tests that leave them as they were. The first test that needs them starts them, and they are
- * stopped after the last.
+ * stopped after the last. Each class begins without keys.
  */
 public final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
   private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace.create(SharedCluster.class);
@@ -20,6 +21,9 @@ public final class SharedCluster implements BeforeAllCallback, AfterAllCallback 
       cluster = Cluster.start("shared", 3, PATIENCE);
       return (AutoCloseable) cluster::close;
     });
+    try (var node = cluster.connect(0)) {
+      Assertions.assertEquals("OK", node.call("FLUSHALL"));
+    }
   }
 
   @Override
