@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -51,6 +52,25 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
     int clients = random.nextInt(4) == 0 && (form != Form.TRANSACTION || times <= 100) ? 8 : 1;
     return new ExtremeCase(words, form == Form.SCRIPT && words.size() > MOST_SCRIPT_ARGUMENTS ? Form.ALONE : form,
         times, clients);
+  }
+
+  /** Commands that build large values. The node refuses most of their drawn cases before it runs them. */
+  static List<ExtremeCase> directed() {
+    var cases = new ArrayList<ExtremeCase>();
+    var fields = IntStream.range(0, 60_000).mapToObj(Integer::toString);
+    var manyFields = Stream.concat(Stream.of("hset", "many-hash"), fields).toList();
+    cases.add(new ExtremeCase(manyFields, Form.ALONE, 1, 1));
+    for (var form : List.of(Form.PIPELINE, Form.TRANSACTION, Form.SCRIPT)) {
+      int clients = form == Form.PIPELINE ? 8 : 1;
+      cases.add(new ExtremeCase(List.of("setbit", "longest", "79999999", "1"), form, 1_000, clients));
+      cases.add(new ExtremeCase(List.of("append", "longest", "0"), form, 1_000, clients));
+      cases.add(new ExtremeCase(List.of("hset", "fat-hash", "0", "0".repeat(1_000_000)), form, 12, clients));
+    }
+    for (var script : ExtremeWords.SCRIPTS) {
+      var keys = IntStream.range(0, 200).mapToObj(key -> "large:" + key);
+      cases.add(new ExtremeCase(Stream.concat(Stream.of("eval", script, "200"), keys).toList(), Form.ALONE, 1, 1));
+    }
+    return cases;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.torc.compat.extreme;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Budgets;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Torc;
@@ -23,18 +24,19 @@ import org.junit.jupiter.api.Timeout;
  * be answered within a second. No node may end or log an exception, and all budgets must return to zero.
  *
  * <p>
- * The build runs a share of the commands. {@code -Dextreme.seeds=5} runs all commands five times on larger keys, from
- * {@code extreme.first}. {@code extreme.only} is a regular expression for the commands, {@code extreme.nodes} the size
- * of the cluster, and {@code extreme.megabytes} that of the large keys.
+ * The short size is a share of the commands, and the directed cases. The full size is all commands on larger keys.
+ * {@code -Dextreme.seeds=5} runs that five times, from {@code extreme.first}. {@code extreme.only} is a regular
+ * expression for the commands, {@code extreme.nodes} the size of the cluster, and {@code extreme.megabytes} that of the
+ * large keys.
  */
 @Tag("system")
 @Tag("alone")
 class ExtremeCommandsTest {
-  private static final int SEEDS = Integer.getInteger("extreme.seeds", 0);
+  private static final int SEEDS = Integer.getInteger("extreme.seeds", TestSize.of(0, 1));
   private static final int FIRST = Integer.getInteger("extreme.first", 1);
   private static final int NODES = Integer.getInteger("extreme.nodes", 1);
   private static final String ONLY = System.getProperty("extreme.only", ".*");
-  /** The build runs one of so many commands. */
+  /** The short size has one of so many commands. */
   private static final int SHARE = 8;
   private static final long MOST_WAIT_MILLIS = 1_000;
 
@@ -55,6 +57,11 @@ class ExtremeCommandsTest {
           run(cluster, "seed " + seed + ", ", ExtremeCase.of(command, random));
         }
       }
+      for (var extreme : ExtremeCase.directed()) {
+        if (extreme.words().getFirst().matches(ONLY)) {
+          run(cluster, "directed, ", extreme);
+        }
+      }
     }
     assertThat(findings).isEmpty();
   }
@@ -64,7 +71,9 @@ class ExtremeCommandsTest {
       var all = Syntax.ofCommands(node);
       assertThat(all).hasSameSizeAs(CommandTable.withSubcommands());
       return all.stream().filter(command -> command.name().matches(ONLY))
-          .filter(command -> SEEDS > 0 || Math.floorMod(command.name().hashCode(), SHARE) == 0).toList();
+          .filter(command -> SEEDS > 0
+              || Math.floorMod(command.name().hashCode(), SHARE) == 0)
+          .toList();
     }
   }
 

@@ -20,7 +20,7 @@ final class ExtremeWords {
   private static final List<Long> NUMBERS = List.of(0L, 0L, 1L, -1L, -1L, 1_000L, -1_000L, 1_000_000L, -1_000_000L,
       9_999_999L, 79_999_999L, (long) Integer.MAX_VALUE, (long) Integer.MIN_VALUE, Long.MAX_VALUE, Long.MIN_VALUE);
   private static final List<String> PATTERNS = List.of("*", "#", "large:*", "fat-hash->*", "*->0", "*a*a*a*a*a*a*b");
-  private static final List<String> SCRIPTS = List.of("return {KEYS, ARGV}",
+  static final List<String> SCRIPTS = List.of("return {KEYS, ARGV}",
       "local t={1} for i=1,40 do t={t,t} end return t",
       "local s,t=string.rep('x',1e6),{} for i=1,1e4 do t[i]={ok=s} end return t",
       "local t={} for i,k in ipairs(KEYS) do t[i]=redis.pcall('get',k) end return t",
