@@ -1,5 +1,5 @@
-// Bull with 10,000 jobs: node bull.js NODES PORT
-// The arguments are those of jobs.js. The program prints "half" after a fifth of the jobs, and waits for a line. Then it
+// Bull: node bull.js JOBS NODES PORT
+// NODES and PORT are those of jobs.js. The program prints "half" after a fifth of the jobs, and waits for a line. Then it
 // goes on, prints "busy" while jobs wait and run, and at last a summary.
 'use strict';
 const readline = require('node:readline');
@@ -7,11 +7,11 @@ const { setTimeout: sleep } = require('node:timers/promises');
 const Queue = require('bull');
 const Redis = require('ioredis');
 
-const startNodes = process.argv[2].split(',').map(node => node.split(':'))
+const startNodes = process.argv[3].split(',').map(node => node.split(':'))
   .map(([host, port]) => ({ host, port: Number(port) }));
 // All keys of a queue are in one slot, as a cluster client needs it. Different queues are on different nodes.
 const QUEUES = 3;
-const JOBS = 10_000;
+const JOBS = Number(process.argv[2]);
 const OPEN_JOBS = 200;
 const WORKERS = 8;
 const done = new Set();
@@ -21,7 +21,7 @@ const results = [];
 function createClient(type) {
   const options = { maxRetriesPerRequest: null, enableReadyCheck: false };
   const client = type === 'subscriber'
-    ? new Redis(Number(process.argv[3]), options) : new Redis.Cluster(startNodes, { redisOptions: options });
+    ? new Redis(Number(process.argv[4]), options) : new Redis.Cluster(startNodes, { redisOptions: options });
   client.on('error', () => {});
   return client;
 }
@@ -47,15 +47,15 @@ async function until(condition) {
   }
 }
 
-/** Of each 1,000 jobs, one is for later, one has a priority, and one fails at first. */
+/** Of each tenth of the jobs, one is for later, one has a priority, and one fails at first. */
 async function push(queues, from, to) {
   let next = from;
   await Promise.all(Array.from({ length: 24 }, async () => {
     while (next < to) {
       const number = next++;
-      const special = [{ delay: 500 }, { priority: 1 }, { attempts: 5, backoff: 100 }][number % 1000];
+      const special = [{ delay: 500 }, { priority: 1 }, { attempts: 5, backoff: 100 }][number % (JOBS / 10)];
       await until(() => number - done.size < OPEN_JOBS);
-      const job = await queues[number % QUEUES].add({ number, fails: number % 1000 === 2 },
+      const job = await queues[number % QUEUES].add({ number, fails: number % (JOBS / 10) === 2 },
         special ?? { removeOnComplete: true });
       if (special) {
         results.push(job.finished().then(result => result === `done ${number}`));

@@ -1,14 +1,14 @@
-// BullMQ with 10,000 jobs: node bullmq.js PORT PORT
+// BullMQ: node bullmq.js JOBS PORT PORT
 // The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does.
 'use strict';
 const readline = require('node:readline');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { FlowProducer, Queue, QueueEvents, Worker } = require('bullmq');
 
-const JOBS = 10_000;
+const JOBS = Number(process.argv[2]);
 const OPEN_JOBS = 200;
 const LIMITED = { max: 5, duration: 300 };
-const ports = process.argv.slice(2).map(Number);
+const ports = process.argv.slice(3).map(Number);
 const at = node => ({ connection: { host: '127.0.0.1', port: ports[node], maxRetriesPerRequest: null } });
 const done = new Set();
 const announced = new Set();
@@ -33,15 +33,15 @@ async function work(job) {
   return job.data.number;
 }
 
-/** Of each 1,000 jobs, one is for later, one has a priority, and one fails at first. */
+/** Of each tenth of the jobs, one is for later, one has a priority, and one fails at first. */
 async function push(queue, from, to) {
   let next = from;
   await Promise.all(Array.from({ length: 24 }, async () => {
     while (next < to) {
       const number = next++;
-      const special = [{ delay: 500 }, { priority: 1 }, { attempts: 2, backoff: 100 }][number % 1000];
+      const special = [{ delay: 500 }, { priority: 1 }, { attempts: 2, backoff: 100 }][number % (JOBS / 10)];
       await until(() => number - announced.size < OPEN_JOBS);
-      await queue.add('note', { number, fails: number % 1000 === 2 }, { removeOnComplete: true, ...special });
+      await queue.add('note', { number, fails: number % (JOBS / 10) === 2 }, { removeOnComplete: true, ...special });
     }
   }));
 }

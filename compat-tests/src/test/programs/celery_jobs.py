@@ -1,4 +1,4 @@
-"""Celery with 10,000 jobs, with Redis as its broker and for its results: python3 celery_jobs.py PORT PORT
+"""Celery, with Redis as its broker and for its results: python3 celery_jobs.py JOBS PORT PORT
 
 The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has
 workers in processes of their own, which Celery's command starts.
@@ -14,10 +14,9 @@ from concurrent.futures import ThreadPoolExecutor
 from celery import Celery, chord, group
 
 PATIENCE = 480
-JOBS = 10_000
 WORKERS = 6
 SQUARES = 10
-port = sys.argv[1] if __name__ == '__main__' else os.environ['PORT']
+port = sys.argv[2] if __name__ == '__main__' else os.environ['PORT']
 redis = f'redis://127.0.0.1:{port}/0'
 app = Celery('celery_jobs', broker=redis, backend=redis)
 app.conf.update(broker_connection_retry_on_startup=True, task_acks_late=True, worker_hijack_root_logger=False)
@@ -84,17 +83,18 @@ def await_jobs(runs, count, workers):
 
 
 def main():
+    jobs = int(sys.argv[1])
     with tempfile.NamedTemporaryFile('r') as runs:
-        workers = [start_worker(f'w{i}', sys.argv[1 + i % 2], runs.name) for i in range(WORKERS)]
+        workers = [start_worker(f'w{i}', sys.argv[2 + i % 2], runs.name) for i in range(WORKERS)]
         try:
-            push(0, JOBS // 5)
-            await_jobs(runs, JOBS // 5, workers)
+            push(0, jobs // 5)
+            await_jobs(runs, jobs // 5, workers)
             print('half', flush=True)
             sys.stdin.readline()
-            push(JOBS // 5, JOBS // 5 + 200)
+            push(jobs // 5, jobs // 5 + 200)
             print('busy', flush=True)
-            push(JOBS // 5 + 200, JOBS)
-            print(json.dumps({**await_jobs(runs, JOBS, workers), **with_results()}), flush=True)
+            push(jobs // 5 + 200, jobs)
+            print(json.dumps({**await_jobs(runs, jobs, workers), **with_results()}), flush=True)
         finally:
             for worker in workers:
                 worker.kill()

@@ -1,5 +1,5 @@
 <?php
-// The queue of Laravel, from Debian's packages of its components, with 10,000 jobs: php laravel_queue.php PORT PORT
+// The queue of Laravel, from Debian's packages of its components: php laravel_queue.php JOBS PORT PORT
 // The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does.
 error_reporting(E_ALL & ~E_DEPRECATED);
 
@@ -16,9 +16,9 @@ use Illuminate\Queue\WorkerOptions;
 use Illuminate\Redis\RedisManager;
 
 const WORKERS = 16;
-const JOBS = 10_000;
+define('JOBS', (int) $argv[1]);
 const FAILING = [1, JOBS / 5 + 1];
-const LARGE = 5_000;
+const LARGE = JOBS - 100;
 const PATIENCE = 480;
 
 /** Notes each run in a file, which all processes read. */
@@ -118,12 +118,12 @@ $workers = [];
 for ($worker = 0; $worker < WORKERS; $worker++) {
     $process = pcntl_fork();
     if ($process === 0) {
-        work($argv[1 + $worker % 2]);
+        work($argv[2 + $worker % 2]);
     }
     $workers[] = $process;
 }
 try {
-    $queue = queue($argv[1]);
+    $queue = queue($argv[2]);
     push($queue, $runs, 0, JOBS / 5);
     finish($queue, $runs);
     echo "half\n";

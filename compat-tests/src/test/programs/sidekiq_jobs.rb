@@ -1,4 +1,4 @@
-# Sidekiq with 10,000 jobs: ruby sidekiq_jobs.rb PORT PORT
+# Sidekiq: ruby sidekiq_jobs.rb JOBS PORT PORT
 #
 # The ports are the client ports of two nodes that stay up. The program prints its lines as bull.js does. Each node has
 # workers in a process of their own, with the command line of Sidekiq.
@@ -7,7 +7,7 @@ require 'sidekiq/api'
 require 'json'
 require 'tempfile'
 
-JOBS = 10_000
+JOBS = Integer(ENV['SIDEKIQ_JOBS'] ||= ARGV.shift)
 FAILING = [1, JOBS / 5 + 1].freeze
 PATIENCE = 480
 RUNS = ENV['RUNS'] || Tempfile.create('sidekiq').path

@@ -2,6 +2,7 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.client.ClientKind;
 import dev.torc.compat.client.KeyValueClient;
 import dev.torc.compat.process.Cluster;
@@ -95,7 +96,7 @@ class ManyKeysTest {
   @Test
   @Order(2)
   void aThousandKeysAreSetAndReadAtEveryLevelThroughEveryNode() {
-    for (int node = 0; node < 3; node++) {
+    for (int node = 0; node < TestSize.of(1, 3); node++) {
       try (var socket = cluster.connect(node)) {
         for (var level : List.of("one", "quorum", "all", "strong")) {
           var keys = keys(level + ":" + node + ":");

@@ -3,6 +3,7 @@ package dev.torc.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.Requirement;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.client.JobProgram;
 import dev.torc.compat.client.JobRun;
@@ -27,16 +28,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Queues of jobs and messages, from their packages. Each queue but RQ finishes 10,000 jobs with several workers, and a
- * node is killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is
- * a regular expression for the packages.
+ * Queues of jobs and messages, from their packages. Each queue finishes its jobs with several workers, and a node is
+ * killed while they are busy. The programs share the nodes, and run at the same time. {@code -Dqueues.only=} is a
+ * regular expression for the packages.
  */
 @Tag("system")
 class QueuesTest {
   private static final Map<Package, JsonObject> RESULTS = new EnumMap<>(Package.class);
 
+  private static final int JOBS = TestSize.of(1_000, 10_000);
   /** RQ sends its commands one after the other, so 10,000 jobs take minutes. {@code -Dqueues.rq=10000} runs those. */
-  private static final int RQ_JOBS = Integer.getInteger("queues.rq", 1_000);
+  private static final int RQ_JOBS = Integer.getInteger("queues.rq", TestSize.of(500, 1_000));
 
   private enum Package {
     BULL("no Bull; install it (Debian: apt install nodejs npm; npm ci --prefix compat-tests/src/test/programs)"),
@@ -78,18 +80,19 @@ class QueuesTest {
     }
 
     private UsualJob start(Cluster cluster) {
+      var jobs = Integer.toString(JOBS);
       var other = Integer.toString(cluster.port(1));
       var up = Integer.toString(cluster.port(2));
       return switch (this) {
-        case BULL -> JobProgram.start("node", "bull.js", IntStream.range(0, 3)
+        case BULL -> JobProgram.start("node", "bull.js", jobs, IntStream.range(0, 3)
             .mapToObj(node -> "127.0.0.1:" + cluster.clusterPort(node)).collect(Collectors.joining(",")), up).asQueue();
-        case BULLMQ -> JobProgram.start("node", "bullmq.js", other, up).asQueue();
+        case BULLMQ -> JobProgram.start("node", "bullmq.js", jobs, other, up).asQueue();
         case RQ -> JobProgram.start("/usr/bin/python3", "rq_jobs.py", Integer.toString(RQ_JOBS), other, up).asQueue();
-        case SPRING -> new SpringStreamJob(cluster.port(1), cluster.port(2));
-        case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", other, up).asQueue();
+        case SPRING -> new SpringStreamJob(JOBS, cluster.port(1), cluster.port(2));
+        case CELERY -> JobProgram.start("/usr/bin/python3", "celery_jobs.py", jobs, other, up).asQueue();
         case CHANNELS -> JobProgram.start("/usr/bin/python3", "channels_chat.py", other, up);
-        case SIDEKIQ -> JobProgram.start("ruby", "sidekiq_jobs.rb", other, up).asQueue();
-        case LARAVEL -> JobProgram.start("php", "laravel_queue.php", other, up).asQueue();
+        case SIDEKIQ -> JobProgram.start("ruby", "sidekiq_jobs.rb", jobs, other, up).asQueue();
+        case LARAVEL -> JobProgram.start("php", "laravel_queue.php", jobs, other, up).asQueue();
       };
     }
   }
@@ -110,14 +113,14 @@ class QueuesTest {
   /** Its clients also use the node that dies, and repeat their commands. So a job may run twice. */
   @Test
   void bullFinishesEachJob() {
-    assertThat(result(Package.BULL)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"results\": 30}"));
+    assertThat(result(Package.BULL)).isEqualTo(new JsonObject().put("jobs", JOBS).put("results", 30));
   }
 
   /** Its listener gets each completion from the queue's stream of events. The sum is the result of a flow. */
   @Test
   void bullMqRunsEachJobOnceWithDelaysRetriesFlowsAndARateLimit() {
     assertThat(result(Package.BULLMQ)).isEqualTo(new JsonObject("""
-        {"jobs": 10000, "runs": 10000, "repeated": 10, "early": 0, "sum": 385, "limited": true}"""));
+        {"repeated": 10, "early": 0, "sum": 385, "limited": true}""").put("jobs", JOBS).put("runs", JOBS));
   }
 
   @Test
@@ -129,14 +132,15 @@ class QueuesTest {
 
   @Test
   void springsListenersGetEachEntryOnceAndAcknowledgeIt() {
-    assertThat(result(Package.SPRING)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"runs\": 10000, \"pending\": 0}"));
+    assertThat(result(Package.SPRING))
+        .isEqualTo(new JsonObject().put("jobs", JOBS).put("runs", JOBS).put("pending", 0));
   }
 
   @Test
   void celeryRunsEachJobOnceAndKeepsResults() {
     assertThat(result(Package.CELERY)).isEqualTo(new JsonObject("""
-        {"jobs": 10000, "runs": 10000, "squares": [0, 1, 4, 9, 16, 25, 36, 49, 64, 81], "total": 285, "retries": 1,
-         "later": 49}"""));
+        {"squares": [0, 1, 4, 9, 16, 25, 36, 49, 64, 81], "total": 285, "retries": 1,
+         "later": 49}""").put("jobs", JOBS).put("runs", JOBS));
   }
 
   @Test
@@ -147,12 +151,14 @@ class QueuesTest {
 
   @Test
   void sidekiqRunsEachJobOnceAndRepeatsTheFailedOnes() {
-    assertThat(result(Package.SIDEKIQ)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"repeated\": [1, 2001]}"));
+    assertThat(result(Package.SIDEKIQ))
+        .isEqualTo(new JsonObject().put("jobs", JOBS).put("repeated", JsonArray.of(1, JOBS / 5 + 1)));
   }
 
   /** Among its jobs are 200 delayed ones that are due at once, and one of 70 KB. */
   @Test
   void laravelRunsEachJobOnceAndRepeatsTheFailedOnes() {
-    assertThat(result(Package.LARAVEL)).isEqualTo(new JsonObject("{\"jobs\": 10000, \"repeated\": [1, 2001]}"));
+    assertThat(result(Package.LARAVEL))
+        .isEqualTo(new JsonObject().put("jobs", JOBS).put("repeated", JsonArray.of(1, JOBS / 5 + 1)));
   }
 }

@@ -2,6 +2,7 @@ package dev.torc.compat.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Load;
@@ -27,12 +28,12 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A backup of three nodes, taken under load, founds new clusters. */
 @Tag("system")
 class BackupTest {
-  private static final int KEYS = 100;
+  private static final int KEYS = TestSize.of(20, 100);
   private static final int MOVERS = 3;
   private static final int MOVED = 10;
   private static final String NAME = "nightly";
@@ -123,8 +124,12 @@ class BackupTest {
     cluster.close();
   }
 
+  static IntStream sizes() {
+    return TestSize.of(IntStream.of(5), IntStream.of(1, 3, 5));
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {1, 3, 5})
+  @MethodSource("sizes")
   void itFoundsAClusterOfAnySize(int nodes) {
     var data = Cluster.fresh("restored");
     int port = Ports.base(nodes);

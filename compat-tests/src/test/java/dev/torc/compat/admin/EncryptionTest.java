@@ -175,6 +175,7 @@ class EncryptionTest {
   /** The nodes change from Java's code for TLS to BoringSSL, too. So both kinds of nodes talk to each other. */
   @Test
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void securityIsSwitchedOnNodeByNodeWhileClientsCount() throws IOException {
     var environment = new HashMap<>(Map.of("TORC_TLS_CERT_FILE", files.resolve("localhost.pem").toString(),
         "TORC_TLS_KEY_FILE", files.resolve("localhost-key.pem").toString(), "TORC_TLS_CA_CERT_FILE",

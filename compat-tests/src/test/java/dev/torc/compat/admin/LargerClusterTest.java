@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code up} with a greater number of nodes than those that run. */
-@Tag("system")
+@Tag("long")
 class LargerClusterTest {
   private static final int KEYS = 50;
 

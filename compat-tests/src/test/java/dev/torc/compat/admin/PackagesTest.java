@@ -32,6 +32,7 @@ class PackagesTest {
   private static final byte ARM64 = (byte) 183;
 
   @Test
+  @Tag("long")
   void theArchiveRunsAClusterWithItsOwnJavaAndClasses() throws IOException {
     Program.assumeInstalled("redis-cli", "redis-tools");
     var home = unpack(Packages.built("linux-x64.tar.gz"), Cluster.fresh("archive"));
@@ -52,6 +53,7 @@ class PackagesTest {
   }
 
   @Test
+  @Tag("long")
   void eachArchiveHasTheManualTheAlertsAndTheDashboard() throws IOException {
     for (var archive : List.of("linux-x64.tar.gz", "linux-arm64.tar.gz")) {
       assertThat(Program.run("tar", "--list", "--file", Packages.built(archive).toString()).out()).contains(
@@ -62,6 +64,7 @@ class PackagesTest {
 
   /** Bash calls the function of the installed file when a user presses the tab key. */
   @Test
+  @Tag("long")
   void bashCompletesTheCommandsAndOptions() throws IOException {
     var home = unpack(Packages.built("linux-x64.tar.gz"), Cluster.fresh("completion"));
     var completed = Program.run("bash", "-eu", "-c", """
@@ -123,6 +126,7 @@ class PackagesTest {
 
   /** This machine cannot run them. So the test reads for which processor their native code is. */
   @Test
+  @Tag("long")
   void thePackagesForArmHaveNativeCodeForItAndNeedAnInstalledJava() throws IOException {
     var directory = Cluster.fresh("arm64");
     var archive = Packages.built("_arm64.deb").toString();
@@ -153,6 +157,7 @@ class PackagesTest {
 
   /** Starts the entry point of the image as a container runtime does. */
   @Test
+  @Tag("long")
   void theImageRunsWithoutRootAndWithoutWritingToItsFiles() throws IOException {
     assumeRoot();
     var directory = Cluster.fresh("image");

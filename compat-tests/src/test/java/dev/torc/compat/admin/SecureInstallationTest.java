@@ -26,7 +26,7 @@ import redis.clients.jedis.HostAndPort;
 /**
  * A new cluster as an administrator installs it: the Debian package on three hosts, certificates, and a password.
  */
-@Tag("system")
+@Tag("long")
 class SecureInstallationTest {
   private static final int HOSTS = 3;
   private static final int TLS_PORT = 6380;

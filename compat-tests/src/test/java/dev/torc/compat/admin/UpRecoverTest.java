@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** RocksDB cannot open a database, and an operator does what the message says. */
-@Tag("system")
+@Tag("long")
 class UpRecoverTest {
   private static final int KEYS = 300;
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes in one data centre and one in another. Clients use {@code LOCAL_QUORUM}. */
 @Tag("quiet")
 @Timeout(1200)
-@Tag("system")
+@Tag("long")
 class DataCenterTest {
   private static final String OTHER = "d";
 

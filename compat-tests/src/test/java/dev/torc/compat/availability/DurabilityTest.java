@@ -2,6 +2,7 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.history.Counters;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
@@ -64,6 +65,7 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("long")
   void aRestartOfTheWholeClusterKeepsItsData() {
     var load = Load.on("restart", ports(0, 1, 2));
     load.awaitProgress(2_000);
@@ -77,7 +79,7 @@ class DurabilityTest {
   @Test
   void theDeathOfOneNodeAfterTheOtherFailsNoRequestOfTheOthersLosesNothingAndCountsNothingTwice() {
     try (var counters = Counters.start("count:one:", 6, 3, cluster::connect)) {
-      for (int node = 0; node < 3; node++) {
+      for (int node = 0; node < TestSize.of(1, 3); node++) {
         counters.awaitProgress(300);
         assertOthersGoOnWithout(node);
         counters.awaitProgress(300);

@@ -2,6 +2,7 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Load;
@@ -31,7 +32,9 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("system")
 class RecoveryTest {
-  private static final int KEYS = 300;
+  private static final int KEYS = TestSize.of(60, 300);
+  /** So many long values make the file of the records the largest one. */
+  private static final int LONG_VALUES = 300;
   private static final Duration PATIENCE = Duration.ofSeconds(180);
   private static Cluster cluster;
 
@@ -106,6 +109,7 @@ class RecoveryTest {
    * refuse it.
    */
   @Test
+  @Tag("long")
   void aNodeThatLostItsDiskWhileAllWereDownTakesItsPlaceAgain() throws IOException {
     setAll("down", "new");
     String before = id(1);
@@ -128,6 +132,7 @@ class RecoveryTest {
 
   /** Each read of that place is an I/O error, as for a disk that was removed. */
   @Test
+  @Tag("long")
   void aNodeWhoseDiskHasABadSectorIsWholeAgainByItself() throws IOException {
     NativeCode.assumePossible();
     bringToFiles("sector", 1);
@@ -141,7 +146,7 @@ class RecoveryTest {
   /** Moves the node's write-ahead log to sorted files, and leaves the node down. */
   private static void bringToFiles(String prefix, int node) {
     try (var socket = cluster.connect(0)) {
-      for (int i = 0; i < KEYS; i++) {
+      for (int i = 0; i < LONG_VALUES; i++) {
         // Otherwise the node would miss writes for which it was too slow, and receive them some time after it is
         // complete.
         KvReply.call(socket, "KV.SET", prefix + i, longValue(i), "LEVEL", "ALL");
@@ -164,7 +169,7 @@ class RecoveryTest {
     load.stop();
     assertThat(load.failures()).isEmpty();
     try (var socket = cluster.connect(node)) {
-      for (int i = 0; i < KEYS; i++) {
+      for (int i = 0; i < LONG_VALUES; i++) {
         assertThat(value(socket.call("KV.GET", prefix + i, "LEVEL", "ONE"))).isEqualTo(longValue(i));
       }
     }

@@ -2,6 +2,7 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Program;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("system")
 class RestoredBackupTest {
-  private static final int KEYS = 200;
+  private static final int KEYS = TestSize.of(30, 200);
   private static final int NODE = 1;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -64,6 +65,7 @@ class RestoredBackupTest {
 
   @Test
   @Order(2)
+  @Tag("long")
   void itIsRecognisedByGossipWhenItStartsAloneAndMeetsTheOthersLater() throws Exception {
     putBackupInPlace("second");
     cluster.kill(0);

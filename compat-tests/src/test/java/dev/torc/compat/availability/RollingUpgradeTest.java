@@ -39,6 +39,7 @@ class RollingUpgradeTest {
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
   @Test
+  @Tag("long")
   void aClusterOfTheFirstFormatRefusesASingleNewNodeAndIsUpgradedAsAWhole() {
     var former = FormerRelease.of(FormerRelease.FORMAT_1);
     try (nodes) {
@@ -68,6 +69,7 @@ class RollingUpgradeTest {
   }
 
   @Test
+  @Tag("long")
   void transactionsThatAKillHasInterruptedAreWholeAfterTheUpgrade() {
     var former = FormerRelease.of(FormerRelease.FORMAT_2);
     var acknowledged = new AtomicIntegerArray(CLIENTS);

@@ -2,6 +2,7 @@ package dev.torc.compat.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Torc;
@@ -18,15 +19,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Counts the requests that are answered while nodes die. {@code -Davailability.seconds=} sets the duration, 60 by
- * default. {@code -Davailability.period=} sets the time between two failures, 10 s by default. A node dies only after
- * the one before has returned.
+ * Counts the requests that are answered while nodes die. {@code -Davailability.seconds=} sets the duration.
+ * {@code -Davailability.period=} sets the time between two failures. A node dies only after the one before has
+ * returned.
  */
 @Tag("alone")
 @Tag("system")
 class AvailabilityTest {
-  private static final Duration TIME = Duration.ofSeconds(Integer.getInteger("availability.seconds", 60));
-  private static final Duration PERIOD = Duration.ofSeconds(Integer.getInteger("availability.period", 10));
+  private static final Duration TIME = Duration
+      .ofSeconds(Integer.getInteger("availability.seconds", TestSize.of(60, 600)));
+  private static final Duration PERIOD = Duration
+      .ofSeconds(Integer.getInteger("availability.period", TestSize.of(10, 30)));
   private static final Duration AWAY = PERIOD.dividedBy(5);
   private static final int SECOND = 1_000;
   private static final int SECOND_CHANCE = 2;

@@ -2,6 +2,7 @@ package dev.torc.compat.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.history.Outcomes;
 import java.io.IOException;
 import java.time.Duration;
@@ -17,15 +18,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Five nodes with real clients go through all faults that one machine can produce. In the end every acknowledged write
  * must be there. The run lasts {@code -Dchaos.minutes=}. With an even seed the node whose power is cut syncs once a
- * second, with an odd seed it syncs always. Without {@code -Dchaos.seed=} one seed of each kind runs, and {@code drawn}
- * takes new ones. The faults and the outcomes are in target/reliability-SEED.md.
+ * second, with an odd seed it syncs always. Without {@code -Dchaos.seed=} the short size has a fixed even seed, and the
+ * full size a new seed of each kind. The faults and the outcomes are in target/reliability-SEED.md.
  */
 @Tag("quiet")
 @Tag("system")
 class ChaosTest {
   private static final long ALWAYS_THE_SAME = 20261130;
   private static final Duration TIME = Duration.ofSeconds(Math.round(60 * Double.parseDouble(
-      System.getProperty("chaos.minutes", "1"))));
+      System.getProperty("chaos.minutes", TestSize.of("1", "20")))));
   /** At least one request in three must have succeeded. */
   private static final int WORTH_JUDGING = 3;
 
@@ -59,12 +60,12 @@ class ChaosTest {
   }
 
   static LongStream seeds() {
-    String text = System.getProperty("chaos.seed", "");
+    String text = System.getProperty("chaos.seed", TestSize.of("", "drawn"));
     if (!text.isEmpty() && !text.equals("drawn")) {
       return LongStream.of(Long.parseLong(text));
     }
     long first = text.isEmpty() ? ALWAYS_THE_SAME : System.currentTimeMillis() / 1000;
-    return LongStream.of(first, first + 1);
+    return TestSize.of(LongStream.of(first), LongStream.of(first, first + 1));
   }
 
   /** A run without any success, or without any fault, would pass all checks. */

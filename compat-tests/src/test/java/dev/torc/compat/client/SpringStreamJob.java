@@ -27,11 +27,11 @@ import org.springframework.data.redis.stream.StreamMessageListenerContainer.Stre
 public final class SpringStreamJob implements UsualJob {
   private static final String STREAM = "job:orders";
   private static final String GROUP = "shipping";
-  private static final int ENTRIES = 10_000;
   private static final int BATCH = 200;
   private static final int LISTENERS = 4;
   private static final Duration PATIENCE = Duration.ofMinutes(8);
 
+  private final int entries;
   private final List<LettuceConnectionFactory> connections;
   private final List<StreamMessageListenerContainer<?, ?>> containers = new ArrayList<>();
   private final StringRedisTemplate producer;
@@ -40,8 +40,12 @@ public final class SpringStreamJob implements UsualJob {
   /** A listener ends at its first error. */
   private final List<Throwable> errors = new CopyOnWriteArrayList<>();
 
-  /** @param ports of two nodes that stay up */
-  public SpringStreamJob(int... ports) {
+  /**
+   * @param entries a multiple of 1,000
+   * @param ports of two nodes that stay up
+   */
+  public SpringStreamJob(int entries, int... ports) {
+    this.entries = entries;
     connections = IntStream.of(ports).mapToObj(port -> new LettuceConnectionFactory("127.0.0.1", port)).toList();
     connections.forEach(LettuceConnectionFactory::start);
     producer = new StringRedisTemplate(connections.getFirst());
@@ -65,18 +69,18 @@ public final class SpringStreamJob implements UsualJob {
 
   @Override
   public void firstHalf() {
-    add(0, ENTRIES / 5);
+    add(0, entries / 5);
   }
 
   @Override
   public void prepareForDeath() {
-    add(ENTRIES / 5, ENTRIES / 5 + BATCH);
+    add(entries / 5, entries / 5 + BATCH);
   }
 
   @Override
   public JsonObject secondHalf() {
-    add(ENTRIES / 5 + BATCH, ENTRIES);
-    Eventually.that("all entries are acknowledged", PATIENCE, () -> orders.size() == ENTRIES || !errors.isEmpty());
+    add(entries / 5 + BATCH, entries);
+    Eventually.that("all entries are acknowledged", PATIENCE, () -> orders.size() == entries || !errors.isEmpty());
     if (!errors.isEmpty()) {
       throw new AssertionError("a listener has failed", errors.getFirst());
     }

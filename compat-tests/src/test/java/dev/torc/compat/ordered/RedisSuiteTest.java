@@ -3,14 +3,19 @@ package dev.torc.compat.ordered;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.torc.cluster.environment.Requirement;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -29,7 +34,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RedisSuiteTest {
   private static final Path SUITE = Path.of("redis-suite").toAbsolutePath();
   private static final String MOVED_ELEMENTS = "ZSET skiplist order consistency when elements are moved";
+  private static final String UNITS = System.getProperty("redis.units", ".*");
+  private static final Duration SLOW_LIMIT = Duration.ofMinutes(25);
+  /** In the short size, three nodes serve these files, and one node the others, which send many more commands. */
+  private static final List<String> ALWAYS_ON_THREE = List.of("type/incr", "type/stream-cgroups", "multi", "scripting",
+      "pubsub");
   private static Cluster cluster;
+  private static Cluster alone;
 
   @BeforeAll
   static void start() {
@@ -37,33 +48,47 @@ class RedisSuiteTest {
     Requirement.check(Files.exists(SUITE.resolve("source/tests/test_helper.tcl")),
         "no tests of Redis; fetch them (Debian: compat-tests/redis-suite/fetch)");
     cluster = Cluster.start("redis-suite", 3, "request.timeout=20s");
+    alone = Cluster.start("redis-suite-alone", 1, "request.timeout=20s");
   }
 
   @AfterAll
   static void stop() {
-    if (cluster != null) {
-      cluster.close();
-    }
+    assertAll(Stream.of(cluster, alone).filter(Objects::nonNull).map(started -> started::close));
   }
 
-  /** The files type/list-2 and sort are left to a run by hand, because nearly all their tests are long ones. */
   static Stream<String> units() {
     return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/zset", "type/list",
         "type/list-3", "type/stream", "type/stream-cgroups", "hyperloglog", "geo", "scan", "multi", "scripting",
         "functions", "pubsub")
-        .filter(unit -> unit.matches(System.getProperty("redis.units", ".*")));
+        .filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest
   @MethodSource("units")
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfRedisPass(String unit) throws IOException {
-    pass(unit, cluster, "--skiptest", MOVED_ELEMENTS);
+    pass(unit, TestSize.IS_FULL || ALWAYS_ON_THREE.contains(unit) ? cluster : alone, "--skiptest", MOVED_ELEMENTS);
+  }
+
+  /** The files with tests that send thousands of commands one by one. */
+  static Stream<String> slowUnits() {
+    return Stream.of("type/string", "type/hash", "type/set", "type/zset", "type/list", "type/list-2", "type/list-3",
+        "type/stream", "hyperloglog", "geo", "scan", "scripting").filter(unit -> unit.matches(UNITS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("slowUnits")
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  @Tag("long")
+  void theSlowTestsOfRedisPass(String unit) throws IOException {
+    var line = line(unit, cluster, "--skiptest", MOVED_ELEMENTS, "--timeout", Long.toString(SLOW_LIMIT.toSeconds()));
+    assertPassed(unit, cluster, Program.run(List.of(line), Map.of("LONG", "yes"), new byte[0], SLOW_LIMIT));
   }
 
   /** It sends 10,000 commands one by one, and takes longer than all other tests of its file together. */
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void theTestOfMovedElementsPasses() throws IOException {
     pass("type/zset", cluster, "--only", MOVED_ELEMENTS);
   }
@@ -74,14 +99,21 @@ class RedisSuiteTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfTrackingPass() throws IOException {
-    try (var alone = Cluster.start("redis-suite-tracking", 1, "request.timeout=20s")) {
-      pass("tracking", alone);
+    try (var fresh = Cluster.start("redis-suite-tracking", 1, "request.timeout=20s")) {
+      pass("tracking", fresh);
     }
   }
 
   private static void pass(String unit, Cluster cluster, String... options) throws IOException {
+    assertPassed(unit, cluster, Program.run(line(unit, cluster, options)));
+  }
+
+  private static String[] line(String unit, Cluster cluster, String... options) {
     var line = Stream.of(SUITE.resolve("run").toString(), Integer.toString(cluster.port(0)), "unit/" + unit);
-    var run = Program.run(Stream.concat(line, Stream.of(options)).toArray(String[]::new));
+    return Stream.concat(line, Stream.of(options)).toArray(String[]::new);
+  }
+
+  private static void assertPassed(String unit, Cluster cluster, Program run) throws IOException {
     Files.writeString(cluster.data().resolve(unit.replace('/', '-') + ".log"), run.text(), CREATE, APPEND);
     var lines = run.lines();
     System.out.printf("%s: %d passed, %d left out, %d test the insides of Redis%n", unit, count(lines, "[ok"),

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -13,10 +14,14 @@ import java.util.concurrent.TimeUnit;
 
 /** A process that has run to its end, with its output. */
 public record Program(int exit, String out, String err) {
-  private static final long LIMIT_SECONDS = 240;
+  private static final Duration LIMIT = Duration.ofMinutes(4);
 
   /** @param input is passed to the process, which then sees the end of its input */
   public static Program run(List<String> line, Map<String, String> environment, byte[] input) {
+    return run(line, environment, input, LIMIT);
+  }
+
+  public static Program run(List<String> line, Map<String, String> environment, byte[] input, Duration limit) {
     try {
       Path err = Files.createTempFile(Torc.scratch(), "program", ".err");
       Path out = Files.createTempFile(Torc.scratch(), "program", ".out");
@@ -28,7 +33,7 @@ public record Program(int exit, String out, String err) {
       } catch (IOException endedEarly) {
         // The output of the process shows the reason.
       }
-      await(line, process);
+      await(line, process, limit);
       var ended = new Program(process.exitValue(), Files.readString(out), Files.readString(err));
       Files.delete(out);
       Files.delete(err);
@@ -42,11 +47,11 @@ public record Program(int exit, String out, String err) {
     return run(List.of(line), Map.of(), new byte[0]);
   }
 
-  private static void await(List<String> line, Process process) {
+  private static void await(List<String> line, Process process, Duration limit) {
     try {
-      if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
         kill(process).waitFor();
-        throw new AssertionError("did not end within " + LIMIT_SECONDS + " s: " + line);
+        throw new AssertionError("did not end within " + limit.toSeconds() + " s: " + line);
       }
     } catch (InterruptedException interrupted) {
       kill(process);

@@ -85,6 +85,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void aSnapshotOfValkeyReturnsFromABackupToRedis8() {
     var source = keep(RedisServer.startRecent("valkey", OPEN));
     var expected = keep(RedisServer.startRecent("redis", OPEN));
@@ -99,7 +100,8 @@ class TransferTest {
     assertThat(directory.toFile().list()).containsExactly("dump.rdb");
     var copy = exportedCopy();
     assertThat(digest(copy)).isEqualTo(digest(expected));
-    assertThat(call(copy.port(), "HPEXPIRETIME", "hash:4500", "FIELDS", "2", "field 4", "field 5"))
+    assertThat(
+        call(copy.port(), "HPEXPIRETIME", "hash:4500", "FIELDS", "2", "field 4", "field 5"))
         .isEqualTo(List.of(Long.valueOf(SampleData.LATE), -1L));
   }
 
@@ -144,6 +146,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void aServerWithTlsThatForbidsReplicationIsScanned() {
     var certificates = directory.resolve("tls");
     assertSucceeds(Torc.run("certificates", "--out", certificates.toString(), "127.0.0.1"));
@@ -162,6 +165,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void allShardsOfARedisClusterAreFollowed() {
     var shards = Stream.generate(() -> keep(RedisServer.start(with(OPEN, "--cluster-enabled", "yes")))).limit(2)
         .toList();
