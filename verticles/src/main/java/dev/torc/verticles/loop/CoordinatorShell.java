@@ -7,7 +7,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.path.order.Gathering;
+import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -44,7 +44,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private LoopRelay relay;
   private NodeId self;
   private int number;
-  private final Gathering gathering;
   private boolean isRoundDue;
   private Peers peers;
   private Pulse pulse;
@@ -59,7 +58,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
-    this.gathering = Gathering.on(turn, () -> perform(List::of));
+    coordinator.executor().pauseBy(new Gathering(turn::nanos, nanos -> turn.after(nanos, () -> perform(List::of))));
     this.turn = turn;
     this.announce = announce;
     this.context = context;
@@ -96,7 +95,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   private void beginRound() {
     isRoundDue = false;
-    gathering.onBegun();
     perform(() -> coordinator.onRoundDue(SystemClock.now()));
   }
 
@@ -198,8 +196,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private void perform(Supplier<List<Effect>> event) {
     try {
       perform(event.get());
-      coordinator.executor().takeExpected().ifPresent(gathering::onAnswered);
-      if (!isRoundDue && coordinator.wantsRound() && !gathering.holdsBack(coordinator.executor().waiting())) {
+      if (!isRoundDue && coordinator.wantsRound()) {
         isRoundDue = true;
         turn.atEnd(this::beginRound);
       }

@@ -17,6 +17,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.time.Gathering;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
@@ -55,7 +55,6 @@ public final class Executor {
       "this command needs format 3 on all nodes, and a member has an older release; upgrade it first");
 
   private static final int MOST_OF_A_ROUND = 512;
-  private static final int ENOUGH_GATHERED = 32;
 
   /** No round begins while the open batches have more bytes. */
   private static final long MOST_OPEN_BYTES = 16 << 20;
@@ -84,11 +83,8 @@ public final class Executor {
   private Deque<Execution> waiting = new ArrayDeque<>();
   private final Set<Key> held = new LinkedHashSet<>();
   private long openBytes;
-  /**
-   * Whether a batch was sent since the last tick, and none has ended. New requests then wait, and share the next one.
-   */
-  private boolean isGathering;
-  private OptionalInt expected = OptionalInt.empty();
+  /** New requests wait for a batch in flight until the next tick. Without a clock, there is no further pause. */
+  private Gathering gathering = new Gathering(() -> 0, nanos -> {});
 
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
@@ -211,28 +207,22 @@ public final class Executor {
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
     return hasNews && round == null && openBytes < MOST_OPEN_BYTES
-        && waiting.size() >= (isGathering ? ENOUGH_GATHERED : 1);
+        && !waiting.isEmpty() && !gathering.holdsBack(waiting.size());
   }
 
-  public int waiting() {
-    return waiting.size();
-  }
-
-  /** Once after a commit: how many requests are worth waiting for, because the clients of the batch send again. */
-  public OptionalInt takeExpected() {
-    var taken = expected;
-    expected = OptionalInt.empty();
-    return taken;
+  public void pauseBy(Gathering timed) {
+    gathering = timed;
   }
 
   public void onTick() {
-    isGathering = false;
+    gathering.awaitGroup(false);
   }
 
   /**
    * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
    */
   public Optional<Round<?>> beginRound(EventContext context) {
+    gathering.onBegun();
     if (!wantsRound()) {
       return Optional.empty();
     }
@@ -439,7 +429,7 @@ public final class Executor {
     }
     hold(draft.keys);
     openBytes += draft.bytes;
-    isGathering = true;
+    gathering.awaitGroup(true);
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
     }
@@ -474,7 +464,7 @@ public final class Executor {
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
-    expected = OptionalInt.of(Math.min(ENOUGH_GATHERED, waiting.size() + draft.jobs.size()));
+    gathering.onAnswered(waiting.size() + draft.jobs.size());
     cache.onCommitted(draft.keys);
     learn(votes, context);
     draft.answer(Math.max(votes.holders(), Level.QUORUM.required(draft.places.getFirst().nodes().owners())), context);
@@ -502,7 +492,7 @@ public final class Executor {
   private void end(Draft draft) {
     release(draft.keys);
     openBytes -= draft.bytes;
-    isGathering = false;
+    gathering.awaitGroup(false);
   }
 
   private void learn(Votes votes, EventContext context) {

@@ -13,6 +13,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.Gathering;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
@@ -40,7 +41,6 @@ public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
   private static final long MOST_BYTES = 1 << 20;
   private static final int MOST_VOTERS = 16;
-  private static final int ENOUGH_GATHERED = 32;
 
   /** @param onEmpty drops the line of a connection */
   record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, BiConsumer<Caller, Line> onEmpty) {}
@@ -279,9 +279,9 @@ public final class Line extends CommandScope {
   /** A pipeline that arrives in two parts has latecomers once. Its client sends no more, so it gets no pause. */
   private void gather(boolean hasLatecomers) {
     if (gathering != null) {
-      gathering.onAnswered(Math.min(ENOUGH_GATHERED, places.size()));
+      gathering.onAnswered(places.size());
     } else if (hasLatecomers && hadLatecomers) {
-      gathering = Gathering.on(sender.loop, this::schedule);
+      gathering = new Gathering(sender.loop::nanos, nanos -> sender.loop.after(nanos, this::schedule));
     }
     hadLatecomers = hasLatecomers;
   }

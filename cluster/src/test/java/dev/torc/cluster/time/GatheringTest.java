@@ -1,8 +1,7 @@
-package dev.torc.cluster.path.order;
+package dev.torc.cluster.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.path.port.Action;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -11,13 +10,8 @@ class GatheringTest {
   private static final long MILLI = 1_000_000;
 
   private final List<Long> timers = new ArrayList<>();
-  private final List<Action> tasks = new ArrayList<>();
   private long nanos = -50 * MILLI;
-  private int ends;
-  private final Gathering gathering = new Gathering(() -> nanos, (after, task) -> {
-    timers.add(after);
-    tasks.add(task);
-  }, () -> ends++);
+  private final Gathering gathering = new Gathering(() -> nanos, timers::add);
 
   @Test
   void theFirstGroupDoesNotWait() {
@@ -39,9 +33,7 @@ class GatheringTest {
     assertThat(timers).containsExactly(MILLI);
 
     nanos += MILLI;
-    tasks.getFirst().run();
 
-    assertThat(ends).isEqualTo(1);
     assertThat(gathering.holdsBack(2)).isFalse();
   }
 
@@ -51,6 +43,15 @@ class GatheringTest {
 
     assertThat(gathering.holdsBack(1)).isTrue();
     assertThat(timers).containsExactly(Gathering.MOST_NANOS);
+  }
+
+  @Test
+  void behindAGroupInFlightOnlyEnoughWorkBegins() {
+    gathering.awaitGroup(true);
+    assertThat(gathering.holdsBack(Gathering.ENOUGH - 1)).isTrue();
+    assertThat(gathering.holdsBack(Gathering.ENOUGH)).isFalse();
+    gathering.awaitGroup(false);
+    assertThat(gathering.holdsBack(1)).isFalse();
   }
 
   private void answerAfter(long tookNanos, int expected) {
