@@ -12,12 +12,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 
-/** Reads values of RESP2 from a stream that blocks. It counts its bytes, because a replication offset does that. */
+/** Reads replies from memory, or from a stream that blocks. It counts its bytes, because a replication offset does that. */
 public final class RespInput {
   /** The start of the error that stands for a string above the limit. Its length follows. */
   private static final String TOO_LONG = "TOOLONG ";
-  private static final int LONGEST_LINE = 64 << 10;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int MOST_DEPTH = 16;
 
@@ -46,6 +47,36 @@ public final class RespInput {
       return new RespInput(InputStream.nullInputStream(), out.array(), out.size()).next(Integer.MAX_VALUE);
     } catch (IOException incomplete) {
       throw new UncheckedIOException(incomplete);
+    }
+  }
+
+  /** The elements of an array in RESP2 or RESP3, still encoded. Empty for nil and for any other reply. */
+  public static Optional<List<RespValue>> elements(Bytes reply) {
+    var in = new RespInput(InputStream.nullInputStream(), reply.array(), reply.size());
+    var elements = new ArrayList<RespValue>();
+    try {
+      long count = reply.size() > 0 && reply.at(0) == '*' ? number(in.line()) : -1;
+      for (int from = in.at; elements.size() < count; from = in.at) {
+        in.skip();
+        elements.add(new RespValue.Encoded(reply.slice(from, in.at)));
+      }
+      return count < 0 ? Optional.empty() : Optional.of(elements);
+    } catch (IOException incomplete) {
+      throw new UncheckedIOException(incomplete);
+    }
+  }
+
+  /** Moves behind the next value, which is in memory. */
+  private void skip() throws IOException {
+    for (long left = 1; left > 0; left--) {
+      var line = line();
+      switch (line.charAt(0)) {
+        case '$', '=', '!' -> at += number(line) < 0 ? 0 : (int) number(line) + 2;
+        case '*', '~', '>' -> left += Math.max(0, number(line));
+        case '%' -> left += 2 * number(line);
+        default -> {
+        }
+      }
     }
   }
 
@@ -106,7 +137,7 @@ public final class RespInput {
       if (next != '\r' && next != '\n') {
         line.append((char) next);
       }
-      if (line.length() > LONGEST_LINE) {
+      if (line.length() > buffer.length) {
         throw noResp(line.toString());
       }
     }

@@ -1,6 +1,13 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.KeyCommands;
+import dev.torc.cluster.path.ProgramSteps;
+import dev.torc.cluster.path.order.Line;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
@@ -17,21 +24,14 @@ import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandTable;
-import dev.torc.protocol.resp.EncodedArray;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.KeyCommands;
+import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.memory.NoRoomException;
 import dev.torc.verticles.client.memory.ReplyHold;
-import dev.torc.cluster.path.request.ProgramReplies;
-import dev.torc.cluster.path.order.Line;
-import dev.torc.cluster.path.ProgramSteps;
-import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.path.port.Action;
-import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.verticles.loop.Scopes;
+import dev.torc.verticles.transfer.RespInput;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -216,7 +216,7 @@ final class Transactions {
       ScriptCalls.logDenials(result, connection, by);
       boolean isComplete = later.isEmpty() && result.messages().isEmpty() && database == by.database();
       // There are no elements after an error, or after a change of a watched key.
-      var elements = isComplete ? Optional.<List<RespValue>>empty() : EncodedArray.elements(result.reply());
+      var elements = isComplete ? Optional.<List<RespValue>>empty() : RespInput.elements(result.reply());
       if (elements.isEmpty()) {
         place.answer(ProgramReplies.of(result));
         return;
