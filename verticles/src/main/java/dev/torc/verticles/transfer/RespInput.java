@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reads replies from memory, or from a stream that blocks. It counts its bytes, because a replication offset does that. */
+/**
+ * Reads replies from memory, or from a stream that blocks. It counts its bytes, because a replication offset does that.
+ */
 public final class RespInput {
   /** The start of the error that stands for a string above the limit. Its length follows. */
   private static final String TOO_LONG = "TOOLONG ";

@@ -5,7 +5,7 @@ import dev.torc.cluster.key.Key;
 /**
  * Why a replica has voted no for a key.
  *
- * @param anchor of the batch that has locked the key last, or for which the replica keeps it
+ * @param anchor of the batch that has locked the key last, or a lesser one that was refused since
  */
 public record Conflict(Key key, Kind kind, int anchor) {
 

@@ -196,7 +196,7 @@ public final class Ledger<T> {
       return difference.get();
     }
     entries.put(Entry.voted(batch), now);
-    batch.keys().forEach(part -> anchors.onLocked(part, now));
+    batch.keys().forEach(part -> anchors.note(part, now));
     return YES;
   }
 
@@ -273,8 +273,7 @@ public final class Ledger<T> {
   private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, Predicate<KeyPart> isClaimed, Moment now) {
     var conflicts = new ArrayList<Conflict>(0);
     for (var part : parts) {
-      if (conflicts.size() < MOST_CONFLICTS
-          && (!locks.isFreeFor(part) || anchors.isClaimedAgainst(part, now) || isClaimed.test(part))) {
+      if (conflicts.size() < MOST_CONFLICTS && (!locks.isFreeFor(part) || isClaimed.test(part))) {
         conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
       }
     }

@@ -132,13 +132,12 @@ class LedgerTest {
   }
 
   @Test
-  void aKeyIsKeptForALesserAnchorThatWasRefused() {
+  void aVoteNamesALesserAnchorThatWasRefusedBefore() {
     var first = voted(writing());
     assertThat(conflict(prepare(new KeyPart(KEY, fingerprint(), 1, StoredRecord.EMPTY)))).isEqualTo(Conflict.Kind.BUSY);
-    end(first, Verdict.ABORTED);
     assertThat(prepare(writing()))
         .isEqualTo(new BatchAnswer.Conflicting(List.of(new Conflict(KEY, Conflict.Kind.BUSY, 1))));
-    ledger.nowMillis += 100;
+    end(first, Verdict.ABORTED);
     voted(writing());
   }
 
