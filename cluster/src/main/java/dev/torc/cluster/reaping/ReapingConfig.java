@@ -20,11 +20,4 @@ public record ReapingConfig(long graceMillis, long lateMillis, long intervalMill
               + timeoutMillis + " ms, " + pageKeys + " keys");
     }
   }
-
-  /** @deprecated the reaper keeps nothing for each key, so {@code mostLooks} has no effect */
-  @Deprecated
-  public ReapingConfig(long graceMillis, long lateMillis, long intervalMillis, long timeoutMillis, int pageKeys,
-      int mostLooks) {
-    this(graceMillis, lateMillis, intervalMillis, timeoutMillis, pageKeys);
-  }
 }

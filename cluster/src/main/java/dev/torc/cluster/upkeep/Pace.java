@@ -8,9 +8,6 @@ public final class Pace {
   /** As the limit of bytes: none but the {@link SpareRate}. */
   public static final long SPARE = Long.MAX_VALUE;
 
-  /** @deprecated a record counts with its bytes, however small it is */
-  @Deprecated
-  public static final int LEAST_RECORD_BYTES = 1_000;
   static final int FIRST = 8;
   private static final long SLACK_MILLIS = 10;
   /** Unused bytes of a longer time would leave at once, and requests would wait behind them. */
