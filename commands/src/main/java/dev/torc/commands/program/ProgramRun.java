@@ -128,6 +128,9 @@ final class ProgramRun {
       case Program.Step other -> answer(run(other));
       case Program.Transaction transaction -> run(transaction);
       case Program.Watch watch -> {
+        var run = new CommandRun(keyspace, input(false), interpreter.limits());
+        watch.keys().forEach(name -> run.find(run.key(name)));
+        keep(run.events(), false);
         var watched = new WatchedKeys(keyspace, setting.nowMillis);
         fingerprints = watch.keys().stream().map(name -> watched.fingerprint(new KeyName(database, name))).toList();
         answer(RespValue.OK);

@@ -7,7 +7,7 @@ import dev.torc.protocol.collection.ValueType;
 
 /** The fingerprints of WATCH. They change when a key is written, and when it or one of its fields expires. */
 record WatchedKeys(Keyspace keyspace, long nowMillis) {
-  /** Of a key that has expired and is still stored. Its removal is no change. */
+  /** Of a key that has expired and is still stored. WATCH removes such a key first. */
   private static final long EXPIRED = Long.MIN_VALUE;
 
   long fingerprint(KeyName key) {
@@ -27,7 +27,6 @@ record WatchedKeys(Keyspace keyspace, long nowMillis) {
   }
 
   boolean isUnchanged(Program.Watched watched) {
-    return fingerprint(watched.key()) == watched.fingerprint()
-        || watched.fingerprint() == EXPIRED && keyspace.root(watched.key()).isEmpty();
+    return fingerprint(watched.key()) == watched.fingerprint();
   }
 }
