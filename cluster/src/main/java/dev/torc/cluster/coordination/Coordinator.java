@@ -14,6 +14,7 @@ import dev.torc.cluster.coordination.read.CoalescedReads;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
@@ -414,6 +415,11 @@ public final class Coordinator {
   /** Whether the shell must call {@link #onRoundDue}. It may first handle other events, so that the round is larger. */
   public boolean wantsRound() {
     return executor.wantsRound();
+  }
+
+  public boolean reachesMajority(Key key, Moment now) {
+    var event = event(now);
+    return executor.place(key, event).hasMajority(event::isLive);
   }
 
   public List<Effect> onRoundDue(Moment now) {

@@ -15,7 +15,7 @@ public sealed interface CommandPath {
     ONLY,
     /** After any refusal, the command is plain. */
     ELSE_PLAIN,
-    /** After a refusal for its level, the command is merged. */
+    /** If it is refused because a majority cannot be reached, the command is merged. */
     ELSE_MERGED
   }
 

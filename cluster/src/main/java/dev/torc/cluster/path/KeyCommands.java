@@ -34,6 +34,7 @@ import java.util.Optional;
 public final class KeyCommands {
   private static final Optional<String> CROSS_SLOT = Optional.of(Errors.CROSS_SLOT);
 
+  private final KeyRequests requests;
   private final Paths paths;
   private final Lines lines;
   private final PlainCommands plain;
@@ -44,6 +45,7 @@ public final class KeyCommands {
 
   /** @param crossSlot whether the keys of one command may lie in several slots */
   public KeyCommands(KeyRequests requests, BlockedClients.Shared blocked, CommandLimits limits, boolean crossSlot) {
+    this.requests = requests;
     this.paths = new Paths(requests);
     this.lines = new Lines(requests, blocked);
     this.plain = new PlainCommands(requests);
@@ -108,7 +110,8 @@ public final class KeyCommands {
     if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
       plain.run(call.command(), call.by(), place::answer, merge);
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused
-        && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)) {
+        && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)
+        && !keys(call.command(), call.by().database()).stream().allMatch(requests::reachesMajority)) {
       merge.run();
     } else {
       place.fail(error);

@@ -205,6 +205,11 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   }
 
   @Override
+  public boolean reachesMajority(Key key) {
+    return true;
+  }
+
+  @Override
   public int format() {
     return Format.CURRENT;
   }

@@ -3,15 +3,16 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
@@ -168,6 +169,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   @Override
   public int format() {
     return format;
+  }
+
+  @Override
+  public boolean reachesMajority(Key key) {
+    return coordinator.reachesMajority(key, SystemClock.now());
   }
 
   public void onClock(boolean isTrusted) {

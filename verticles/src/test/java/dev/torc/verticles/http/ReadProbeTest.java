@@ -2,10 +2,11 @@ package dev.torc.verticles.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.protocol.command.option.Level;
 import dev.torc.cluster.path.port.Requests;
+import dev.torc.protocol.command.option.Level;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -90,6 +91,11 @@ class ReadProbeTest {
     @Override
     public void onSeen(long hlc) {
       throw new AssertionError("a probe only reads");
+    }
+
+    @Override
+    public boolean reachesMajority(Key key) {
+      return true;
     }
 
     @Override

@@ -146,7 +146,7 @@ public final class Executor {
     return behind.contains(key);
   }
 
-  Place place(Key key, EventContext context) {
+  public Place place(Key key, EventContext context) {
     int replicas = replicasOf.applyAsInt(key);
     return new Place(key.slot(), replicas, context.ring().preferenceList(key.slot(), replicas));
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.path.port;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import java.util.List;
@@ -19,4 +20,7 @@ public interface Requests {
 
   /** The {@link dev.torc.cluster.message.Format} of the cluster. */
   int format();
+
+  /** Whether this node counts a majority of the key's replicas as up. */
+  boolean reachesMajority(Key key);
 }

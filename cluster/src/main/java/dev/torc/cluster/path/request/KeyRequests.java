@@ -117,6 +117,10 @@ public final class KeyRequests {
     return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
   }
 
+  public boolean reachesMajority(Key key) {
+    return shell.reachesMajority(key);
+  }
+
   public Request.Read read(Bytes key, ConnectionTerms by) {
     var read = new Request.Read(by.key(key), levels.read(key, by), levels.latestOnly(key) ? LATEST : ReadBound.NONE);
     return by.session().isEmpty() ? read : rules(by.session().get()).read(read);

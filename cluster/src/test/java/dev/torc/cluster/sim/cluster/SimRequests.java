@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -59,6 +60,11 @@ public final class SimRequests implements Requests, ReadSizes {
   public void onSeen(long hlc) {
     node.useLoopOf(line);
     node.onSeen(hlc);
+  }
+
+  @Override
+  public boolean reachesMajority(Key key) {
+    return node.coordinator().reachesMajority(key, node.moment());
   }
 
   @Override

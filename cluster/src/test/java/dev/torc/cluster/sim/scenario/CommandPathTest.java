@@ -8,13 +8,19 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramLimits;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Redis commands on three nodes, where a fault changes their path or they wait for each other. */
 class CommandPathTest {
@@ -74,6 +80,30 @@ class CommandPathTest {
     five.cluster.network().heal();
     five.pass(5_000);
     assertThat(five.call(five.connect(0), "SORT_RO a ALPHA")).containsExactly("*2 $4 here $5 there");
+  }
+
+  @Test
+  void aTimeoutWhileAllReplicasAreUpMergesNothing() {
+    schedule.hold(BatchStep.Check.class, Schedule.ANY);
+
+    assertThat(schedule.call(schedule.connect(0), "SCARD a").getFirst()).startsWith("-CLUSTERDOWN");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"EXISTS a, *0", "SET a 1;DEL a, *-1"})
+  void aWatchOfAnExpiredKeyNoticesEachLaterWrite(String between, String reply) {
+    var client = schedule.connect(0).at(Level.STRONG);
+    var watched = new ArrayList<Program.Watched>();
+    var replies = new ArrayList<String>();
+    schedule.call(client, "RPUSH a 1", "PEXPIRE a 1");
+    client.send(new Program.Watch(List.of(Bytes.of("a"))),
+        result -> watched.add(new Program.Watched(new KeyName(0, Bytes.of("a")), result.fingerprints().getFirst())),
+        ok -> {});
+    schedule.call(client, between.split(";", -1));
+    client.send(new Program.Transaction(watched, List.of()), result -> {}, exec -> replies.add(exec.text()));
+    schedule.passUntil(() -> !replies.isEmpty());
+
+    assertThat(replies).containsExactly(reply);
   }
 
   @Test
