@@ -374,7 +374,10 @@ public final class Coordinator {
       case Call.OfOperation call when answer instanceof StoreAnswer.Moved moved -> onMoved(call, moved.epoch(), event);
       case Call.OfOperation call -> {
         executor.routes().onAnswer(call.replica());
-        if (answer instanceof StoreAnswer.CatchingUp) {
+        boolean isOfDisk = answer instanceof StoreAnswer.Failed failed && failed.isOfDisk();
+        if (isOfDisk && call.replica().equals(self)) {
+          executor.onDiskFailed(event.now);
+        } else if (isOfDisk || answer instanceof StoreAnswer.CatchingUp) {
           open.latencies().onCatchingUp(call.replica(), event.now);
         }
         if (call.replica().equals(self)) {

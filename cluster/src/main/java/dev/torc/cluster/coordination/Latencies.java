@@ -98,7 +98,7 @@ final class Latencies {
         && latency.isSlow(awakeSince, slowAfterMillis(latency), timeoutMillis / 4, now.steadyMillis());
   }
 
-  /** The node has answered that it is catching up. */
+  /** The node has answered that it is catching up, or that its disk fails. */
   void onCatchingUp(NodeId node, Moment now) {
     behindUntil.merge(node, now.steadyMillis() + CATCHING_UP_MILLIS, Math::max);
   }

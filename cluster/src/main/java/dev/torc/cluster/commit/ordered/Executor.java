@@ -18,6 +18,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Gathering;
+import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -101,8 +102,7 @@ public final class Executor {
   /** The keys whose replicas are being repaired, with the requests that wait for it. */
   private final Map<Key, List<Execution>> repairs = new LinkedHashMap<>();
 
-  /** Those of them in which this node's store differs from the majority. It is replaced, because a round reads it. */
-  private Set<Key> behind = new LinkedHashSet<>();
+  private StaleCopies behind = StaleCopies.NONE;
 
   public Executor(RandomGenerator random) {
     this.random = random;
@@ -142,8 +142,13 @@ public final class Executor {
     return mostFetchedBytes;
   }
 
-  boolean isBehindIn(Key key) {
-    return behind.contains(key);
+  boolean isBehindIn(Key key, Moment now) {
+    return behind.contains(key, now);
+  }
+
+  /** The disk of this node has refused a step, or has failed. */
+  public void onDiskFailed(Moment now) {
+    behind = behind.afterFailedWrite(now);
   }
 
   public Place place(Key key, EventContext context) {
@@ -262,9 +267,10 @@ public final class Executor {
     var self = context.self();
     var replicas = replicasOf;
     var stale = behind;
+    var now = context.now();
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
         context.config().timeoutMillis() + context.config().maxSkewMillis(),
-        key -> ring.preferenceList(key.slot(), replicas.applyAsInt(key)).isOwner(self) && !stale.contains(key));
+        key -> ring.preferenceList(key.slot(), replicas.applyAsInt(key)).isOwner(self) && !stale.contains(key, now));
   }
 
   private static boolean hasAny(Set<Key> set, List<Key> keys) {
@@ -520,10 +526,9 @@ public final class Executor {
     if (absence.isWorthIt() && votes.conflicts.stream().anyMatch(it -> it.kind() == Conflict.Kind.DIFFERS)) {
       absence.onWrong();
     }
-    if (votes.isYes(context.self())) {
-      Set<Key> stale = new LinkedHashSet<>(behind);
-      votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).forEach(stale::add);
-      behind = stale;
+    var differing = votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).toList();
+    if (!differing.isEmpty()) {
+      behind = behind.afterDifference(votes.isYes(context.self()) ? differing : List.of());
     }
     var atOnce = new ArrayList<Execution>();
     for (var job : draft.jobs) {
@@ -595,9 +600,8 @@ public final class Executor {
   }
 
   void onRepaired(Key key) {
-    if (behind.contains(key)) {
-      behind = new LinkedHashSet<>(behind);
-      behind.remove(key);
+    if (behind.keys().contains(key)) {
+      behind = behind.afterRepair(key);
       cache.drop(key);
     }
     repeat(repairs.remove(key).stream().filter(it -> it.stage == Execution.Stage.PAUSED).distinct().toList());

@@ -143,7 +143,9 @@ final class FetchCoordination extends CompositeCoordination {
     public void start(EventContext context) {
       var replicas = executor.place(look.key(), context).nodes().owned();
       order = ReplicaOrder.of(replicas, context);
-      order = replicas.contains(context.self()) && executor.isBehindIn(look.key()) ? order.selfLast(context) : order;
+      order = replicas.contains(context.self()) && executor.isBehindIn(look.key(), context.now())
+          ? order.selfLast(context)
+          : order;
       onLate(context);
     }
 

@@ -52,6 +52,9 @@ public final class SimDisk {
   private boolean failing;
   /** If true, half of the steps succeed while the disk fails. Otherwise only some reads do. */
   private boolean flaky;
+  private boolean isFull;
+  /** The time of each batch and each sync; 0 if it is random. */
+  private long fixedMillis;
   private long life;
   private long losses;
   /** The disk as it was when the process last started. A fault may restore it. */
@@ -225,6 +228,16 @@ public final class SimDisk {
 
   void sweep() {
     cluster.mutant().sweep(store, node.moment());
+  }
+
+  /** From now on all writes fail, and all reads succeed. */
+  public void fill() {
+    isFull = true;
+  }
+
+  /** From now on each batch and each sync takes this time. */
+  public void take(long millis) {
+    fixedMillis = millis;
   }
 
   public void fail(boolean fails) {
@@ -445,10 +458,13 @@ public final class SimDisk {
   }
 
   boolean failsToWrite() {
-    return failing && cluster.kernel().happens(flaky ? 0.5 : 1);
+    return isFull || failing && cluster.kernel().happens(flaky ? 0.5 : 1);
   }
 
   long latency() {
+    if (fixedMillis > 0) {
+      return fixedMillis;
+    }
     var kernel = cluster.kernel();
     return kernel.happens(0.02) ? kernel.between(20, 300) : kernel.between(1, 4);
   }

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimPrograms;
+import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyName;
@@ -172,6 +173,25 @@ public final class CommandWorkload implements JudgedWorkload {
 
   private void set(int client, int node, String key, Runnable then) {
     send(client, node, Level.QUORUM, Level.QUORUM, List.of(commands.filled("SET " + key + " $v")), then);
+  }
+
+  /** One more client. It sends ordered commands through this node, and none of them may fail. */
+  public void succeedUntil(long endMillis, int node) {
+    var lines = lines(random.nextInt(1, 4)).stream().distinct().toList();
+    var judged = judge.connection(node, false);
+    cluster.clients().connect(node).at(Level.STRONG).observedBy(judged).send(lines, replies -> {
+      judged.onReplies(lines, replies);
+      cluster.violations().check(replies.stream().allMatch(SimReply::isResult), Invariant.RECOVERS,
+          () -> lines + " get " + replies);
+      if (cluster.kernel().now() < endMillis) {
+        cluster.kernel().after(random.nextLong(cluster.config().thinkMillis()), () -> succeedUntil(endMillis, node));
+      }
+    });
+  }
+
+  /** Checks the history so far. */
+  public void judge() {
+    judge.judge();
   }
 
   /** Plain writes of one key through one node, one after the other. */
