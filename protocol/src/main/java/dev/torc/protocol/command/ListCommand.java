@@ -104,24 +104,14 @@ public sealed interface ListCommand extends CollectionCommand {
   /**
    * LMPOP, BLMPOP: removes elements of the first list that is not empty.
    *
-   * @param timeoutMillis how long to wait for an element; 0 without a limit. Empty: the command does not wait
+   * @param waitMillis how long to wait for an element; 0 without a limit. Empty: the command does not wait
    */
-  record MPop(List<Bytes> keys, Side side, long count, OptionalLong timeoutMillis)
+  record MPop(List<Bytes> keys, Side side, long count, OptionalLong waitMillis)
       implements
         ListCommand,
         BlockingCommand {
     /** The reply if all keys are empty, and the time is over. */
     public static final RespValue NOTHING = RespValue.NIL_ARRAY;
-
-    @Override
-    public OptionalLong waitMillis() {
-      return timeoutMillis;
-    }
-
-    @Override
-    public Command atOnce() {
-      return new MPop(keys, side, count, OptionalLong.empty());
-    }
 
     public RespValue reply(Bytes key, List<Bytes> removed) {
       return RespValue.array(RespValue.bulk(key), array(removed));
@@ -139,12 +129,7 @@ public sealed interface ListCommand extends CollectionCommand {
 
     @Override
     public OptionalLong waitMillis() {
-      return timeoutMillis == NO_WAIT ? OptionalLong.empty() : OptionalLong.of(timeoutMillis);
-    }
-
-    @Override
-    public Command atOnce() {
-      return new BlockingPop(keys, side, NO_WAIT);
+      return OptionalLong.of(timeoutMillis);
     }
 
     public RespValue reply(Bytes key, Bytes removed) {
@@ -156,9 +141,9 @@ public sealed interface ListCommand extends CollectionCommand {
    * LMOVE, RPOPLPUSH, BLMOVE, BRPOPLPUSH: moves an element from one list to another, or within one list, and returns
    * it.
    *
-   * @param timeoutMillis how long to wait for an element; 0 without a limit. Empty: the command does not wait
+   * @param waitMillis how long to wait for an element; 0 without a limit. Empty: the command does not wait
    */
-  record Move(Bytes source, Bytes destination, Side from, Side to, OptionalLong timeoutMillis)
+  record Move(Bytes source, Bytes destination, Side from, Side to, OptionalLong waitMillis)
       implements
         ListCommand,
         BlockingCommand {
@@ -167,19 +152,9 @@ public sealed interface ListCommand extends CollectionCommand {
       return List.of(source, destination);
     }
 
-    @Override
-    public OptionalLong waitMillis() {
-      return timeoutMillis;
-    }
-
-    @Override
-    public Command atOnce() {
-      return new Move(source, destination, from, to, OptionalLong.empty());
-    }
-
     /** The reply if the source is empty, and the time is over. */
     public RespValue nothing() {
-      return timeoutMillis.isPresent() ? RespValue.NIL_ARRAY : RespValue.NIL;
+      return waitMillis.isPresent() ? RespValue.NIL_ARRAY : RespValue.NIL;
     }
   }
 

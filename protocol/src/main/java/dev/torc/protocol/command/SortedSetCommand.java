@@ -200,24 +200,14 @@ public sealed interface SortedSetCommand extends CollectionCommand {
   /**
    * ZMPOP, BZMPOP: removes members of the first sorted set that is not empty.
    *
-   * @param timeoutMillis how long to wait for a member; 0 without a limit. Empty: the command does not wait
+   * @param waitMillis how long to wait for a member; 0 without a limit. Empty: the command does not wait
    */
-  record MPop(List<Bytes> keys, End end, long count, OptionalLong timeoutMillis)
+  record MPop(List<Bytes> keys, End end, long count, OptionalLong waitMillis)
       implements
         Update,
         BlockingCommand {
     /** The reply if all keys are empty, and the time is over. */
     public static final RespValue NOTHING = RespValue.NIL_ARRAY;
-
-    @Override
-    public OptionalLong waitMillis() {
-      return timeoutMillis;
-    }
-
-    @Override
-    public Command atOnce() {
-      return new MPop(keys, end, count, OptionalLong.empty());
-    }
 
     public RespValue reply(Bytes key, List<ScoredMember> removed) {
       return RespValue.array(RespValue.bulk(key),
@@ -236,12 +226,7 @@ public sealed interface SortedSetCommand extends CollectionCommand {
 
     @Override
     public OptionalLong waitMillis() {
-      return timeoutMillis == NO_WAIT ? OptionalLong.empty() : OptionalLong.of(timeoutMillis);
-    }
-
-    @Override
-    public Command atOnce() {
-      return new BlockingPop(keys, end, NO_WAIT);
+      return OptionalLong.of(timeoutMillis);
     }
 
     public RespValue reply(Bytes key, ScoredMember removed) {

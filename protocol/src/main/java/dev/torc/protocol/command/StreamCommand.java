@@ -86,11 +86,6 @@ public sealed interface StreamCommand extends CollectionCommand {
     public Access access() {
       return reader.isPresent() ? Access.WRITE : Access.READ;
     }
-
-    @Override
-    public Command atOnce() {
-      return new Read(keys, starts, count, reader, OptionalLong.empty());
-    }
   }
 
   // ---- groups
