@@ -1,5 +1,6 @@
 package dev.torc.cluster.path;
 
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.ConnectionCommand;
@@ -8,7 +9,6 @@ import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
-import dev.torc.cluster.path.request.ConnectionTerms;
 
 /** Which commands an executor runs as the steps of a program. */
 public final class ProgramSteps {

@@ -1,6 +1,11 @@
 package dev.torc.verticles.client;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.CommandMemory;
+import dev.torc.cluster.path.port.CommandScope;
+import dev.torc.cluster.path.request.CommandCall;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -9,15 +14,10 @@ import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
+import dev.torc.verticles.client.connection.AclLog;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
-import dev.torc.cluster.path.request.CommandCall;
-import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.client.connection.KeyspaceScope;
-import dev.torc.cluster.path.port.Action;
-import dev.torc.cluster.path.port.CommandMemory;
-import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.RdbExport;

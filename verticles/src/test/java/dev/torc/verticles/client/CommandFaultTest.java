@@ -2,12 +2,12 @@ package dev.torc.verticles.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
 import dev.torc.verticles.client.connection.ClientLoop;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;

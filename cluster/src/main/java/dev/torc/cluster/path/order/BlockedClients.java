@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.port.Action;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

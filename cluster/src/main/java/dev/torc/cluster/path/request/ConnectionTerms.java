@@ -1,12 +1,12 @@
 package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.Session;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespVersion;
-import dev.torc.cluster.path.port.CommandMemory;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;

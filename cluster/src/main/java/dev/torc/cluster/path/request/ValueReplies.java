@@ -1,11 +1,11 @@
 package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.port.Loop;
 import java.util.Optional;
 
 /** The value of a key, as Redis's commands return it. Of concurrent values it is the latest. */

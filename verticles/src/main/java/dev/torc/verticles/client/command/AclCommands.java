@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.AclReplies;
@@ -13,7 +14,6 @@ import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.loop.Scopes;

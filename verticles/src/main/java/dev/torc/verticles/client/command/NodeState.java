@@ -1,11 +1,11 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.Levels;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.CommandMeters;
-import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;

@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionToken;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientSession;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
 

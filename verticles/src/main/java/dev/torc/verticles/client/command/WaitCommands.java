@@ -2,13 +2,13 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.request.Levels;
 import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.RecentWrites.Figure;
 import dev.torc.cluster.session.RecentWrites.Question;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;

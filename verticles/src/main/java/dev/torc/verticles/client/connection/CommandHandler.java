@@ -1,5 +1,8 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.CommandPath;
+import dev.torc.cluster.path.request.CommandCall;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.command.AclCommand;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
@@ -11,9 +14,6 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.request.CommandCall;
-import dev.torc.cluster.path.CommandPath;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import java.util.function.Consumer;
 
 /** Runs the commands of the connections of one event loop. */

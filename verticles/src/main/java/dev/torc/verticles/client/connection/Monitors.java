@@ -1,12 +1,12 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.path.request.Identity;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.meter.ShownCommand;
-import dev.torc.cluster.path.request.Identity;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;

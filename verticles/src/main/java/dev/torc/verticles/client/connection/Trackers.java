@@ -2,8 +2,8 @@ package dev.torc.verticles.client.connection;
 
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.TrackingTable;
-import dev.torc.protocol.Bytes;
 import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.protocol.Bytes;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.torc.verticles.client.memory;
 
+import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.verticles.loop.ByteBudget;
-import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.verticles.loop.NodeMemory;
 
 /**

@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
@@ -9,9 +10,8 @@ import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.host.ScriptFlag;
-import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.AclLog;
-import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.verticles.client.connection.ClientConnection;
 import java.util.function.Consumer;
 
 /** Finds the code that EVAL, EVALSHA and FCALL run, wherever the cluster has it. */

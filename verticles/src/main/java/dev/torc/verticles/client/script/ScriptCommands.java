@@ -1,17 +1,17 @@
 package dev.torc.verticles.client.script;
 
+import dev.torc.cluster.path.KeyCommands;
+import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.ScriptCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.resp.RespValue;
-import dev.torc.cluster.path.KeyCommands;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
-import dev.torc.cluster.path.request.ProgramReplies;
-import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.path.port.Requests;
 import io.vertx.core.Context;
 import java.util.Map;
 import java.util.function.Consumer;

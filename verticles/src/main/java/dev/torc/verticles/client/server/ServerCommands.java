@@ -2,6 +2,7 @@ package dev.torc.verticles.client.server;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.RedisVersion;
 import dev.torc.protocol.command.ServerCommand;
@@ -13,7 +14,6 @@ import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
-import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
