@@ -40,11 +40,11 @@ final class PathMutants {
     }
   }
 
-  /** A command at QUORUM merges after a refusal, as one at SLOPPY does. */
+  /** A command at QUORUM merges, as one at ONE does. */
   static final class MergesAtAnyLevel extends Mutant {
     @Override
     public CommandPath path(Command command, CommandPath chosen) {
-      return command instanceof CollectionCommand ? CommandPath.Ordered.ELSE_MERGED : chosen;
+      return command instanceof CollectionCommand ? CommandPath.Unordered.MERGED : chosen;
     }
   }
 }
