@@ -2,6 +2,7 @@ package dev.torc.compat.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnSharedCluster;
@@ -29,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** deploy/torc, as an operator uses it. */
 @OnSharedCluster
@@ -84,8 +85,12 @@ class CommandLineTest {
     assertRefused(Torc.run("status", "--port", Integer.toString(Ports.base(1))), "no answer from 127.0.0.1:");
   }
 
+  static List<String> commands() {
+    return TestSize.of(List.of("server", ""), List.of("up", "down", "status", "partition", "heal", "server", ""));
+  }
+
   @ParameterizedTest
-  @ValueSource(strings = {"up", "down", "status", "partition", "heal", "server", ""})
+  @MethodSource("commands")
   void everyCommandHelps(String command) {
     Program help = command.isEmpty() ? Torc.run("--help") : Torc.run(command, "--help");
     assertThat(help.exit()).isZero();

@@ -1,5 +1,6 @@
 package dev.torc.compat.extreme;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
@@ -57,13 +58,14 @@ record ExtremeCase(List<String> words, Form form, int times, int clients) {
   /** Commands that build large values. The node refuses most of their drawn cases before it runs them. */
   static List<ExtremeCase> directed() {
     var cases = new ArrayList<ExtremeCase>();
-    var fields = IntStream.range(0, 60_000).mapToObj(Integer::toString);
+    int times = TestSize.of(50, 1_000);
+    var fields = IntStream.range(0, TestSize.of(10_000, 60_000)).mapToObj(Integer::toString);
     var manyFields = Stream.concat(Stream.of("hset", "many-hash"), fields).toList();
     cases.add(new ExtremeCase(manyFields, Form.ALONE, 1, 1));
     for (var form : List.of(Form.PIPELINE, Form.TRANSACTION, Form.SCRIPT)) {
       int clients = form == Form.PIPELINE ? 8 : 1;
-      cases.add(new ExtremeCase(List.of("setbit", "longest", "79999999", "1"), form, 1_000, clients));
-      cases.add(new ExtremeCase(List.of("append", "longest", "0"), form, 1_000, clients));
+      cases.add(new ExtremeCase(List.of("setbit", "longest", "79999999", "1"), form, times, clients));
+      cases.add(new ExtremeCase(List.of("append", "longest", "0"), form, times, clients));
       cases.add(new ExtremeCase(List.of("hset", "fat-hash", "0", "0".repeat(1_000_000)), form, 12, clients));
     }
     for (var script : ExtremeWords.SCRIPTS) {
