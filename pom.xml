@@ -41,7 +41,7 @@
     <!-- Most test processes run too briefly for Java's second compiler to help. -->
     <tests.compiler>-XX:TieredStopAtLevel=1</tests.compiler>
 
-    <!-- When the packages other than the Debian package for amd64 are built. Their tests have the tag long. -->
+    <!-- With none, only the Debian package for amd64 is built, without an archive of classes. -->
     <other-packages.phase>package</other-packages.phase>
     <!-- Whether a library gets no jars with sources and Javadoc. -->
     <library.skip>false</library.skip>

@@ -162,7 +162,7 @@
           <execution>
             <!-- Makes the archive of classes, as the first start of a node does. This start ends at once. -->
             <id>archive</id>
-            <phase>prepare-package</phase>
+            <phase>${other-packages.phase}</phase>
             <goals>
               <goal>exec</goal>
             </goals>

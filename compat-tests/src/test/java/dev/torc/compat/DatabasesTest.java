@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Keys with the same names in several databases of three nodes. */
-@Tag("system")
+@Tag("long")
 class DatabasesTest {
   private static final int KEYS = 60;
   private static final List<Integer> DATABASES = List.of(0, 1, 15);

@@ -2,7 +2,6 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.client.ClientKind;
 import dev.torc.compat.client.KeyValueClient;
 import dev.torc.compat.process.Cluster;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** One command with a thousand keys over all slots, at last while a node is dead. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("system")
+@Tag("long")
 class ManyKeysTest {
   private static final int KEYS = 1_000;
 
@@ -96,7 +95,7 @@ class ManyKeysTest {
   @Test
   @Order(2)
   void aThousandKeysAreSetAndReadAtEveryLevelThroughEveryNode() {
-    for (int node = 0; node < TestSize.of(1, 3); node++) {
+    for (int node = 0; node < 3; node++) {
       try (var socket = cluster.connect(node)) {
         for (var level : List.of("one", "quorum", "all", "strong")) {
           var keys = keys(level + ":" + node + ":");

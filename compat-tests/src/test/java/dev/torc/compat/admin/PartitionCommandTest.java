@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** deploy/torc partition and heal, on a cluster that deploy/torc up started. */
-@Tag("system")
+@Tag("long")
 class PartitionCommandTest {
   private static Cluster cluster;
 

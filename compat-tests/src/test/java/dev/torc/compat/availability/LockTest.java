@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lock in a key, taken with the usual commands, while nodes die and the network is partitioned. */
-@Tag("system")
+@Tag("long")
 class LockTest {
   private static final int CLIENTS = 8;
   private static final int TURNS = 40;

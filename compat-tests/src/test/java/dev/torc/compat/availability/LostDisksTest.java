@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two of three nodes start with empty directories. */
-@Tag("system")
+@Tag("long")
 class LostDisksTest {
   private static final int KEYS = 100;
   private static final Duration PATIENCE = Duration.ofSeconds(120);

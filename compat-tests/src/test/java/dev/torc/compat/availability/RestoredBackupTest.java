@@ -2,7 +2,6 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Program;
@@ -26,9 +25,9 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** A backup of one node's directory replaces the present one, twice. Both times it is the same backup. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("system")
+@Tag("long")
 class RestoredBackupTest {
-  private static final int KEYS = TestSize.of(30, 200);
+  private static final int KEYS = 200;
   private static final int NODE = 1;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -65,7 +64,6 @@ class RestoredBackupTest {
 
   @Test
   @Order(2)
-  @Tag("long")
   void itIsRecognisedByGossipWhenItStartsAloneAndMeetsTheOthersLater() throws Exception {
     putBackupInPlace("second");
     cluster.kill(0);

@@ -106,6 +106,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void eachKeyThatIsNotImportedIsNamed() {
     var source = keep(RedisServer.startRecent("redis", OPEN));
     var large = "x".repeat(11 << 20);
