@@ -63,7 +63,7 @@ public final class KeyCommands {
     return lines;
   }
 
-  /** @param call of a command that {@link Paths#isOnKeys is on keys} */
+  /** Runs a command that {@link Paths#isOnKeys is on keys}. */
   public void run(CommandCall call, CommandPath path) {
     var refusal = refusalAtPort(call.command(), call.caller());
     if (refusal.isEmpty() && !crossSlot) {

@@ -43,12 +43,12 @@ public final class Paths {
       var terms = onlyReads ? read : levels.write(policy, by);
       var level = terms.level();
       int replicas = requests.replicas(terms);
-      boolean isMajority = !level.isLocal() && level != Level.ANY && 2 * level.required(replicas) > replicas;
-      isStrong |= level == Level.STRONG;
+      boolean isMajority = !level.isLocal() && !Level.ANY.equals(level) && 2 * level.required(replicas) > replicas;
+      isStrong |= Level.STRONG.equals(level);
       includesMajority &= isMajority;
       mayLackMajority &= level.countsHints() || !isMajority;
       prefersMerging &= (!isMajority || policy.mode().orElse(Mode.NORMAL) == Mode.MERGE)
-          && read.level() != Level.STRONG;
+          && !Level.STRONG.equals(read.level());
     }
   }
 
@@ -57,10 +57,10 @@ public final class Paths {
     this.levels = requests.levels();
   }
 
-  /** @param row of the command; null if it is unknown */
+  /** The row is null for an unknown command. */
   public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
     if (by.requestId().isPresent() || ProgramSteps.isCall(command)
-        || command instanceof TransactionCommand.Exec exec && ProgramSteps.isOrdered(exec, by)) {
+        || (command instanceof TransactionCommand.Exec exec && ProgramSteps.isOrdered(exec, by))) {
       return Ordered.ONLY;
     }
     if (!isOnKeys(command)) {
@@ -93,7 +93,7 @@ public final class Paths {
   /** Whether it is a single command that the interpreter runs on the keys that it names. */
   public static boolean isOnKeys(Command command) {
     return command instanceof DataCommand || command instanceof CollectionCommand
-        || command instanceof StrongCommand && !(command instanceof StrongCommand.KvCas);
+        || (command instanceof StrongCommand && !(command instanceof StrongCommand.KvCas));
   }
 
   private static boolean isPlain(Command command) {
@@ -108,7 +108,8 @@ public final class Paths {
       var key = keys.get(i).bytes();
       var terms = onlyReads ? levels.read(key, by) : levels.write(key, by);
       int replicas = requests.replicas(terms);
-      if (terms.level() == Level.EACH_QUORUM || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
+      if (Level.EACH_QUORUM.equals(terms.level())
+          || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
         return terms.level();
       }
     }

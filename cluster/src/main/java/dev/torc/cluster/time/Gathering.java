@@ -41,7 +41,7 @@ public final class Gathering {
     awaitsGroup = waits;
   }
 
-  /** @param whenAllAreBack how much work waits when all clients of the group have sent again */
+  /** A group is answered. The argument is how much work waits when all clients of the group have sent again. */
   public void onAnswered(int whenAllAreBack) {
     long now = clock.getAsLong();
     untilNanos = now + Math.min(MOST_NANOS, (now - begunNanos) / 2);

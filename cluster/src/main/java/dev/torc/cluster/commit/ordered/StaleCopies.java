@@ -22,7 +22,7 @@ record StaleCopies(Set<Key> keys, long failsUntilMillis, boolean hasDiffered) {
   private static final long FAILURE_MILLIS = 2_000;
 
   boolean contains(Key key, Moment now) {
-    return hasDiffered && now.steadyMillis() < failsUntilMillis || keys.contains(key);
+    return (hasDiffered && now.steadyMillis() < failsUntilMillis) || keys.contains(key);
   }
 
   StaleCopies afterFailedWrite(Moment now) {

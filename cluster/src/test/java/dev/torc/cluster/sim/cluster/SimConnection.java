@@ -102,7 +102,7 @@ public final class SimConnection implements Caller {
     return this;
   }
 
-  /** @param line a command on keys or EVAL, as for {@link SimPrograms}, perhaps within KV.ONCE */
+  /** Sends a command on keys or EVAL, as for {@link SimPrograms}, perhaps within KV.ONCE. */
   public void send(String line, Consumer<SimReply> reply) {
     var words = SimPrograms.words(line);
     var by = cluster.mutant().terms(terms);

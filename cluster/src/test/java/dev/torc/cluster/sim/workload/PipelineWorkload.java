@@ -98,9 +98,9 @@ public final class PipelineWorkload implements JudgedWorkload {
     /** A merged DEL counts what some replicas had. Merged fields have the order of the clocks of their nodes. */
     private boolean agrees(String line, String right, String given) {
       boolean showsFields = line.startsWith("HGETALL")
-          || line.startsWith("EVAL show") && commands.keys().contains("h0");
+          || (line.startsWith("EVAL show") && commands.keys().contains("h0"));
       return right.equals(given)
-          || merges && (line.startsWith("DEL") || showsFields && sorted(right).equals(sorted(given)));
+          || (merges && (line.startsWith("DEL") || (showsFields && sorted(right).equals(sorted(given)))));
     }
 
     private static List<String> sorted(String reply) {

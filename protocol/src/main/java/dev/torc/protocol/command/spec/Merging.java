@@ -28,7 +28,7 @@ public enum Merging {
       case NO -> false;
       case YES -> true;
       case WITHOUT_CONDITION -> command instanceof DataCommand.Set
-          || command instanceof SortedSetCommand.Add add && add.rule().equals(ScoreRule.ANY);
+          || (command instanceof SortedSetCommand.Add add && add.rule().equals(ScoreRule.ANY));
       case ONLY_READING -> command.onlyReads();
       case WITHOUT_BLOCK -> !BlockingCommand.waits(command);
       case WITH_REPLACE ->
