@@ -2,8 +2,8 @@ package dev.torc.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
@@ -308,7 +308,7 @@ class MigrationTest {
 
   private void perform(int node, List<Effect> effects) {
     var upkeep = upkeeps[node];
-    for (var effect : Bundles.apart(effects)) {
+    for (var effect : SingleEffects.of(effects)) {
       events.add(() -> {
         if (upkeeps[node] == upkeep && effect instanceof Effect.Store store) {
           perform(node, upkeep.onStored(new long[] {store.ticket()}, List.of(at(node, store.step())), now));

@@ -81,19 +81,6 @@ public final class Bundles {
     return bundles.bundled;
   }
 
-  /** Reverses {@link #of}: each message is separate again. Only the order between different destinations can differ. */
-  public static List<Effect> apart(List<Effect> effects) {
-    var apart = new ArrayList<Effect>(effects.size());
-    for (var effect : effects) {
-      if (message(effect) instanceof PeerMessage.Together together) {
-        together.parts().forEach(part -> apart.add(withMessage(effect, part)));
-      } else {
-        apart.add(effect);
-      }
-    }
-    return apart;
-  }
-
   /**
    * Most events send one or two messages, so a comparison of all pairs is cheap. With many messages, an equal pair is
    * found early.

@@ -30,10 +30,6 @@ public record GossipConfig(String cluster, int intervalMillis, int fanout, int m
     require(expect > 0, expect + " expected founders are not a positive number");
   }
 
-  public static GossipConfig of(String cluster, int expect) {
-    return new GossipConfig(cluster, 1_000, 3, 1_400, DetectionConfig.DEFAULT, expect, 5_000);
-  }
-
   private static void require(boolean holds, String error) {
     if (!holds) {
       throw new IllegalArgumentException(error);

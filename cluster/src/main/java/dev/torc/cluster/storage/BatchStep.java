@@ -34,11 +34,7 @@ public sealed interface BatchStep extends StoreStep {
    *
    * @param isRepeated whether several earlier checks of these requests have found the keys changed
    */
-  record Check(long epoch, List<KeyPart> keys, boolean isRepeated) implements BatchStep {
-    public Check(long epoch, List<KeyPart> keys) {
-      this(epoch, keys, false);
-    }
-  }
+  record Check(long epoch, List<KeyPart> keys, boolean isRepeated) implements BatchStep {}
 
   /**
    * Keeps keys for the executor of a request that other batches have overtaken. Of two claims, that with the earlier

@@ -1,8 +1,8 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -138,7 +138,7 @@ final class ThreeNodes {
   }
 
   private void perform(int node, List<Effect> effects) {
-    for (var effect : Bundles.apart(effects)) {
+    for (var effect : SingleEffects.of(effects)) {
       if (isDead[node]) {
         return;
       }

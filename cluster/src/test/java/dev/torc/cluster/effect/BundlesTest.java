@@ -75,7 +75,7 @@ class BundlesTest {
       for (int id = random.nextInt(40); id > 0; id--) {
         effects.add(arbitrary(id, random));
       }
-      var apart = Bundles.apart(Bundles.of(effects));
+      var apart = SingleEffects.of(Bundles.of(effects));
       assertThat(apart).containsExactlyInAnyOrderElementsOf(effects);
       for (var way : List.of(send(A, small(0)), send(B, small(0)), answer(1, small(0)), answer(2, small(0)))) {
         assertThat(towards(way, apart)).isEqualTo(towards(way, effects));

@@ -94,7 +94,7 @@ enum DetectionLaws {
   abstract void check(DetectionConfig detection, Consumer<GossipNet> mutation);
 
   private static GossipNet net(int seed, int size, DetectionConfig detection, Consumer<GossipNet> mutation) {
-    var usual = GossipConfig.of("c", size);
+    var usual = GossipNet.defaults("c", size);
     var net = GossipNet.standing(seed, size, new GossipConfig("c", usual.intervalMillis(), usual.fanout(),
         usual.maxDatagramBytes(), detection, size, usual.maxClockSkewMillis()));
     mutation.accept(net);

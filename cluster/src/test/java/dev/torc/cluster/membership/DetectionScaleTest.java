@@ -24,7 +24,7 @@ class DetectionScaleTest {
   @ParameterizedTest
   @ValueSource(ints = {10, 100, 1_000})
   void newsReachesAllInRoundsThatGrowAsTheLogarithmAndADeathInTenSecondsForAFewBytes(int size) {
-    var net = GossipNet.standing(size, size, GossipConfig.of("torc", size));
+    var net = GossipNet.standing(size, size, GossipNet.defaults("torc", size));
     net.loss = LOSS;
     long datagrams = net.datagrams;
     long cpu = cpuNanos();
@@ -70,7 +70,7 @@ class DetectionScaleTest {
   }
 
   private static void assertNoneIsDown(int size, int seconds, int secondsBetweenPauses) {
-    var net = GossipNet.standing(7, size, GossipConfig.of("torc", size));
+    var net = GossipNet.standing(7, size, GossipNet.defaults("torc", size));
     net.loss = LOSS;
     long cpu = cpuNanos();
     for (int second = 0; second < seconds; second++) {
@@ -105,7 +105,7 @@ class DetectionScaleTest {
 
   /** The votes of such a minute must also end. Otherwise they would keep a thousand nodes busy long after it. */
   private static void assertRecovered(int size) {
-    var net = GossipNet.standing(size, size, GossipConfig.of("torc", size));
+    var net = GossipNet.standing(size, size, GossipNet.defaults("torc", size));
     net.loss = 0.5;
     double during = bytesPerSecond(net, 60);
     net.loss = 0;

@@ -132,7 +132,7 @@ class DetectionTest {
   @Test
   void withOneMonitorLeftAPeerIsNeverDownButUnreached() {
     var usual = DetectionConfig.DEFAULT;
-    var config = GossipConfig.of("c", 10);
+    var config = GossipNet.defaults("c", 10);
     var net = GossipNet.standing(7, 10, new GossipConfig("c", config.intervalMillis(), config.fanout(),
         config.maxDatagramBytes(), new DetectionConfig(usual.suspectAt(), usual.probeMillis(), usual.helpers(),
             usual.standMillis(), 2),
@@ -299,7 +299,7 @@ class DetectionTest {
   }
 
   private static GossipNet standing(int size) {
-    return GossipNet.standing(size, size, GossipConfig.of("c", size));
+    return GossipNet.standing(size, size, GossipNet.defaults("c", size));
   }
 
   private static Member entry(GossipNet net, int at, GossipNet.Node of) {

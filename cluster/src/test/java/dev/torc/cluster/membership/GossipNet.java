@@ -7,6 +7,7 @@ import dev.torc.cluster.membership.GossipEffect.Formed;
 import dev.torc.cluster.membership.GossipEffect.MembersChanged;
 import dev.torc.cluster.membership.GossipEffect.PoliciesChanged;
 import dev.torc.cluster.membership.GossipEffect.SendGossip;
+import dev.torc.cluster.membership.detection.DetectionConfig;
 import dev.torc.cluster.membership.detection.PeerHealth;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
@@ -61,7 +62,7 @@ final class GossipNet {
 
   /** A net whose nodes have just formed a cluster. */
   static GossipNet formed(int seed, int nodes, long limitMillis) {
-    GossipNet net = new GossipNet(seed, GossipConfig.of("c", nodes)).addAndStart(nodes);
+    GossipNet net = new GossipNet(seed, GossipNet.defaults("c", nodes)).addAndStart(nodes);
     net.run(900);
     net.runUntilFormed(limitMillis);
     net.run(1_000);
@@ -340,5 +341,10 @@ final class GossipNet {
         });
       }
     }
+  }
+
+  /** The default settings of a node. */
+  static GossipConfig defaults(String cluster, int expect) {
+    return new GossipConfig(cluster, 1_000, 3, 1_400, DetectionConfig.DEFAULT, expect, 5_000);
   }
 }

@@ -29,7 +29,7 @@ class GossiperTest {
 
   @Test
   void aSingleFounderServesAtItsFirstTick() {
-    GossipNet net = new GossipNet(1, GossipConfig.of("c", 1)).addAndStart(1);
+    GossipNet net = new GossipNet(1, GossipNet.defaults("c", 1)).addAndStart(1);
     net.run(1_000);
     assertThat(net.nodes.get(0).events).hasSize(3).hasOnlyElementsOfTypes(MembersChanged.class, RingChanged.class,
         Formed.class);
@@ -48,7 +48,7 @@ class GossiperTest {
   @Test
   void theyFormWithLossDuplicationAndDelay() {
     for (int seed = 0; seed < 50; seed++) {
-      var net = new GossipNet(seed, GossipConfig.of("c", 5));
+      var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = 0.1;
       net.duplication = 0.1;
       net.maxDelayMillis = 1_500;
@@ -60,7 +60,7 @@ class GossiperTest {
 
   @Test
   void noNodeServesBeforeAllFoundersAreThere() {
-    var net = new GossipNet(3, GossipConfig.of("c", 3)).addAndStart(2);
+    var net = new GossipNet(3, GossipNet.defaults("c", 3)).addAndStart(2);
     net.run(60_000);
     net.nodes.forEach(node -> assertThat(node.events).hasOnlyElementsOfType(PeerUp.class));
     net.add().start();
@@ -113,7 +113,7 @@ class GossiperTest {
   @Test
   void foundersThatCrashWhileFoundingStillFormOneRing() {
     for (int seed = 0; seed < 100; seed++) {
-      var net = new GossipNet(seed, GossipConfig.of("c", 3));
+      var net = new GossipNet(seed, GossipNet.defaults("c", 3));
       net.loss = 0.3;
       net.addAndStart(3);
       net.run(1_000);
@@ -172,7 +172,7 @@ class GossiperTest {
   void overlappingSetsOfFoundersNeverFormTwoRings() {
     int refusals = 0;
     for (int seed = 0; seed < 200; seed++) {
-      var net = new GossipNet(seed, GossipConfig.of("c", 3));
+      var net = new GossipNet(seed, GossipNet.defaults("c", 3));
       net.loss = 0.4;
       net.addAndStart(4);
       net.run(60_000);
@@ -223,7 +223,7 @@ class GossiperTest {
   @ValueSource(ints = {10, 30, 100})
   @Tag("system")
   void theyAgreeInRoundsThatGrowAsTheLogarithm(int nodes) {
-    GossipNet net = new GossipNet(nodes + 1, GossipConfig.of("c", nodes));
+    GossipNet net = new GossipNet(nodes + 1, GossipNet.defaults("c", nodes));
     net.loss = 0.05;
     net.addAndStart(nodes);
     long millis = net.runUntilFormed(60_000);
@@ -248,11 +248,11 @@ class GossiperTest {
               "z".repeat(64), "d".repeat(64), 64)
           .withLoad(new NodeLoad(-1, -1, -1)));
     }
-    var net = new GossipNet(1, GossipConfig.of("c".repeat(64), 1_000));
+    var net = new GossipNet(1, GossipNet.defaults("c".repeat(64), 1_000));
     var a = new Gossiper(members.get(0), List.of(new Address("b", 1)), members.subList(0, 500), PolicyLayers.EMPTY,
-        GossipConfig.of("c".repeat(64), 1_001), new Random(1));
+        GossipNet.defaults("c".repeat(64), 1_001), new Random(1));
     var b = new Gossiper(members.get(999), List.of(new Address("a", 1)), members.subList(500, 1_000),
-        PolicyLayers.EMPTY, GossipConfig.of("c".repeat(64), 1_001), new Random(2));
+        PolicyLayers.EMPTY, GossipNet.defaults("c".repeat(64), 1_001), new Random(2));
     GossipNet.Node first = net.add();
     GossipNet.Node second = net.add();
     first.gossiper = a;

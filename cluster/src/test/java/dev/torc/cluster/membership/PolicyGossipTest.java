@@ -186,7 +186,7 @@ class PolicyGossipTest {
 
   @Test
   void beforeTheClusterHasFormedThereAreNoPolicies() {
-    var net = new GossipNet(13, GossipConfig.of("c", 2)).addAndStart(1);
+    var net = new GossipNet(13, GossipNet.defaults("c", 2)).addAndStart(1);
     net.run(3_000);
     var node = net.nodes.get(0);
     var entry = new PolicyEntry(CART, Optional.of(LATEST), 1, new NodeId(7));

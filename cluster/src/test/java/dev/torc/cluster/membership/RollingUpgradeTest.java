@@ -16,7 +16,7 @@ class RollingUpgradeTest {
   void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
     int former = Format.SECOND;
     for (int seed = 0; seed < 20; seed++) {
-      var net = new GossipNet(seed, GossipConfig.of("c", 5));
+      var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = seed % 4 * 0.1;
       for (int i = 0; i < 5; i++) {
         net.add().format = former;

@@ -33,7 +33,7 @@ class TopologyScaleTest {
   private static final int LONGEST_DELAY_MILLIS = 5;
   private static final RingMember NEWCOMER = place(new NodeId(1), SIZE);
 
-  private final GossipNet net = GossipNet.standing(SIZE, SIZE, GossipConfig.of("torc", SIZE));
+  private final GossipNet net = GossipNet.standing(SIZE, SIZE, GossipNet.defaults("torc", SIZE));
   private final Random random = new Random(1);
   private final TreeMap<NodeId, Agreement> agreements = new TreeMap<>();
   private int messages;

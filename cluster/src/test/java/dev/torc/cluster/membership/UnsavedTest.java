@@ -15,7 +15,7 @@ class UnsavedTest {
   @Test
   void aFounderThatCannotKeepItsWordDoesNotGiveItUntilItCan() {
     for (int seed = 0; seed < 20; seed++) {
-      var net = new GossipNet(seed, GossipConfig.of("c", 3)).addAndStart(3);
+      var net = new GossipNet(seed, GossipNet.defaults("c", 3)).addAndStart(3);
       var node = net.nodes.get(seed % 3);
       node.diskFails = true;
       net.run(30_000);
@@ -34,7 +34,7 @@ class UnsavedTest {
 
   @Test
   void aNodeThatCannotPersistAChangeSendsNothingAndRetriesAtEachInterval() {
-    var net = GossipNet.standing(3, 3, GossipConfig.of("c", 3));
+    var net = GossipNet.standing(3, 3, GossipNet.defaults("c", 3));
     var node = net.nodes.get(0);
     var restarted = net.nodes.get(2);
     node.diskFails = true;

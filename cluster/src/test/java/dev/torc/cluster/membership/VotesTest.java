@@ -39,6 +39,6 @@ class VotesTest {
   }
 
   private static GossipNet standing(int size) {
-    return GossipNet.standing(size, size, GossipConfig.of("c", size));
+    return GossipNet.standing(size, size, GossipNet.defaults("c", size));
   }
 }

@@ -36,12 +36,6 @@ public record CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, i
         HINT_AFTER_MILLIS, timeoutMillis);
   }
 
-  public CoordinatorConfig(long timeoutMillis, long speculateAfterMillis, int versionOnlyAboveBytes, int maxOpen,
-      long maxSkewMillis, SiblingLimits siblings) {
-    this(timeoutMillis, speculateAfterMillis, versionOnlyAboveBytes, maxOpen, maxSkewMillis, siblings,
-        HINT_AFTER_MILLIS, timeoutMillis);
-  }
-
   public CoordinatorConfig {
     if (timeoutMillis < 1 || speculateAfterMillis < 1 || versionOnlyAboveBytes < 0 || maxOpen < 1
         || maxSkewMillis < 1 || hintAfterMillis < 1 || maxTimeoutMillis < 1 || sumOnlyAboveElements < 0) {

@@ -6,8 +6,8 @@ import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Proposal;
 import dev.torc.cluster.commit.batch.Verdict;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
@@ -93,7 +93,7 @@ class BatchRecoveryTest {
         List.of(new Recovery(HEADER)::goOn));
     upkeep.onRing(RING, NOW);
     NODES.forEach(node -> upkeep.onPeerUp(node, NOW));
-    var effects = new ArrayList<>(Bundles.apart(upkeep.onTick(NOW)));
+    var effects = new ArrayList<>(SingleEffects.of(upkeep.onTick(NOW)));
     while (!effects.isEmpty()) {
       var effect = effects.removeFirst();
       var step = SimNode.stepOf(effect).orElse(null);
@@ -107,7 +107,7 @@ class BatchRecoveryTest {
         var answer = step instanceof BatchStep.Recover
             ? promises[node]
             : node < acceptors ? new BatchAnswer.Accepted() : SILENT;
-        effects.addAll(Bundles.apart(upkeep.onStored(new long[] {id}, List.of(answer), NOW)));
+        effects.addAll(SingleEffects.of(upkeep.onStored(new long[] {id}, List.of(answer), NOW)));
       }
     }
     return Optional.empty();

@@ -57,7 +57,7 @@ class LedgerTest {
   void aClaimKeepsOtherExecutorsFromWritingUntilItEnds() {
     ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
     assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
-    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading())))).isEqualTo(YES);
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading()), false))).isEqualTo(YES);
     ledger.nowMillis += 300;
     end(voted(writing()), Verdict.ABORTED);
     ledger.ask(new BatchStep.Claim(8, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
@@ -121,14 +121,14 @@ class LedgerTest {
     voted(reading());
     setPlainly();
     assertThat(conflict(prepare(reading()))).isEqualTo(Conflict.Kind.BUSY);
-    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()))))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()), false)))).isEqualTo(Conflict.Kind.BUSY);
   }
 
   @Test
   void aCheckRespectsLocksAndTakesNone() {
-    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading())))).isEqualTo(YES);
+    assertThat(ledger.ask(new BatchStep.Check(1, List.of(reading()), false))).isEqualTo(YES);
     voted(writing());
-    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()))))).isEqualTo(Conflict.Kind.BUSY);
+    assertThat(conflict(ledger.ask(new BatchStep.Check(1, List.of(reading()), false)))).isEqualTo(Conflict.Kind.BUSY);
   }
 
   @Test

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.Transcript;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -244,7 +244,7 @@ class SloppyTranscriptTest extends Transcript {
     stores(1, held(NOTHING));
     says(answers(2, held(NOTHING)), send(THIRD, 3, fetchIfSmall()));
     now = now.plus(500);
-    assertThat(Bundles.apart(coordinator.onTick(now))).anyMatch(effect -> effect instanceof Effect.Send it
+    assertThat(SingleEffects.of(coordinator.onTick(now))).anyMatch(effect -> effect instanceof Effect.Send it
         && it.to().equals(FOURTH));
   }
 

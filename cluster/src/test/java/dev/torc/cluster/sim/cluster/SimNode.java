@@ -4,6 +4,7 @@ import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -446,7 +447,7 @@ public final class SimNode {
 
   private void perform(Loop loop, List<Effect> effects) {
     if (!effects.isEmpty()) {
-      var single = Bundles.apart(effects);
+      var single = SingleEffects.of(effects);
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
       Bundles.of(cluster.mutant().effects(this, single)).forEach(effect -> perform(loop, effect));
     }

@@ -40,14 +40,14 @@ final class BatchMutants {
 
   /** A step that changes nothing, and is answered with {@link BatchAnswer.Yes}. */
   private static BatchStep nothing() {
-    return new BatchStep.Check(0, List.of());
+    return new BatchStep.Check(0, List.of(), false);
   }
 
   private static BatchStep withKeys(BatchStep step, UnaryOperator<List<KeyPart>> keys) {
     return switch (step) {
       case BatchStep.Prepare(var it, var isRepeated) ->
         new BatchStep.Prepare(new Batch(it.header(), keys.apply(it.keys()), it.replies()), isRepeated);
-      case BatchStep.Check it -> new BatchStep.Check(it.epoch(), keys.apply(it.keys()));
+      case BatchStep.Check it -> new BatchStep.Check(it.epoch(), keys.apply(it.keys()), false);
       default -> step;
     };
   }

@@ -161,7 +161,7 @@ public final class ReplyMutants {
     public CoordinatorConfig config() {
       var as = SimConfig.COORDINATOR;
       return new CoordinatorConfig(1_000_000, as.speculateAfterMillis(), as.versionOnlyAboveBytes(), as.maxOpen(),
-          as.maxSkewMillis(), as.siblings());
+          as.maxSkewMillis(), as.siblings(), as.hintAfterMillis(), 1_000_000);
     }
   }
 

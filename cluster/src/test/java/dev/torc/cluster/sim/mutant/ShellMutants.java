@@ -48,7 +48,7 @@ final class ShellMutants {
     public CoordinatorConfig config() {
       var as = SimConfig.COORDINATOR;
       return new CoordinatorConfig(as.timeoutMillis(), as.speculateAfterMillis(), as.versionOnlyAboveBytes(),
-          1_000_000, as.maxSkewMillis(), as.siblings());
+          1_000_000, as.maxSkewMillis(), as.siblings(), as.hintAfterMillis(), as.timeoutMillis());
     }
   }
 

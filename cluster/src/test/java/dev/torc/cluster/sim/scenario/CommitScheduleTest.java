@@ -3,8 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.Proposal;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ReadBound;
@@ -73,7 +73,7 @@ class CommitScheduleTest {
     test.pass(40);
     var node = test.cluster.node(executor);
     List.copyOf(asked)
-        .forEach(id -> test.effects(node, Bundles.apart(node.coordinator().onUndelivered(id, node.moment()))));
+        .forEach(id -> test.effects(node, SingleEffects.of(node.coordinator().onUndelivered(id, node.moment()))));
     accept.awaitOne();
     votes.release();
     test.pass(40);

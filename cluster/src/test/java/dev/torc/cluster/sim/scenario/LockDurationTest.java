@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
-import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.effect.SingleEffects;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.TopologyMember;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -30,7 +30,7 @@ class LockDurationTest {
       if (effect instanceof Effect.Send send && test.cluster.indexOf(send.to()) == replicas[2]
           && send.message() instanceof PeerMessage.Perform perform) {
         test.cluster.kernel().after(1, () -> test
-            .effects(node, Bundles.apart(node.coordinator().onUndelivered(perform.id(), node.moment())))
+            .effects(node, SingleEffects.of(node.coordinator().onUndelivered(perform.id(), node.moment())))
             .forEach(node::perform));
         return true;
       }

@@ -26,7 +26,7 @@ class SecondCheckTest {
     @Override
     public BatchStep toLedger(SimNode node, BatchStep step) {
       return step instanceof BatchStep.Check it && !asked.add(node.index() + " " + it)
-          ? new BatchStep.Check(it.epoch(), List.of())
+          ? new BatchStep.Check(it.epoch(), List.of(), false)
           : step;
     }
   }
