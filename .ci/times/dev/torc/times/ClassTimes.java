@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Appends the wall and CPU seconds of each test class to target/test-times.txt. Every module compiles it with its tests.
+ * Appends the wall and CPU seconds of each test class to target/test-times.txt. Each module compiles it with its tests.
  *
  * <p>
  * The CPU time includes the processes that the tests start. They are sampled, because a detached node outlives its
@@ -53,7 +53,8 @@ public final class ClassTimes implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
     sample();
-    if (RUNNING.remove(context.getUniqueId()) instanceof Times times) {
+    var times = RUNNING.remove(context.getUniqueId());
+    if (times != null) {
       Files.writeString(FILE, String.format(Locale.ROOT, "%.1f %.1f %s%n", (System.nanoTime() - times.startNanos) / 1e9,
           times.cpuNanos / 1e9, context.getRequiredTestClass().getName()), CREATE, APPEND);
     }

@@ -32,8 +32,6 @@ import java.util.Optional;
  * Sends each command on keys along the {@link CommandPath} that was chosen for it. There is one for each event loop.
  */
 public final class KeyCommands {
-  private static final Optional<String> CROSS_SLOT = Optional.of(Errors.CROSS_SLOT);
-
   private final KeyRequests requests;
   private final Paths paths;
   private final Lines lines;
@@ -145,7 +143,7 @@ public final class KeyCommands {
   public Optional<String> refusalOfSlots(List<Key> keys) {
     return crossSlot || keys.stream().allMatch(key -> key.slot() == keys.getFirst().slot())
         ? Optional.empty()
-        : CROSS_SLOT;
+        : Optional.of(Errors.CROSS_SLOT);
   }
 
   /** Cluster clients have only database 0, as in Redis. */

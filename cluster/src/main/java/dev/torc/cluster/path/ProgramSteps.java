@@ -26,13 +26,9 @@ public final class ProgramSteps {
 
   /** Whether the transaction is a program that leaves the connection as it is, so that later commands may follow it. */
   public static boolean isOrdered(TransactionCommand.Exec exec, ConnectionTerms by) {
-    for (var command : exec.commands()) {
-      if (command instanceof ConnectionCommand.Select
-          || !(isStep(command) || command instanceof PubSubCommand.Publish)) {
-        return false;
-      }
-    }
-    return usesKeys(exec, by);
+    return usesKeys(exec, by) && exec.commands().stream()
+        .allMatch(
+            it -> !(it instanceof ConnectionCommand.Select) && (isStep(it) || it instanceof PubSubCommand.Publish));
   }
 
   public static boolean usesKeys(TransactionCommand.Exec exec, ConnectionTerms by) {

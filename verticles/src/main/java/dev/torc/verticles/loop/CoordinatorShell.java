@@ -108,7 +108,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     return turn;
   }
 
-  /** Starts a request. Its outcome arrives once, on this loop. */
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
     requested = SystemClock.after(requested);
@@ -116,7 +115,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     perform(() -> coordinator.onRequest(place, request, requested));
   }
 
-  /** Starts all requests at once. The outcome of each arrives once, on this loop, with its place in the list. */
   @Override
   public void requestAll(List<? extends Request> requests, ObjIntConsumer<Outcome> outcomes) {
     var places = new long[requests.size()];
@@ -127,7 +125,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     perform(() -> coordinator.onRequests(places, requests, SystemClock.now()));
   }
 
-  /** Passes on the timestamp that a client has seen, before the client writes. */
   @Override
   public void onSeen(long hlc) {
     coordinator.onSeen(hlc, SystemClock.now());
@@ -165,7 +162,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     coordinator.onFormat(ofCluster);
   }
 
-  /** The cluster's {@link Format}. */
   @Override
   public int format() {
     return format;

@@ -89,7 +89,7 @@ public final class Line extends CommandScope {
       onResult = result;
       onError = error;
       boolean mayMissAPop = next.onlyReads() && sender.blocked.isAwaited();
-      if (!mayMissAPop || !WokenFirst.holdsBack(sender.blocked, next.keys(), sender.loop, () -> queue(next))) {
+      if (!mayMissAPop || !new WokenFirst(sender.blocked, next.keys(), sender.loop, () -> queue(next)).holdsBack()) {
         queue(next);
       }
     }

@@ -25,11 +25,9 @@ public final class Lines {
   public void enter(Caller connection, ConnectionTerms by, Consumer<RespValue> reply,
       Consumer<Line.Place> first) {
     // A request has one id. In a common line, each command with an id would wait for the commit of the one before.
-    var line = by.requestId().isPresent() ? new Line(connection, sender, true) : lines.get(connection);
-    if (line == null) {
-      line = new Line(connection, sender, false);
-      lines.put(connection, line);
-    }
+    var line = by.requestId().isPresent()
+        ? new Line(connection, sender, true)
+        : lines.computeIfAbsent(connection, absent -> new Line(connection, sender, false));
     var place = line.add(by, reply);
     place.resume(() -> first.accept(place));
   }

@@ -25,19 +25,18 @@ final class WokenFirst {
   private Action cancelTimer;
   private boolean hasEnded;
 
-  private WokenFirst(BlockedClients.Shared blocked, List<Key> keys, Loop loop, Action read) {
+  WokenFirst(BlockedClients.Shared blocked, List<Key> keys, Loop loop, Action read) {
     this.blocked = blocked;
     this.keys = keys;
     this.loop = loop;
     this.read = read;
   }
 
-  /** @param read runs later on the event loop if the result is true */
-  static boolean holdsBack(BlockedClients.Shared blocked, List<Key> keys, Loop loop, Action read) {
-    var held = new WokenFirst(blocked, keys, loop, read);
-    boolean waits = held.waits();
+  /** If the result is true, the read runs later on the event loop. */
+  boolean holdsBack() {
+    boolean waits = waits();
     if (waits) {
-      held.cancelTimer = loop.after(MOST_NANOS, held::end);
+      cancelTimer = loop.after(MOST_NANOS, this::end);
     }
     return waits;
   }

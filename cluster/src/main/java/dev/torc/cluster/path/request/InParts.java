@@ -25,8 +25,14 @@ public final class InParts {
   private int open;
   private boolean isSending;
 
-  private InParts(List<? extends Request> requests, BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender,
-      ReadSizes sizes, ObjIntConsumer<Outcome> each, Action end) {
+  /**
+   * @param sender starts the requests of one part
+   * @param each gets each outcome with the place of its request. If it throws an exception, no further part is sent
+   * @param end called after the last outcome
+   */
+  public InParts(List<? extends Request> requests,
+      BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender, ReadSizes sizes,
+      ObjIntConsumer<Outcome> each, Action end) {
     this.requests = requests;
     this.sender = sender;
     this.sizes = sizes;
@@ -34,19 +40,8 @@ public final class InParts {
     this.end = end;
   }
 
-  /**
-   * @param sender starts the requests of one part
-   * @param each gets each outcome with the place of its request. If it throws an exception, no further part is sent
-   * @param end called after the last outcome
-   */
-  public static void send(List<? extends Request> requests,
-      BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender, ReadSizes sizes,
-      ObjIntConsumer<Outcome> each, Action end) {
-    new InParts(requests, sender, sizes, each, end).sendNext();
-  }
-
   /** A refused request ends at once. If each part called the next one, many parts would need a deep stack. */
-  private void sendNext() {
+  public void send() {
     isSending = true;
     while (open == 0 && sent < requests.size()) {
       int from = sent;
@@ -79,7 +74,7 @@ public final class InParts {
     }
     each.accept(outcome, place);
     if (--open == 0 && !isSending) {
-      sendNext();
+      send();
     }
   }
 }

@@ -204,7 +204,7 @@ public final class KeyRequests {
     var named = SessionRules.orderedKeys(request);
     var reads = readsBefore(named, usesAnyKey, by);
     var error = new Outcome[1];
-    InParts.send(reads, sender(by), sizes, (outcome, place) -> {
+    new InParts(reads, sender(by), sizes, (outcome, place) -> {
       var key = reads.get(place).key();
       if (!OutcomeReplies.isError(outcome)) {
         by.writes().onMajority(key, ((Outcome.Found) outcome).record().version());
@@ -217,7 +217,7 @@ public final class KeyRequests {
       } else {
         then.accept(error[0]);
       }
-    });
+    }).send();
   }
 
   private static boolean mayLackMajority(ConnectionTerms by) {
@@ -296,15 +296,16 @@ public final class KeyRequests {
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
       Action end) {
     if (mayLackMajority(by) && requests.stream().anyMatch(request -> !SessionRules.orderedKeys(request).isEmpty())) {
-      InParts.send(requests, (part, outcomes) -> IntStream.range(0, part.size())
-          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), sizes, each, end);
+      new InParts(requests, (part, outcomes) -> IntStream.range(0, part.size())
+          .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), sizes, each, end)
+          .send();
       return;
     }
-    InParts.send(requests, sender(by), sizes, (outcome, place) -> {
+    new InParts(requests, sender(by), sizes, (outcome, place) -> {
       learn(requests.get(place), outcome, by.writes());
       invalidate(requests.get(place), outcome, false, by);
       each.accept(outcome, place);
-    }, end);
+    }, end).send();
   }
 
   private BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender(ConnectionTerms by) {

@@ -128,8 +128,8 @@ final class StoredScripts {
       }
       reply.accept(RespValue.array(exist));
     });
-    InParts.send(IntStream.of(places).mapToObj(place -> read(shas.get(place))).toList(), requests::requestAll, memory,
-        stored::onOutcome, () -> {});
+    new InParts(IntStream.of(places).mapToObj(place -> read(shas.get(place))).toList(), requests::requestAll, memory,
+        stored::onOutcome, () -> {}).send();
   }
 
   void flush(Consumer<RespValue> reply) {
