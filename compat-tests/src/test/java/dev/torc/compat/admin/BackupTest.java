@@ -125,7 +125,7 @@ class BackupTest {
   }
 
   static IntStream sizes() {
-    return TestSize.of(IntStream.of(5), IntStream.of(1, 3, 5));
+    return TestSize.of(IntStream.of(1), IntStream.of(1, 3, 5));
   }
 
   @ParameterizedTest

@@ -175,6 +175,7 @@ class UsersTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeThatReachesNoMajorityServesWithTheUsersOfItsLastStop() {
     var others = List.of(cluster.pid(0), cluster.pid(2));
     cluster.kill(1);
@@ -195,6 +196,7 @@ class UsersTest {
   }
 
   @Test
+  @Tag("long")
   void theCommandsOfTheProgramLogIn() {
     var port = Integer.toString(cluster.port(0));
     assertThat(Torc.run("status", "--port", port).text()).contains("asks for a password");

@@ -2,7 +2,6 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.history.Counters;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
@@ -77,9 +76,10 @@ class DurabilityTest {
   }
 
   @Test
+  @Tag("long")
   void theDeathOfOneNodeAfterTheOtherFailsNoRequestOfTheOthersLosesNothingAndCountsNothingTwice() {
     try (var counters = Counters.start("count:one:", 6, 3, cluster::connect)) {
-      for (int node = 0; node < TestSize.of(1, 3); node++) {
+      for (int node = 0; node < 3; node++) {
         counters.awaitProgress(300);
         assertOthersGoOnWithout(node);
         counters.awaitProgress(300);

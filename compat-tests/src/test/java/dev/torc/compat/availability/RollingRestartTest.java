@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All nodes are restarted one after another, while clients of several kinds count. */
-@Tag("long")
+@Tag("system")
 class RollingRestartTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)

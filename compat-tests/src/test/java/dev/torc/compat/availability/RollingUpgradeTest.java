@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes of an earlier release are upgraded one after another. Then the cluster changes its nodes. */
 @Tag("quiet")
 @Timeout(1200)
-@Tag("system")
+@Tag("long")
 class RollingUpgradeTest {
   private static final Duration LIMIT = Duration.ofSeconds(120);
   private static final int KEYS = 500;
@@ -39,7 +39,6 @@ class RollingUpgradeTest {
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
   @Test
-  @Tag("long")
   void aClusterOfTheFirstFormatRefusesASingleNewNodeAndIsUpgradedAsAWhole() {
     var former = FormerRelease.of(FormerRelease.FORMAT_1);
     try (nodes) {
@@ -69,7 +68,6 @@ class RollingUpgradeTest {
   }
 
   @Test
-  @Tag("long")
   void transactionsThatAKillHasInterruptedAreWholeAfterTheUpgrade() {
     var former = FormerRelease.of(FormerRelease.FORMAT_2);
     var acknowledged = new AtomicIntegerArray(CLIENTS);
