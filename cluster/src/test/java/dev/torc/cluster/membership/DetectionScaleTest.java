@@ -65,6 +65,7 @@ class DetectionScaleTest {
   }
 
   @Test
+  @Tag("long")
   void duringLossAndPausesNoneOfAThousandNodesIsDown() {
     assertNoneIsDown(1_000, TestSize.of(60, 3_600), 300);
   }

@@ -84,6 +84,7 @@ class AvailabilityTest {
   /** The clients do not retry, and use only nodes that run. */
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Tag("long")
   void everyWriteAtOneOrAnySucceedsWithTwoOfFiveNodesGone() throws IOException {
     try (var cluster = Cluster.start("two-of-five", 5)) {
       try (var before = writesAtOneAndAny(cluster)) {

@@ -22,6 +22,7 @@ class IdiomsTest {
   }
 
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> eachIdiomHoldsOnOneNode() {
     return idiomsOnNew(1);
   }
