@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Byte
   }
 
   boolean mayChange(List<Key> others) {
-    return !onlyReads && (callsScripts() || keys.stream().anyMatch(new LinkedHashSet<>(others)::contains));
+    return !onlyReads && (callsScripts() || !Collections.disjoint(new LinkedHashSet<>(others), keys));
   }
 
   /** About the size of the program in a request. */
