@@ -24,6 +24,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
@@ -110,11 +111,14 @@ record Architecture(String root) {
   }
 
   ArchRule packagesKeepTheirOrder() {
+    var allowed = new HashMap<List<String>, Boolean>();
     return classes().should(new ArchCondition<>("import only from packages below their own") {
       @Override
       public void check(JavaClass type, ConditionEvents events) {
         for (var dependency : type.getDirectDependenciesFromSelf()) {
-          if (!isDownwards(type, dependency.getTargetClass().getBaseComponentType())) {
+          var target = dependency.getTargetClass().getBaseComponentType();
+          if (!allowed.computeIfAbsent(List.of(type.getPackageName(), target.getPackageName()),
+              pair -> isDownwards(type, target))) {
             events.add(SimpleConditionEvent.violated(dependency, dependency.getDescription()));
           }
         }

@@ -17,6 +17,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @OnSharedCluster
 @ParameterizedClass
 @EnumSource(ClientKind.class)
+@Tag("system")
 class ClientMatrixTest {
   private static final int MOST_BYTES = 10 * 1024 * 1024;
 

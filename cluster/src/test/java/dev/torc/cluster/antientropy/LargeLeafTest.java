@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repairs one leaf with very many keys. A node with 300 million keys in 49 slots has 96,000 in each leaf. */
+@Tag("system")
 class LargeLeafTest {
   private static final int KEYS_AT_300_MILLION = 96_000;
   private static final Moment NOW = new Moment(0, 1_800_000_000_000L);

@@ -16,6 +16,7 @@ import dev.torc.cluster.check.RegisterResult.Number;
 import dev.torc.cluster.check.Verdict.Linearizable;
 import dev.torc.cluster.check.Verdict.NotLinearizable;
 import dev.torc.cluster.check.Verdict.Undecided;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.Optional;
@@ -176,7 +177,7 @@ class LinearizabilityTest {
 
   @Test
   void largeHistoriesOfALinearizableRegisterPass() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 20); seed++) {
       var calls = RandomHistory.large(seed, 2_000, 10, 5);
       var verdict = Linearizability.check(MODEL, calls);
       assertThat(verdict).as("seed %d", seed).isInstanceOf(Linearizable.class);
@@ -187,7 +188,7 @@ class LinearizabilityTest {
 
   @Test
   void oneWrongAnswerAmongThousandsFails() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 20); seed++) {
       var calls = RandomHistory.corrupted(seed, RandomHistory.large(seed, 2_000, 10, 0));
       assertThat(Linearizability.check(MODEL, calls)).as("seed %d", seed).isInstanceOf(NotLinearizable.class);
     }
@@ -195,7 +196,7 @@ class LinearizabilityTest {
 
   @Test
   void aWrongAnswerDoesNotPassBesideUnknownCalls() {
-    for (long seed = 1; seed <= 20; seed++) {
+    for (long seed = 1; seed <= TestSize.of(4, 20); seed++) {
       var calls = RandomHistory.corrupted(seed, RandomHistory.large(seed, 100, 5, 5));
       assertThat(Linearizability.check(MODEL, calls)).as("seed %d", seed).isInstanceOf(NotLinearizable.class);
     }

@@ -3,6 +3,7 @@ package dev.torc.cluster.membership;
 import static dev.torc.cluster.membership.GossipNet.formed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.membership.GossipEffect.Formed;
 import dev.torc.cluster.membership.GossipEffect.MembersChanged;
 import dev.torc.cluster.membership.GossipEffect.NewcomerRefused;
@@ -38,7 +39,7 @@ class GossiperTest {
 
   @Test
   void threeNodesFormOneRing() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (int seed = 0; seed < TestSize.of(10, 50); seed++) {
       GossipNet net = formed(seed, 3, 10_000);
       assertOneRing(net, 3);
       assertThat(net.nodes.get(0).gossiper.members().stream().map(Member::position).sorted()).containsExactly(0, 1, 2);
@@ -47,7 +48,7 @@ class GossiperTest {
 
   @Test
   void theyFormWithLossDuplicationAndDelay() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (int seed = 0; seed < TestSize.of(10, 50); seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = 0.1;
       net.duplication = 0.1;
@@ -70,7 +71,7 @@ class GossiperTest {
 
   @Test
   void aRestartedNodeKnowsTheRingAtOnceAndComesBackAsItself() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       GossipNet net = formed(seed, 3, 10_000);
       GossipNet.Node node = net.nodes.get(seed % 3);
       long digest = node.ringDigest();
@@ -91,7 +92,7 @@ class GossiperTest {
 
   @Test
   void aNodeThatIsAboutToStopInformsTheOthersAtOnceAndIsUpAgainAfterItsNextStart() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       GossipNet net = formed(seed, 3, 10_000);
       var node = net.nodes.get(seed % 3);
       node.perform(node.gossiper.onService(Member.Service.STOPPING, node.moment()));
@@ -112,7 +113,7 @@ class GossiperTest {
 
   @Test
   void foundersThatCrashWhileFoundingStillFormOneRing() {
-    for (int seed = 0; seed < 100; seed++) {
+    for (int seed = 0; seed < TestSize.of(20, 100); seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 3));
       net.loss = 0.3;
       net.addAndStart(3);
@@ -131,7 +132,7 @@ class GossiperTest {
 
   @Test
   void aLateNewcomerIsRefusedOnBothSidesAndTheRingStays() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       GossipNet net = formed(seed, 3, 10_000);
       GossipNet.Node late = net.add();
       late.start();
@@ -171,7 +172,7 @@ class GossiperTest {
   @Test
   void overlappingSetsOfFoundersNeverFormTwoRings() {
     int refusals = 0;
-    for (int seed = 0; seed < 200; seed++) {
+    for (int seed = 0; seed < TestSize.of(40, 200); seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 3));
       net.loss = 0.4;
       net.addAndStart(4);
@@ -186,7 +187,7 @@ class GossiperTest {
 
   @Test
   void aDeadNodeIsReportedDownOnceAndUpAgainWhenItIsBack() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       GossipNet net = formed(seed, 3, 10_000);
       GossipNet.Node dead = net.nodes.get(2);
       net.run(5_000);

@@ -2,6 +2,7 @@ package dev.torc.cluster.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.membership.GossipEffect.PoliciesChanged;
 import dev.torc.cluster.membership.GossipEffect.SendGossip;
 import dev.torc.cluster.message.GossipMessage.Policies;
@@ -45,7 +46,7 @@ class PolicyGossipTest {
 
   @Test
   void twoNodesAgreeWithinARoundAndThenSayNoMore() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       var net = GossipNet.formed(seed, 2, 10_000);
       set(net.nodes.get(0), CART, LATEST);
       set(net.nodes.get(1), Bytes.of("a"), ONE);
@@ -71,7 +72,7 @@ class PolicyGossipTest {
 
   @Test
   void theLastWriterWinsWhereverTheChangesWereMade() {
-    for (int seed = 0; seed < 20; seed++) {
+    for (int seed = 0; seed < TestSize.of(4, 20); seed++) {
       var net = GossipNet.formed(seed, 5, 20_000);
       net.loss = 0.3;
       net.duplication = 0.2;

@@ -12,6 +12,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Reaping keeps up with many deletions, such as the expired keys of a cache. */
@@ -24,6 +25,7 @@ class ManyDeletionsTest {
   private static final int PAGE = 256;
 
   @Test
+  @Tag("long")
   void aHundredThousandDeletionsAreRemovedInOnePass() {
     var net = new ReapingNet(new ReapingConfig(HOUR, LATE, ROUND, 1_000, PAGE));
     for (int i = 0; i < MANY; i++) {

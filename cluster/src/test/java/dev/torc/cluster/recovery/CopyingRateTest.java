@@ -33,11 +33,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * How fast the records of moving slots are copied while no request disturbs the stores. All stores answer after 2 ms.
  */
+@Tag("system")
 class CopyingRateTest {
   private static final NodeId SELF = new NodeId(1);
   private static final Ring RING = Ring.of(

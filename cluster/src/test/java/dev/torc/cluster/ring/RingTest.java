@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.key.Token;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class RingTest {
 
   @Test
   void sharesFollowTheWeights() {
-    for (int seed = 0; seed < 50; seed++) {
+    for (int seed = 0; seed < TestSize.of(10, 50); seed++) {
       var random = new Random(seed);
       var members = new ArrayList<RingMember>();
       int positions = 0;
@@ -77,7 +78,7 @@ class RingTest {
 
   @Test
   void aNodeThatIsRemovedMovesLittleMoreThanItsShareAndNothingMovesBetweenTheOthers() {
-    for (int seed = 0; seed < 60; seed++) {
+    for (int seed = 0; seed < TestSize.of(12, 60); seed++) {
       var random = new Random(seed);
       int nodes = 2 + random.nextInt(seed % 10 == 0 ? 99 : 12);
       Ring before = Ring.of(equal(nodes, seed), 3, TABLE);
@@ -108,7 +109,7 @@ class RingTest {
 
   @Test
   void preferenceListsHaveDistinctNodesOfAsManyZonesAsThereAre() {
-    for (int seed = 0; seed < 30; seed++) {
+    for (int seed = 0; seed < TestSize.of(6, 30); seed++) {
       var random = new Random(seed);
       int nodes = 1 + random.nextInt(12);
       int zones = 1 + random.nextInt(5);

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.sim.kernel.Seeds;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -66,7 +67,7 @@ public class SimulationTest {
   /** This is the share of the simulation that runs without the profile {@code system}. */
   @Test
   void theFirstSeedsBreakNothingAndRunTheSameWayTwice() {
-    LongStream.rangeClosed(1, 10).parallel().forEach(seed -> {
+    LongStream.rangeClosed(1, TestSize.of(2, 10)).parallel().forEach(seed -> {
       var first = Simulation.run(seed, true);
       var second = Simulation.run(seed, true);
       assertThat(first.broken()).as(first.message()).isEmpty();

@@ -2,6 +2,7 @@ package dev.torc.cluster.topology;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.ring.AcceptorState;
@@ -17,13 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AgreementTest {
-  private static final int SEEDS = Integer.getInteger("topology.seeds", 200);
+  private static final int SEEDS = Integer.getInteger("topology.seeds", TestSize.of(50, 200));
 
   @Test
   void anEpochHasOneValueAndEachChangeEnds() {
@@ -39,11 +41,15 @@ class AgreementTest {
     assertThat(epochs).isGreaterThan(5 * SEEDS);
   }
 
+  /** If a seed no longer shows its mutant, the message names one that does. */
   @ParameterizedTest
-  @EnumSource(value = Mutant.class, names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-  void theSimulationFindsABrokenRule(Mutant mutant) {
-    assertThat(LongStream.rangeClosed(1, 5_000).anyMatch(
-        seed -> new AgreementSimulation(seed, mutant).run().filter(it -> it.startsWith("two")).isPresent())).isTrue();
+  @CsvSource({"FORGETS_VOTES, 65", "FORGETS_EPOCH, 1", "HIDES_ACCEPTED, 92", "VOTES_AHEAD, 543", "ANY_MAJORITY, 141"})
+  void theSimulationFindsABrokenRule(Mutant mutant, long known) {
+    LongPredicate shows = seed -> new AgreementSimulation(seed, mutant).run().filter(it -> it.startsWith("two"))
+        .isPresent();
+
+    assertThat(shows.test(known)).withFailMessage(() -> mutant + " needs another seed: "
+        + LongStream.rangeClosed(1, 5_000).filter(shows).findFirst()).isTrue();
   }
 
   /** An operator may have the answer already that a user is deleted. */

@@ -6,9 +6,11 @@ import dev.torc.compat.process.Cluster;
 import dev.torc.compat.resp.RespSocket;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A node with many cores and little memory. */
+@Tag("system")
 class ManyCoresTest {
 
   private static final int CORES = 16;

@@ -33,6 +33,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
 /** Damage on the disk is detected, and the readable records are copied, without help from other replicas. */
+@Tag("system")
 class DamageTest {
   private static final int KEYS = Rot.KEYS;
 

@@ -19,10 +19,12 @@ import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Hints in a database that was set aside. */
+@Tag("system")
 class SalvagedHintsTest {
   private static final long HINTS = 3_000L;
   private static final NodeId OWNER = new NodeId(4_711);

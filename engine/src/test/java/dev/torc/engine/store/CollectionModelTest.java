@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -31,9 +32,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Random writes of collections from two writers, which arrive late, twice and in parts, with restarts between them. The
@@ -56,7 +58,7 @@ class CollectionModelTest {
 
   /** The cluster reaches format 3 at the start, or in the middle. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void summariesAndListingsAreThoseOfTheRecords(long seed) {
     random = new SplittableRandom(seed);
     open();
@@ -223,5 +225,9 @@ class CollectionModelTest {
 
   private static MemoryReplicaStore replica(int seed) {
     return new MemoryReplicaStore(new HybridClock(0, 5_000), new SplittableRandom(seed));
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(2, 4));
   }
 }

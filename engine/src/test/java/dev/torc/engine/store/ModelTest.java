@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -26,9 +27,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Performs random batches of steps with clean restarts between them. The store on disk must answer like the store in
@@ -46,14 +48,14 @@ class ModelTest {
   private Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+  @MethodSource("seeds")
   void theStoreOnDiskAnswersAsTheOneInMemory(long seed) throws Exception {
     answersAsTheOneInMemory(seed, Scratch.config(directory));
   }
 
   /** The cache has room for the outlines of all records, but for few values. So most writes see only an outline. */
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @MethodSource("seeds")
   void theStoreAnswersAsWellIfItKnowsOnlyTheVersions(long seed) throws Exception {
     answersAsTheOneInMemory(seed, Scratch.config(directory).withHotRecordsBytes(FEW_HOT_BYTES));
   }
@@ -146,5 +148,9 @@ class ModelTest {
       case 1 -> Content.of(value, now.wallMillis() + random.nextInt(-5, 100));
       default -> Content.of(value);
     };
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(1, 8));
   }
 }

@@ -30,6 +30,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -102,6 +103,7 @@ class StreamDiskTest {
   /** Hints and repair bring a replica the records of a key and of its elements in any order. */
   @ParameterizedTest
   @ValueSource(ints = {4, 20, 100})
+  @Tag("system")
   void theSummaryIsRightWhateverTheOrderOfTheWrites(int names) {
     var random = new Random(names);
     var commands = new RandomCommands(random, "x", names);

@@ -5,6 +5,7 @@ import static dev.torc.engine.Scratch.NOW;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
@@ -39,10 +40,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** After any steps and stops, the trees match the records. */
 class TreeModelTest {
@@ -54,7 +56,7 @@ class TreeModelTest {
   private Path directory;
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @MethodSource("seeds")
   void theTreesAreThoseOfTheRecordsAfterAnySteps(long seed) {
     var random = new SplittableRandom(seed);
     var actorIds = new SplittableRandom(seed);
@@ -264,5 +266,9 @@ class TreeModelTest {
 
   private static Key key(String text) {
     return Key.of(Bytes.of(text));
+  }
+
+  static LongStream seeds() {
+    return LongStream.rangeClosed(1, TestSize.of(2, 6));
   }
 }

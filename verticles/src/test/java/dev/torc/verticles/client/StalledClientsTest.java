@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Clients that stop reading, and other clients of the same node. */
+@Tag("system")
 class StalledClientsTest {
   private static final int MIB = 1 << 20;
   private static final String LARGE = "v".repeat(MIB);

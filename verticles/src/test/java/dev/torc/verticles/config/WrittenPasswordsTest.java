@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class WrittenPasswordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Tr0ub%sdor", "%sTr0ubdor", "Tr0ubdor%s", "Tr0ub%1$sdor%1$s3", "Tr0ub%1$s%1$sdor"})
+  @Tag("system")
   void eachCharacterWithoutQuotationMarksIsReadAsItIsOrRefusedWithoutThePassword(String form) throws IOException {
     for (char character = '!'; character <= '~'; character++) {
       var password = form.formatted(character);

@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.Work;
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.sim.cluster.SimPrograms;
 import dev.torc.cluster.sim.workload.RandomCommands;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rounds of random commands on the records of a store must answer as the keyspace in memory does. */
 class RoundTest {
-  private static final int SEEDS = Integer.getInteger("round.seeds", 12);
+  private static final int SEEDS = Integer.getInteger("round.seeds", TestSize.of(4, 12));
   private static final int ROUNDS = Integer.getInteger("round.rounds", 60);
   private static final int MOST_RUNS = 60;
   /** The order of these replies is not defined. */

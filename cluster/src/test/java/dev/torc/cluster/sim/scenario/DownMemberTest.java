@@ -28,9 +28,11 @@ import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** In a cluster of eight nodes, a member that is down stops reaping only where it may hold an older value. */
+@Tag("system")
 class DownMemberTest {
   private static final SimConfig WITH_CRASHES = new SimConfig(8, 3, SimConfig.Sync.ALWAYS, 0, 0, 0, true, false, false,
       true, false, false, 0, 0, 1, 1, false, false, 400, false, false, false, 0);

@@ -15,11 +15,13 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All nodes read one key with a bound on its age. The oracle checks the age of each answer. */
+@Tag("system")
 class HotKeyTest {
   private static final String KEY = "hot";
   private static final int BOUND_MILLIS = 500;

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
@@ -77,7 +78,7 @@ class LargeCopyTest {
 
   @Test
   void whatChangesInTheSourceMeanwhileIsMovedToo() {
-    for (int seed = 1; seed <= 5; seed++) {
+    for (int seed = 1; seed <= TestSize.of(1, 5); seed++) {
       begin(Mutant.NONE, seed);
       write(TO, IntStream.of(-1, 1, 2), "old");
       write(FROM, IntStream.range(0, MEMBERS), "new");

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -53,7 +54,7 @@ class PausedReplicaTest {
 
   @Test
   void onlyRequestsBeforeThePauseIsNoticedWaitForIt() {
-    for (long seed = 1; seed <= 10; seed++) {
+    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
       run(seed);
     }
     assertThat(sinceNoticed).isGreaterThan(2_000);

@@ -3,6 +3,7 @@ package dev.torc.cluster.wire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyGenerator;
@@ -25,7 +26,7 @@ class PolicyCodecTest {
 
   @Test
   void whatIsWrittenIsRead() {
-    for (int seed = 0; seed < 5_000; seed++) {
+    for (int seed = 0; seed < TestSize.of(1_000, 5_000); seed++) {
       var table = new PolicyGenerator(seed).table();
       assertThat(PolicyCodec.decode(PolicyCodec.encode(table))).isEqualTo(table);
     }

@@ -7,6 +7,7 @@ import dev.torc.verticles.RespClient;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ class PolicyCommandsTest {
   }
 
   @Test
+  @Tag("long")
   void moreThanAThousandAreRefused() {
     try (var node = OneNode.start(directory); var client = node.connect()) {
       client.send(IntStream.range(0, 1_000).mapToObj(i -> "KV.POLICY SET p" + i + " READ ONE").toArray(String[]::new));
