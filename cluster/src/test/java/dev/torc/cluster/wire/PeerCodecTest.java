@@ -3,7 +3,6 @@ package dev.torc.cluster.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -38,7 +37,7 @@ class PeerCodecTest {
   @Test
   void whatIsWrittenIsRead() {
     var kinds = new TreeSet<String>();
-    for (int seed = 0; seed < TestSize.of(3_000, 15_000); seed++) {
+    for (int seed = 0; seed < 15_000; seed++) {
       var message = new ArbitraryMessage(new SplittableRandom(seed)).message();
       assertThat(PeerCodec.decode(PeerCodec.encode(message))).isEqualTo(message);
       kinds.add(kind(message));
@@ -82,7 +81,7 @@ class PeerCodecTest {
 
   @Test
   void oneMessageHasOneForm() {
-    for (int seed = 0; seed < TestSize.of(200, 1_000); seed++) {
+    for (int seed = 0; seed < 1_000; seed++) {
       byte[] bytes = PeerCodec.encode(new ArbitraryMessage(new SplittableRandom(seed)).message());
       assertThat(PeerCodec.encode(PeerCodec.decode(bytes))).isEqualTo(bytes);
     }
@@ -109,7 +108,7 @@ class PeerCodecTest {
 
   @Test
   void everyTruncationAndAByteTooManyAreMalformed() {
-    for (int seed = 0; seed < TestSize.of(40, 200); seed++) {
+    for (int seed = 0; seed < 200; seed++) {
       byte[] bytes = PeerCodec.encode(new ArbitraryMessage(new SplittableRandom(seed)).message());
       for (int length = 0; length < bytes.length; length++) {
         assertMalformed(Arrays.copyOf(bytes, length));
@@ -121,7 +120,7 @@ class PeerCodecTest {
   @Test
   void mutatedBytesAreMalformedOrAMessage() {
     int refused = 0;
-    for (int seed = 0; seed < TestSize.of(20_000, 100_000); seed++) {
+    for (int seed = 0; seed < 100_000; seed++) {
       var random = new SplittableRandom(seed);
       byte[] bytes = seed % 3 == 0
           ? garbage(random)
@@ -157,7 +156,7 @@ class PeerCodecTest {
   /** As many messages as in the tests, because some kinds only appear in one of thousands of mutations. */
   @BeforeAll
   static void loadClassesBeforeTheirMemoryIsCounted() {
-    for (int seed = 0; seed < TestSize.of(4_000, 20_000); seed++) {
+    for (int seed = 0; seed < 20_000; seed++) {
       var random = new SplittableRandom(seed);
       decodeOrRefuse(mutated(random, PeerCodec.encode(new ArbitraryMessage(random).message())));
       decodeOrRefuse(new byte[] {9});
@@ -167,7 +166,7 @@ class PeerCodecTest {
 
   @Test
   void memoryFollowsTheBytesThatCame() {
-    for (int seed = 0; seed < TestSize.of(4_000, 20_000); seed++) {
+    for (int seed = 0; seed < 20_000; seed++) {
       var random = new SplittableRandom(seed);
       byte[] bytes = mutated(random, PeerCodec.encode(new ArbitraryMessage(random).message()));
       Allocation.assertBounded(bytes.length, HEAP_PER_BYTE, () -> decodeOrRefuse(bytes));

@@ -2,7 +2,6 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -54,7 +53,7 @@ class PausedReplicaTest {
 
   @Test
   void onlyRequestsBeforeThePauseIsNoticedWaitForIt() {
-    for (long seed = 1; seed <= TestSize.of(2, 10); seed++) {
+    for (long seed = 1; seed <= 10; seed++) {
       run(seed);
     }
     assertThat(sinceNoticed).isGreaterThan(2_000);

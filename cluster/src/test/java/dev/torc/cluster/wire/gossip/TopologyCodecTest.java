@@ -3,7 +3,6 @@ package dev.torc.cluster.wire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.PeerMessage;
@@ -31,7 +30,7 @@ class TopologyCodecTest {
 
   @Test
   void aTopologyAndVotesAreReadBackAsTheyWereWritten() {
-    for (int seed = 0; seed < TestSize.of(20, 100); seed++) {
+    for (int seed = 0; seed < 100; seed++) {
       var topology = topology(seed);
       assertThat(TopologyCodec.decodeTopology(TopologyCodec.encode(topology))).as("seed %d", seed).isEqualTo(topology);
       var votes = votes(seed);
@@ -42,7 +41,7 @@ class TopologyCodecTest {
   @Test
   void everyMessageAboutTheTopologyIsReadBackAsItWasWritten() {
     var kinds = new TreeSet<String>();
-    for (int seed = 0; seed < TestSize.of(20, 100); seed++) {
+    for (int seed = 0; seed < 100; seed++) {
       var message = message(seed);
       assertThat(PeerCodec.decode(PeerCodec.encode(message))).as("seed %d", seed).isEqualTo(message);
       kinds.add(message.message().getClass().getSimpleName());
@@ -70,7 +69,7 @@ class TopologyCodecTest {
 
   @Test
   void whatIsCutOffOrLongerIsMalformed() {
-    for (int seed = 0; seed < TestSize.of(2, 10); seed++) {
+    for (int seed = 0; seed < 10; seed++) {
       assertPartsMalformed(TopologyCodec.encode(topology(seed)), TopologyCodec::decodeTopology);
       assertPartsMalformed(TopologyCodec.encode(votes(seed)), TopologyCodec::decodeVotes);
       assertPartsMalformed(PeerCodec.encode(message(seed)), PeerCodec::decode);
@@ -88,7 +87,7 @@ class TopologyCodecTest {
   @Test
   void mutatedBytesAreMalformedOrATopologyAndTakeBoundedMemory() {
     int refused = 0;
-    for (int seed = 0; seed < TestSize.of(200, 1_000); seed++) {
+    for (int seed = 0; seed < 1_000; seed++) {
       var random = new SplittableRandom(seed);
       var topology = mutated(random, TopologyCodec.encode(topology(seed)));
       refused += isRefused(topology, bytes -> TopologyCodec.encode(TopologyCodec.decodeTopology(bytes))) ? 1 : 0;
