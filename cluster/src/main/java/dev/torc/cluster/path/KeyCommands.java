@@ -116,8 +116,6 @@ public final class KeyCommands {
     }
   }
 
-  // ---- keys
-
   public ProgramWork work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
       ConnectionTerms by) {
     return new ProgramWork(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
