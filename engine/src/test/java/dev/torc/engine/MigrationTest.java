@@ -98,15 +98,6 @@ class MigrationTest {
     assertThat(events).as("steps of a migration that is done").isEmpty();
   }
 
-  @Test
-  void nothingHappensWhileAMemberHasTheFormerFormat() throws Exception {
-    leave(OTHER, OLD, accepted(2, NEW), accepted(2, NEW), accepted(2, NEW));
-    start();
-    Stream.of(upkeeps).forEach(upkeep -> upkeep.onFormat(Format.SECOND));
-    pass();
-    assertThat(events).isEmpty();
-  }
-
   /** The two other replicas may have voted for a batch meanwhile. */
   @Test
   void aValueThatOnlyOneReplicaAcceptedIsLeftOut() throws Exception {

@@ -1,7 +1,6 @@
 package dev.torc.cluster.antientropy;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -66,11 +65,8 @@ final class LeafLook {
     });
   }
 
-  /** A peer of the former format knows only pages that may reach to the end of their leaf. */
   private void onOwnPage(ScanPoint end, TaskContext context) {
-    if (context.format() < Format.CURRENT) {
-      list(part, end, part.to(), context);
-    } else if (mine.size() <= mostListed) {
+    if (mine.size() <= mostListed) {
       list(part.between(part.from(), end), end, part.to(), context);
     } else {
       var sum = new TreeStep.Divide(part.between(part.from(), end), TreeAnswer.Digest.sum(mine));

@@ -73,7 +73,7 @@ public final class Coordinator {
   Ring ring;
   private SharedSlots shared;
   private boolean trustsClock = true;
-  int format = Format.SECOND;
+  int format = Format.THIRD;
   IntPredicate isCatchingUp = slot -> false;
   /** Null unless the times of requests are reported. */
   ObjLongConsumer<Spent> times;
@@ -128,7 +128,7 @@ public final class Coordinator {
     trustsClock = isTrusted;
   }
 
-  /** @param ofCluster the lowest format of all members; format 2 until this is called */
+  /** @param ofCluster the lowest format of all members; format 3 until this is called */
   public void onFormat(int ofCluster) {
     format = ofCluster;
   }
@@ -265,9 +265,6 @@ public final class Coordinator {
         spread.further().forEach(it -> event.open(new PassOnCoordination(origin, spread, it, event)));
       }
       case PeerMessage.Forward forward -> coordinate(origin, forward, event);
-      case PeerMessage.Retired it -> event.effects.add(new Effect.Answer(origin, it.isForward()
-          ? new PeerMessage.Forwarded(it.id(), clock.last(), Refusals.of(Refusals.RETIRED))
-          : new PeerMessage.Performed(it.id(), clock.last(), Refusals.RETIRED)));
       case PeerMessage.Performed done -> onAnswer(done.id(), done.answer(), event);
       case PeerMessage.OfTopology other -> {
         // The shell passes it to the agreement on the topology.

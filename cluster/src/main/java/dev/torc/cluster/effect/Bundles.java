@@ -164,7 +164,6 @@ public final class Bundles {
       case PeerMessage.Forward forward -> forward.request().key().bytes().size() + bytesOf(forward.request());
       case PeerMessage.Forwarded forwarded -> bytesOf(forwarded.outcome());
       case PeerMessage.OfTopology other -> 0;
-      case PeerMessage.Retired other -> 0;
     };
   }
 

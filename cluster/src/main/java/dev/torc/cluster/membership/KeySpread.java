@@ -1,6 +1,5 @@
 package dev.torc.cluster.membership;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess.KeyState;
 import dev.torc.cluster.message.MemberState;
@@ -90,7 +89,7 @@ public record KeySpread(Member self, List<Member> others) {
 
   /** A copy of an entry that came through a node of an older format lacks the key. */
   private boolean areAllKnown() {
-    return self.founders() != 0 && Format.ofCluster(others) >= FORMAT && others.stream().allMatch(Member::isWhole);
+    return self.founders() != 0 && others.stream().allMatch(it -> it.format() >= FORMAT && it.form() >= FORMAT);
   }
 
   /** The digest of the key that all members are to have; 0 if no member has one. */

@@ -37,7 +37,7 @@ final class Targets {
 
   Contact contact(Member member) {
     return new Contact(member.host(), member.peerPort(),
-        Math.clamp(member.format(), Format.SECOND, table.self().format()));
+        Math.clamp(member.format(), Format.THIRD, table.self().format()));
   }
 
   void onMembers(List<NodeId> ids) {
@@ -82,6 +82,6 @@ final class Targets {
       return Optional.empty();
     }
     var seed = seeds.get(random.nextInt(seeds.size()));
-    return Optional.of(new Contact(seed.host(), seed.port(), Format.SECOND));
+    return Optional.of(new Contact(seed.host(), seed.port(), Format.THIRD));
   }
 }

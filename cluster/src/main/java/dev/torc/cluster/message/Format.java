@@ -9,20 +9,24 @@ import java.util.Collection;
 public final class Format {
   /** The format of commit ddc4c12. Its stored data is read, but its nodes cannot share a cluster with this release. */
   public static final int FIRST = 1;
-  /** The format of commit 10506eaa, and the lowest one between nodes. */
+  /** The format of commit 10506eaa. The same holds for it. */
   public static final int SECOND = 2;
-  /** The format of this release. */
-  public static final int CURRENT = 3;
 
-  /** Why a node of the first format is refused. */
-  public static final String TOO_OLD = "it has format 1, and this release shares a cluster only with formats 2 and 3."
-      + " Stop all nodes, upgrade them, and start them again";
+  /** The format of commit 72395826, and the lowest one between nodes. */
+  public static final int THIRD = 3;
+
+  /** The format of this release. */
+  public static final int CURRENT = 4;
+
+  /** Why a node of an earlier format is refused. */
+  public static final String TOO_OLD = "it has format 1 or 2, and this release shares a cluster only with formats 3"
+      + " and 4. Stop all nodes, upgrade them, and start them again";
 
   private Format() {}
 
   /**
-   * The lowest format of all members, including those that are down. Every node can read it. An entry of format 1 is
-   * from the disk, and its member takes no part until it has a later format.
+   * The lowest format of all members, including those that are down. Every node can read it. An entry of format 1 or 2
+   * is from the disk, and its member takes no part until it has a later format.
    */
   public static int ofCluster(Collection<Member> members) {
     int lowest = CURRENT;
@@ -31,6 +35,6 @@ public final class Format {
         lowest = Math.min(lowest, member.format());
       }
     }
-    return Math.max(SECOND, lowest);
+    return Math.max(THIRD, lowest);
   }
 }

@@ -70,13 +70,6 @@ public sealed interface PeerMessage {
 
   record Forwarded(long id, long hlc, Outcome outcome) implements Single {}
 
-  /**
-   * A step or a request of format 2 that this release does not perform. It is only received, and is refused.
-   *
-   * @param isForward whether the sender waits for an outcome, and not for the answer of a store
-   */
-  record Retired(long id, long hlc, boolean isForward) implements Single {}
-
   /** How nodes agree on the topology. It is answered with messages of the same kind. */
   record OfTopology(long id, long hlc, NodeId from, TopologyMessage message) implements Single {}
 

@@ -7,7 +7,6 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
-import dev.torc.cluster.wire.RetiredForms;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -129,7 +128,7 @@ public record FormerState(Stage stage, Ballot accepted, StoredRecord value, Opti
     in.raw(2 * Long.BYTES);
     var accepted = new Ballot(in.i64(), in.i64());
     var value = RecordCodec.read(in);
-    RetiredForms.skipSessions(in);
+    FormerResults.skipSessions(in);
     var lock = readLock(in);
     var commits = readCommits(in);
     in.i64();
@@ -178,7 +177,7 @@ public record FormerState(Stage stage, Ballot accepted, StoredRecord value, Opti
       in.u8();
     }
     if ((parts & HAS_RESULTS) != 0) {
-      RetiredForms.skipKeptResults(in);
+      FormerResults.skipKeptResults(in);
     }
     return content.map(it -> new Write(transaction, key, it, dot));
   }

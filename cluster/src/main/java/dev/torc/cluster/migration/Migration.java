@@ -1,7 +1,6 @@
 package dev.torc.cluster.migration;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -47,7 +46,7 @@ public final class Migration implements BackgroundTask {
 
   @Override
   public void onTick(TaskContext context) {
-    if (waiting == 0 && !isDone.getAsBoolean() && context.format() >= Format.CURRENT && !context.ring().isEmpty()
+    if (waiting == 0 && !isDone.getAsBoolean() && !context.ring().isEmpty()
         && context.now().steadyMillis() >= notBeforeMillis) {
       list(context);
     }

@@ -36,9 +36,6 @@ public record KeyEvent(Kind kind, Key key) {
     public static final Kind EXPIRE = new Kind('g', "expire");
     public static final Kind EXPIRED = new Kind('x', "expired");
     public static final Kind HSET = new Kind('h', "hset");
-
-    /** Whether a node of format 2 can read it. */
-    public boolean isOfSecondFormat() { return NUMBERED.contains(this); }
   }
 
   /** The events of a write of a whole key, in the order in which Redis sends them. Empty unless it was applied. */
@@ -65,7 +62,7 @@ public record KeyEvent(Kind kind, Key key) {
   /** The form that nodes exchange. */
   public Bytes encoded() {
     var out = new ByteWriter(key.bytes().size() + 8);
-    if (kind.isOfSecondFormat()) {
+    if (NUMBERED.contains(kind)) {
       out.u8(NUMBERED.indexOf(kind));
     } else {
       out.u8(NAMED).u8(kind.letter).text(kind.word);

@@ -1,7 +1,6 @@
 package dev.torc.cluster.path;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.path.CommandPath.Ordered;
 import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -79,7 +78,7 @@ public final class Paths {
     if (demands.isStrong) {
       return Ordered.ONLY;
     }
-    boolean merges = demands.prefersMerging || requests.format() <= Format.SECOND;
+    boolean merges = demands.prefersMerging;
     if (!isPlain(command) && !counts) {
       return merges ? Unordered.MERGED : demands.mayLackMajority ? Ordered.ELSE_MERGED : Ordered.ONLY;
     }

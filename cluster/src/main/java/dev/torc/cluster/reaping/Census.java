@@ -1,6 +1,5 @@
 package dev.torc.cluster.reaping;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -46,10 +45,9 @@ final class Census {
     this.graceHlc = Hlc.atMillis(context.now().wallMillis() - graceMillis);
   }
 
-  /** Whether all members can be reached, and have this format. The former release reaps by other steps. */
+  /** Whether all members can be reached. */
   static boolean canAskAll(TaskContext context) {
-    return context.format() >= Format.CURRENT
-        && context.ring().members().stream().allMatch(member -> context.isLive(member.id()));
+    return context.ring().members().stream().allMatch(member -> context.isLive(member.id()));
   }
 
   /** Asks all members that can be reached. */

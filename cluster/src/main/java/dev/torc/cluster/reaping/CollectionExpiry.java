@@ -1,7 +1,6 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
@@ -80,7 +79,7 @@ public final class CollectionExpiry implements BackgroundTask {
   }
 
   private boolean isDueHere(Expired expired, TaskContext context) {
-    if (context.format() < Format.CURRENT || context.ring().isEmpty()) {
+    if (context.ring().isEmpty()) {
       return false;
     }
     var owners = context.ring().preferenceList(expired.key().slot(), replicasOf.applyAsInt(expired.key())).owned()

@@ -1,7 +1,6 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -77,7 +76,7 @@ public final class ElementSweep implements BackgroundTask {
     if (answer.content() instanceof StoreAnswer.Held held) {
       var deleted = held.record().deletedForGood();
       long forgottenHlc = Hlc.atMillis(Math.max(0, context.now().wallMillis() - FORGOTTEN_AFTER_MILLIS));
-      boolean isRecent = patienceMillis > 0 && context.format() >= Format.CURRENT
+      boolean isRecent = patienceMillis > 0
           && Hlc.millis(deleted.greatestHlc()) > context.now().wallMillis() - patienceMillis;
       for (var element : held.record().elements()) {
         var collapsed = element.record().collapse(deleted).withoutForgotten(deleted, forgottenHlc);

@@ -1,7 +1,6 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.upkeep.BackgroundTask;
@@ -58,7 +57,7 @@ public final class Reaper implements BackgroundTask {
     long now = context.now().steadyMillis();
     if (now >= nextRoundMillis && !context.ring().firstReplicaRanges(context.self()).isEmpty()) {
       nextRoundMillis = now + config.intervalMillis();
-      if (Census.canAskAll(context) || context.format() >= Format.CURRENT && isDivided(context.ring())) {
+      if (Census.canAskAll(context) || isDivided(context.ring())) {
         round = new Round(now);
         Census.take(config, context, round::onCensus);
       }

@@ -1,6 +1,5 @@
 package dev.torc.cluster.recovery;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
@@ -78,8 +77,8 @@ final class Stretch {
   /** @param stampMillis of the fence; empty if this node has all its votes and outcomes for the slots */
   void begin(OptionalLong stampMillis, TaskContext context) {
     withPromises = stampMillis.isPresent();
-    // An earlier format has no batches, and a slot that this node does not hold has no sources.
-    if (stampMillis.isEmpty() || context.format() < Format.CURRENT || sources.groups().isEmpty()) {
+    // A slot that this node does not hold has no sources.
+    if (stampMillis.isEmpty() || sources.groups().isEmpty()) {
       bringRecords(context);
       return;
     }

@@ -134,7 +134,6 @@ public final class PeerCodec {
       case PeerMessage.Forwarded forwarded -> write(forwarded.outcome(), head(FORWARDED, message, out));
       case PeerMessage.OfTopology it ->
         TopologyCodec.write(it.message(), head(OF_TOPOLOGY, message, out).i64(it.from().value()));
-      case PeerMessage.Retired it -> throw new IllegalArgumentException("only a node of format 2 sends " + it);
     }
   }
 
@@ -154,20 +153,10 @@ public final class PeerCodec {
     long id = in.i64();
     long hlc = in.i64();
     return switch (kind) {
-      case PERFORM -> {
-        long deadlineMillis = in.i64();
-        yield in.format() == Format.SECOND && RetiredForms.skipsStep(in)
-            ? new PeerMessage.Retired(id, hlc, false)
-            : new PeerMessage.Perform(id, deadlineMillis, hlc, StepCodec.readStep(in));
-      }
+      case PERFORM -> new PeerMessage.Perform(id, in.i64(), hlc, StepCodec.readStep(in));
       case SPREAD -> readSpread(id, hlc, in);
       case PERFORMED -> new PeerMessage.Performed(id, hlc, StepCodec.readAnswer(in));
-      case FORWARD -> {
-        long deadlineMillis = in.i64();
-        yield in.format() == Format.SECOND && RetiredForms.skipsRequest(in)
-            ? new PeerMessage.Retired(id, hlc, true)
-            : new PeerMessage.Forward(id, deadlineMillis, hlc, readRequest(in));
-      }
+      case FORWARD -> new PeerMessage.Forward(id, in.i64(), hlc, readRequest(in));
       case FORWARDED -> new PeerMessage.Forwarded(id, hlc, readOutcome(in));
       case OF_TOPOLOGY -> new PeerMessage.OfTopology(id, hlc, new NodeId(in.i64()), TopologyCodec.readMessage(in));
       default -> throw new MalformedException("a message of kind " + kind);

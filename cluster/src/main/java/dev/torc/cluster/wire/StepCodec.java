@@ -2,7 +2,6 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchAnswer;
@@ -78,8 +77,6 @@ final class StepCodec {
   private static final int CATCHING_UP = 21;
   private static final int OF_SLOT = 22;
   private static final int MOVED = 23;
-  /** Only a node of format 2 sends it. */
-  private static final int HELD_UNSETTLED = 24;
   private static final int HELD_PAGE = 25;
   private static final int HELD_RANGE = 26;
   private static final int HELD_PAGE_SUM = 27;
@@ -137,9 +134,9 @@ final class StepCodec {
     int kind = in.u8();
     return switch (kind) {
       case FETCH -> new StoreStep.Fetch(Key.read(in), in.intVarint());
-      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(Key.read(in), in.intVarint(), hasBatches(in));
+      case FETCH_WITH_LOCKS -> new StoreStep.Fetch(Key.read(in), in.intVarint(), true);
       case FETCH_ELEMENTS ->
-        new StoreStep.Fetch(Key.read(in), in.intVarint(), in.bool() && hasBatches(in), readIds(in));
+        new StoreStep.Fetch(Key.read(in), in.intVarint(), in.bool(), readIds(in));
       case FETCH_PAGE -> new StoreStep.FetchPage(Key.read(in), readPage(in), in.intVarint());
       case FETCH_RANGE -> new StoreStep.FetchRange(Key.read(in), SurveyCodec.readRange(in));
       case LOOK -> new StoreStep.Look(Key.read(in), SurveyCodec.readSelected(in));
@@ -163,11 +160,6 @@ final class StepCodec {
       case AT_EPOCH -> readAtEpoch(in);
       default -> throw new MalformedException("a step of kind " + kind);
     };
-  }
-
-  /** The migration begins with format 3. So a read of an earlier format must not wait for it. */
-  private static boolean hasBatches(ByteReader in) {
-    return in.format() > Format.SECOND;
   }
 
   private static ByteWriter writeKind(int inFirst, int inOthers, int database, ByteWriter out) {
@@ -258,7 +250,6 @@ final class StepCodec {
         int siblings = in.intVarint();
         yield new StoreAnswer.HeldVersion(RecordCodec.readVersion(in), siblings);
       }
-      case HELD_UNSETTLED -> withoutLocks(in);
       case HELD_PAGE -> {
         int lastPlace = in.intVarint();
         yield new StoreAnswer.HeldPage(RecordCodec.read(in), lastPlace);
@@ -293,15 +284,6 @@ final class StepCodec {
     }
     return new StoreAnswer.Merged(new Before(hlc, actor, (flags & LIVE) != 0, (flags & UNSEEN) != 0),
         (flags & WITH_COUNTS) != 0 ? RecordCodec.read(in) : StoredRecord.EMPTY);
-  }
-
-  private static StoreAnswer withoutLocks(ByteReader in) {
-    RetiredForms.skipLocks(in);
-    int kind = in.peek();
-    if (kind != HELD && kind != HELD_VERSION && kind != HELD_PAGE && kind != HELD_PAGE_SUM && kind != HELD_RANGE) {
-      throw new MalformedException("locks beside an answer of kind " + kind);
-    }
-    return readAnswer(in);
   }
 
   private static StoreAnswer readLocked(ByteReader in) {

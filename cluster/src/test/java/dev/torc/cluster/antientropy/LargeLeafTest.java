@@ -3,11 +3,9 @@ package dev.torc.cluster.antientropy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -21,7 +19,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -67,16 +64,6 @@ class LargeLeafTest {
     assertThat(round.isComplete()).isTrue();
     assertThat(round.repaired()).isEqualTo(differing);
     assertThat(here.records()).isEqualTo(there.records());
-  }
-
-  @Test
-  void aPeerOfTheFormerFormatGetsOnlyStepsThatItKnows() {
-    two.onFormat(Format.SECOND);
-    int differing = fill(0.3, 0.01);
-
-    assertThat(two.round().repaired()).isEqualTo(differing);
-    assertThat(sent).noneMatch(step -> step instanceof TreeStep.Divide
-        || step instanceof TreeStep.Digests part && !part.to().equals(TreeNodes.to(LEAF)));
   }
 
   /** Returns how many keys only one store has. */

@@ -31,7 +31,7 @@ class AfterTranscriptTest extends Transcript {
 
   @Test
   void anAnswerThatCoversTheContextIsEnough() {
-    says(ask(after(NEW, Level.ONE)), store(1, fetch()));
+    says(ask(after(NEW, Level.ONE)), store(1, fetchWeakly()));
     says(stores(1, held(NEW)), reply(found(NEW, 1)));
     nothingIsOpen();
   }
@@ -39,7 +39,7 @@ class AfterTranscriptTest extends Transcript {
   @Test
   void anAnswerBehindTheContextLeadsToAllReplicas() {
     ask(after(NEW, Level.ONE));
-    says(stores(1, held(OLD)), send(SECOND, 2, fetchIfSmall()), send(THIRD, 3, fetchIfSmall()));
+    says(stores(1, held(OLD)), send(SECOND, 2, fetchWeaklyIfSmall()), send(THIRD, 3, fetchWeaklyIfSmall()));
     says(answers(2, held(OLD)));
     says(answers(3, held(NEW)), reply(new Outcome.Found(NEW, 3, Outcome.Found.UNKNOWN_AGE)),
         announce(Event.REPAIRED_BEHIND), store(4, merge(NEW)), send(SECOND, 5, merge(NEW)));
@@ -54,7 +54,8 @@ class AfterTranscriptTest extends Transcript {
     stores(1, held(OLD));
     answers(2, held(OLD));
     answers(3, held(OLD));
-    says(afterMillis(28), store(4, fetchIfSmall()), send(SECOND, 5, fetchIfSmall()), send(THIRD, 6, fetchIfSmall()));
+    says(afterMillis(28), store(4, fetchWeaklyIfSmall()), send(SECOND, 5, fetchWeaklyIfSmall()),
+        send(THIRD, 6, fetchWeaklyIfSmall()));
     says(answers(5, failed(Cause.BUSY, "busy")));
     says(stores(4, held(NEW)), reply(new Outcome.Found(NEW, 3, Outcome.Found.UNKNOWN_AGE)),
         announce(Event.REPAIRED_BEHIND), send(SECOND, 7, merge(NEW)), send(THIRD, 8, merge(NEW)));
@@ -75,7 +76,8 @@ class AfterTranscriptTest extends Transcript {
   @Test
   void aContextThatEnoughReplicasLackHasBeenReaped() {
     ask(unlessReaped(NEW, 2));
-    says(stores(1, held(StoredRecord.EMPTY)), send(SECOND, 2, fetchIfSmall()), send(THIRD, 3, fetchIfSmall()));
+    says(stores(1, held(StoredRecord.EMPTY)), send(SECOND, 2, fetchWeaklyIfSmall()),
+        send(THIRD, 3, fetchWeaklyIfSmall()));
     says(answers(3, held(StoredRecord.EMPTY)),
         reply(new Outcome.Found(StoredRecord.EMPTY, 2, Outcome.Found.UNKNOWN_AGE)));
     answers(2, held(StoredRecord.EMPTY));

@@ -34,7 +34,7 @@ class BoundTranscriptTest extends Transcript {
   void anAnswerThatCoversAQuorumsVersionIsNoOlderThanThatQuorum() {
     verify();
     now = now.plus(100);
-    says(ask(bounded(Level.ONE, 101)), store(6, fetch()));
+    says(ask(bounded(Level.ONE, 101)), store(6, fetchWeakly()));
     says(stores(6, held(NEW)), reply(new Outcome.Found(NEW, 1, 101)));
     nothingIsOpen();
   }

@@ -41,7 +41,7 @@ class CatchingUpTranscriptTest extends Transcript {
   @Test
   void atLevelOneAReplicaThatCatchesUpAnswersOnlyIfNoOtherCan() {
     ask(read(Level.ONE));
-    says(stores(1, catchingUp(OLD)), send(SECOND, 2, fetchIfSmall()));
+    says(stores(1, catchingUp(OLD)), send(SECOND, 2, fetchWeaklyIfSmall()));
     says(answers(2, held(NEW)), reply(found(NEW, 1)), announce(Event.REPAIRED_BEHIND), store(3, merge(NEW)));
     stores(3, merged());
     ask(read(Level.ONE));

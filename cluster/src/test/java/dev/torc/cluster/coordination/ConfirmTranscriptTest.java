@@ -41,7 +41,7 @@ class ConfirmTranscriptTest extends Transcript {
   void aReplicaThatLacksTheWriteIsSentItAndAskedAgain() {
     ask(confirm(1));
     says(answer(SECOND, 2 + SECOND, holds(false)));
-    says(answer(OWN, 2 + OWN, holds(true)), asked(OWN, 5, fetch()));
+    says(answer(OWN, 2 + OWN, holds(true)), asked(OWN, 5, fetchWeakly()));
     says(answer(OWN, 5, held(NEW)), asked(SECOND, 6, merge(NEW)));
     says(answer(SECOND, 6, merged()), asked(SECOND, 7, isHeld()));
     says(answer(SECOND, 7, holds(true)), reply(new Outcome.Confirmed(1, true, true)));

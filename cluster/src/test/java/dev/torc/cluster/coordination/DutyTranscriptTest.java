@@ -70,7 +70,7 @@ class DutyTranscriptTest extends Transcript {
     coordinator = coordinator(Ring.empty(), 100);
     says(ask(read(Level.ONE)), reply(new Outcome.Refused(Reason.LOADING, "the cluster is forming")));
     assertThat(coordinator.onRing(THREE, now)).isEmpty();
-    assertThat(ask(read(Level.ONE))).containsExactly(store(1, fetch()));
+    assertThat(ask(read(Level.ONE))).containsExactly(store(1, fetchWeakly()));
   }
 
   @Test

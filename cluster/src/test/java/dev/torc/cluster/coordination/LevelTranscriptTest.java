@@ -76,7 +76,7 @@ class LevelTranscriptTest extends Transcript {
     coordinator = coordinator(split(5, SELF, B, C), 100, B, C, D, E);
     var order = split(5, SELF, B, C).preferenceList(KEY.slot()).nodes().stream()
         .filter(node -> node.equals(B) || node.equals(C)).toList();
-    says(ask(read(Level.LOCAL_QUORUM)), store(1, fetch()), send(order.get(0), 2, fetchIfSmall()));
+    says(ask(read(Level.LOCAL_QUORUM)), store(1, fetchWeakly()), send(order.get(0), 2, fetchWeaklyIfSmall()));
     stores(1, held(MINE));
     says(answers(2, held(MINE)), reply(new Outcome.Found(MINE, 2, Outcome.Found.UNKNOWN_AGE)));
     nothingIsOpen();

@@ -74,7 +74,7 @@ class ReadTranscriptTest extends Transcript {
 
   @Test
   void atLevelOneTheFirstAnswerIsTheResult() {
-    says(ask(read(Level.ONE)), store(1, fetch()));
+    says(ask(read(Level.ONE)), store(1, fetchWeakly()));
     says(stores(1, held(OLD)), reply(found(OLD, 1)));
     nothingIsOpen();
   }

@@ -123,10 +123,19 @@ public abstract class Transcript {
   }
 
   public static StoreStep fetch() {
+    return new StoreStep.Fetch(KEY, StoreStep.Fetch.NO_LIMIT, true);
+  }
+
+  /** For a level without a majority. */
+  public static StoreStep fetchWeakly() {
     return new StoreStep.Fetch(KEY, StoreStep.Fetch.NO_LIMIT);
   }
 
   public static StoreStep fetchIfSmall() {
+    return new StoreStep.Fetch(KEY, LARGE, true);
+  }
+
+  public static StoreStep fetchWeaklyIfSmall() {
     return new StoreStep.Fetch(KEY, LARGE);
   }
 

@@ -185,7 +185,6 @@ final class HandoffNode {
       case PeerMessage.Forward other -> throw new AssertionError(other);
       case PeerMessage.Forwarded other -> throw new AssertionError(other);
       case PeerMessage.OfTopology other -> throw new AssertionError(other);
-      case PeerMessage.Retired other -> throw new AssertionError(other);
       case PeerMessage.Notice other -> throw new AssertionError(other);
     }
   }

@@ -14,7 +14,7 @@ class RollingUpgradeTest {
 
   @Test
   void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
-    int former = Format.SECOND;
+    int former = Format.THIRD;
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = seed % 4 * 0.1;
@@ -43,13 +43,13 @@ class RollingUpgradeTest {
     var net = GossipNet.formed(1, 3, 120_000);
     var down = net.nodes.get(2);
     down.kill();
-    down.format = Format.SECOND;
+    down.format = Format.THIRD;
     down.start();
     net.run(5_000);
     down.kill();
     net.run(30_000);
     assertThat(net.nodes.get(0).gossiper.alive(down.id)).isFalse();
-    assertThat(format(net.nodes.get(0))).isEqualTo(Format.SECOND);
+    assertThat(format(net.nodes.get(0))).isEqualTo(Format.THIRD);
   }
 
   private static int format(GossipNet.Node node) {

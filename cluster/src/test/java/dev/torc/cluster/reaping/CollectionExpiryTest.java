@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
@@ -76,9 +75,6 @@ class CollectionExpiryTest {
     var alone = node(0);
     OWNERS.forEach(peer -> alone.onPeerDown(peer, NOW));
     assertThat(begun(alone, 0, 1_000)).isEmpty();
-    var upgrading = node(0);
-    upgrading.onFormat(Format.SECOND);
-    assertThat(begun(upgrading, 0, 1_000)).isEmpty();
     assertThat(overdue).isEmpty();
   }
 

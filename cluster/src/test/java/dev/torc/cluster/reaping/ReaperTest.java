@@ -3,7 +3,6 @@ package dev.torc.cluster.reaping;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -115,14 +114,6 @@ class ReaperTest {
     };
     net.pass(HOUR + ROUND);
     assertThat(net.stores.get(1).records().get(KEY).isLive(net.now().wallMillis())).isTrue();
-  }
-
-  @Test
-  void nothingIsReapedWhileAMemberHasTheFormerFormat() {
-    onAll(delete(0, KEY));
-    net.upkeeps.forEach(upkeep -> upkeep.onFormat(Format.SECOND));
-    net.pass(HOUR + ROUND);
-    assertThat(net.performed).isEmpty();
   }
 
   private StoredRecord delete(int node, Key key) {

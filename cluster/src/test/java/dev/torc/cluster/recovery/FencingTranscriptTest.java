@@ -2,7 +2,6 @@ package dev.torc.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -83,15 +82,6 @@ class FencingTranscriptTest extends RecoveryTranscript {
     says(tick(), store(0, new BatchStep.Adopt(RANGE, STAMP, List.of())));
     stores(0, failed());
     says(tick());
-  }
-
-  @Test
-  void aClusterOfTheFormerFormatHasNoFence() {
-    start(TWO, LACKS_ALL);
-    upkeep.onFormat(Format.SECOND);
-    says(tick(), asks(B, 0, records(FROM)));
-    answers(0, last());
-    says(tick(), store(1, complete(true)));
   }
 
   /** Long after the loss, so that a majority of the others is enough. */

@@ -38,8 +38,8 @@ class FormatOneTest {
     });
     byte[] first = samples("gossip").getFirst();
     assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.FIRST)))).isTrue();
-    assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.SECOND)))).isFalse();
-    assertThat(GossipCodec.format(first)).isEqualTo(Format.SECOND);
+    assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.THIRD)))).isFalse();
+    assertThat(GossipCodec.format(first)).isEqualTo(Format.THIRD);
   }
 
   private static GossipMessage synOf(Member sender) {
@@ -72,7 +72,7 @@ class FormatOneTest {
   void membersOfTheFirstFormatNameNone() throws IOException {
     assertThat(MEMBER.inFormat(Format.FIRST).revised().revised().format()).isEqualTo(Format.FIRST);
     assertThat(MEMBER.revised().inLife(99).format()).isEqualTo(Format.CURRENT);
-    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.SECOND);
+    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.THIRD);
     assertThat(Format.ofCluster(List.of(MEMBER, MEMBER))).isEqualTo(Format.CURRENT);
   }
 
@@ -80,7 +80,7 @@ class FormatOneTest {
   void gossipOfALaterFormatIsRefusedAndNamed() {
     byte[] later = GossipCodec.sealed(new ByteWriter(8).u8(9).u8(1));
     assertThatThrownBy(() -> GossipCodec.decode(later)).isInstanceOf(MalformedException.class)
-        .hasMessage("gossip of format 8, this node reads 1 to 3");
+        .hasMessage("gossip of format 8, this node reads 1 to 4");
   }
 
   private static Member entry(GossipMessage message) {

@@ -229,7 +229,6 @@ class PeerCodecTest {
       case PeerMessage.Forwarded forwarded -> "Forwarded " + forwarded.outcome().getClass().getSimpleName();
       case PeerMessage.OfTopology it -> "OfTopology " + it.message().getClass().getSimpleName();
       case PeerMessage.Together together -> "Together";
-      case PeerMessage.Retired it -> "Retired";
       case PeerMessage.Notice it -> "Notice";
     };
   }

@@ -16,8 +16,8 @@ class PeerHelloTest {
   @Test
   void whatIsWrittenIsRead() {
     assertThat(PeerHello.decode(HELLO.encode())).isEqualTo(HELLO);
-    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), 2).encode()))
-        .isEqualTo(new PeerHello("", new NodeId(-1), 2));
+    assertThat(PeerHello.decode(new PeerHello("", new NodeId(-1), 3).encode()))
+        .isEqualTo(new PeerHello("", new NodeId(-1), 3));
   }
 
   @Test

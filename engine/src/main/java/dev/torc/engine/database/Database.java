@@ -107,9 +107,9 @@ public final class Database implements AutoCloseable {
     format = ofCluster;
   }
 
-  /** Whether every member has this release's format, so that the database may get what an earlier one cannot read. */
+  /** Whether every member has format 3 or a later one, so that the database may get what an earlier one cannot read. */
   public boolean mayUpgrade() {
-    return format >= Format.CURRENT && refusalOfAll() == null;
+    return format >= Format.THIRD && refusalOfAll() == null;
   }
 
   /** Of how many slots this node holds records without owning them. */
@@ -430,5 +430,4 @@ public final class Database implements AutoCloseable {
     directory.open(known);
     opening++;
   }
-
 }

@@ -237,7 +237,7 @@ public final class FormerStates {
       isEmpty = !states.isValid();
     }
     if (isEmpty) {
-      LOG.info("the migration to format {} is complete at this node; {} keys had an open operation", Format.CURRENT,
+      LOG.info("the migration to format {} is complete at this node; {} keys had an open operation", Format.THIRD,
           finished);
     }
     return new StoreAnswer.Confirmed(isEmpty);

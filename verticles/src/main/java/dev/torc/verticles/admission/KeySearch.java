@@ -156,7 +156,7 @@ public final class KeySearch {
   }
 
   private byte[] stateRequest() {
-    return new StateRequest(config.cluster().name(), Format.SECOND).encode();
+    return new StateRequest(config.cluster().name(), Format.THIRD).encode();
   }
 
   private Found withoutDemand(Address node, byte[] answer) {

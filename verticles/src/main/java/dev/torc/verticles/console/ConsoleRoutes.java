@@ -1,7 +1,6 @@
 package dev.torc.verticles.console;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
@@ -124,12 +123,8 @@ public final class ConsoleRoutes {
   /** A node of an older release cannot read the question. */
   private void pollFigures(Consumer<List<NodeFigures>> result) {
     var own = NodeFigures.of(node);
-    if (node.view().format() > Format.SECOND) {
-      node.clients().polls().ask(PeerMessage.Subject.FIGURES, Bytes.EMPTY, node.shared(), vertx,
-          answers -> result.accept(Stream.concat(Stream.of(own), answers.stream().map(NodeFigures::decode)).toList()));
-    } else {
-      result.accept(List.of(own));
-    }
+    node.clients().polls().ask(PeerMessage.Subject.FIGURES, Bytes.EMPTY, node.shared(), vertx,
+        answers -> result.accept(Stream.concat(Stream.of(own), answers.stream().map(NodeFigures::decode)).toList()));
   }
 
   private Key key(HttpServerRequest request) {

@@ -51,7 +51,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final OpenRequests waiting = new OpenRequests();
   /** When the last request began. */
   private Moment requested = SystemClock.now();
-  private int format = Format.SECOND;
+  private int format = Format.THIRD;
 
   /** @param announce receives each event, on the loop */
   public CoordinatorShell(Coordinator coordinator, List<StorageShard> stores, Context context, LoopTurn turn,

@@ -1,6 +1,5 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.time.Backoff;
@@ -136,9 +135,7 @@ final class PeerLink {
 
   /** This node demands the cluster key. A connection from before proves it while its requests go on. */
   void onKeyDemanded() {
-    if (ready && format < KeySpread.FORMAT) {
-      socket.close();
-    } else if (ready) {
+    if (ready) {
       prove();
     }
   }

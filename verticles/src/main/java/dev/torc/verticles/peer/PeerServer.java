@@ -1,6 +1,5 @@
 package dev.torc.verticles.peer;
 
-import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.GossipCodec;
@@ -166,10 +165,6 @@ public final class PeerServer {
         return;
       }
       isOnNotice = true;
-      if (format < KeySpread.FORMAT) {
-        frames.close();
-        return;
-      }
       proof.demand();
       vertx.setTimer(HELLO_MILLIS, timer -> {
         if (!proof.isFor(Purpose.LINK)) {

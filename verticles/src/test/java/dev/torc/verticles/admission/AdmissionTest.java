@@ -140,7 +140,7 @@ class AdmissionTest {
         .allMatch(node -> nodes.ask(node, "", "INFO torc").contains("cluster_key:ready")));
     nodes.stop("c");
     try (var older = connect("a"); var current = connect("a"); var udp = new DatagramSocket()) {
-      var hello = framed(new PeerHello("torc", id("b"), Format.SECOND).encode());
+      var hello = framed(new PeerHello("torc", id("b"), Format.THIRD).encode());
       older.getOutputStream().write(hello);
       assertThat(older.getInputStream().readNBytes(hello.length)).hasSameSizeAs(hello);
       current.getOutputStream().write(framed(new PeerHello("torc", id("b"), Format.CURRENT).encode()));
@@ -148,7 +148,7 @@ class AdmissionTest {
 
       assertThat(nodes.ask("a", "", "CONFIG SET requirepass " + PASSWORD)).isEqualTo("+OK");
       assertTellsNothing("a");
-      assertThat(older.getInputStream().readAllBytes()).isEmpty();
+      assertThat(older.getInputStream().readAllBytes()).isEqualTo(framed(Demand.OF_MEMBER.encode()));
       assertThat(nodes.ask("a", PASSWORD, "SET k v")).isEqualTo("+OK");
 
       var syn = GossipCodec.encode(new GossipMessage.Syn("torc", 0, 1, 0, 0, 0, List.of(STRANGER), List.of()), 1);

@@ -100,7 +100,7 @@ class PeerServerTest {
 
   @Test
   void aHelloIsAnsweredInTheLowerFormatOfBothNodes() throws Exception {
-    for (int format : new int[] {Format.SECOND, Format.CURRENT, 77}) {
+    for (int format : new int[] {Format.THIRD, Format.CURRENT, 77}) {
       try (var peer = RawPeer.to(port())) {
         peer.send(new PeerHello("torc", RawPeer.ID, format).encode());
         assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Math.min(format, Format.CURRENT));

@@ -46,14 +46,10 @@ import java.util.stream.Stream;
  * because that costs less. If it fails, each group tries alone.
  */
 public final class Executor {
-  /** Batches exist from this format of the cluster on. */
-  public static final int FORMAT = 3;
 
   /** What a key or an element adds to the time of a request, as so many bytes of values do. */
   static final int BYTES_OF_A_KEY = 100;
   static final String NOTHING_APPLIED = "; nothing was applied";
-  static final Outcome.Refused UPGRADING = new Outcome.Refused(Outcome.Reason.UPGRADING,
-      "this command needs format 3 on all nodes, and a member has an older release; upgrade it first");
 
   private static final int MOST_OF_A_ROUND = 512;
 
@@ -369,7 +365,7 @@ public final class Executor {
   private boolean refusesAny(Round.Group<Execution> group, EventContext context) {
     boolean any = false;
     for (var job : group.jobs()) {
-      Optional<Outcome.Refused> refusal = context.format() < FORMAT ? Optional.of(UPGRADING) : Optional.empty();
+      Optional<Outcome.Refused> refusal = Optional.empty();
       for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
         refusal = unreachable(place(job.keys().get(i), context), Level.STRONG, job.id().request.onlyReads(), context);
       }

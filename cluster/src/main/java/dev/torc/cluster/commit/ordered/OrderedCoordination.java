@@ -189,9 +189,6 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private Optional<Outcome> refusal(EventContext context) {
-    if (!keys.isEmpty() && context.format() < Executor.FORMAT) {
-      return Optional.of(Executor.UPGRADING);
-    }
     if (once != null && once.deadlineMillis() <= context.now().wallMillis()) {
       return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
     }

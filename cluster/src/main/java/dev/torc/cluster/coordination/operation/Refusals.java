@@ -12,10 +12,6 @@ public final class Refusals {
   public static final StoreAnswer.Failed LATE = new StoreAnswer.Failed(StoreAnswer.Cause.LATE,
       "the request arrived after its deadline");
 
-  /** For a strong operation of a node of format 2. That node then asks other replicas. */
-  public static final StoreAnswer.Failed RETIRED = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-      "this node has a later release; the command works again when all nodes are upgraded");
-
   private Refusals() {}
 
   public static Outcome writeLevel(Level level, int required, int live, int replicas) {

@@ -10,7 +10,6 @@ import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -110,7 +109,7 @@ public final class ReadCoordination extends Coordination {
     this.answers = Quorum.of(read.level(), order.nodes(),
         read.level().isLocal() ? ReplicaOrder.local(replicas, context) : replicas, context.ring());
     this.sources = new ReadSources(order.nodes());
-    this.needsLocks = context.format() > Format.SECOND && ReplicaOrder.needsMajority(read.level(), replicas, context);
+    this.needsLocks = ReplicaOrder.needsMajority(read.level(), replicas, context);
   }
 
   /** The same read after one of all elements. */

@@ -26,12 +26,6 @@ public final class OutcomeReplies {
     };
   }
 
-  /** The error for a feature that the cluster does not have yet, because a member has an older release. */
-  public static RespValue needsFormat(String feature, int format) {
-    return ErrorCode.ERR.error(feature + " need format " + format
-        + " on all nodes, and a member has an older one; upgrade it first");
-  }
-
   /**
    * The single error of a command that made several requests. An error code that means that nothing was applied is used
    * only if no key was changed.

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
@@ -80,8 +79,6 @@ public final class Invalidations {
       reply.accept(RespValue.error(refusal.get()));
     } else if (!shared.current().isFormed()) {
       reply.accept(ErrorCode.LOADING.error("the cluster is forming"));
-    } else if (shared.current().format() <= Format.SECOND) {
-      reply.accept(ErrorCode.TRYAGAIN.error("a node has an older release, which does not report its writes"));
     } else {
       var back = Scopes.backOn(context);
       open(() -> back.execute(() -> reply.accept(begin(command, connection))));

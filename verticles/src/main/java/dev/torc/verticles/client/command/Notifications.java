@@ -1,7 +1,6 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.ChangedKeys;
@@ -92,10 +91,8 @@ public final class Notifications implements KeyEvents {
       arrivals.onAdded(event.key());
     }
     if (classes().sends(event.kind().letter())) {
-      if (event.kind().isOfSecondFormat() || shared.current().format() > Format.SECOND) {
-        var time = event.kind().equals(KeyEvent.Kind.EXPIRED) ? BigEndian.of(wallMillis()) : Bytes.EMPTY;
-        shared.postToAll(new Notice(PeerMessage.Subject.KEY, time, event.encoded()));
-      }
+      var time = event.kind().equals(KeyEvent.Kind.EXPIRED) ? BigEndian.of(wallMillis()) : Bytes.EMPTY;
+      shared.postToAll(new Notice(PeerMessage.Subject.KEY, time, event.encoded()));
       deliver(event);
     }
   }

@@ -12,7 +12,6 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
-import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
@@ -63,10 +62,6 @@ public final class PolicyCommands {
     if (set.prefix().size() > PolicyEntry.MAX_PREFIX_BYTES) {
       reply.accept(ErrorCode.ERR.error("the prefix of a policy has at most " + PolicyEntry.MAX_PREFIX_BYTES
           + " bytes, not " + set.prefix().size()));
-      return;
-    }
-    if (set.mode().filter(Mode.MERGE::equals).isPresent() && shell.format() < Policy.MERGE_FORMAT) {
-      reply.accept(OutcomeReplies.needsFormat("policies with MODE MERGE", Policy.MERGE_FORMAT));
       return;
     }
     Policy given;

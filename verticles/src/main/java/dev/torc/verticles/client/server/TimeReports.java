@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
@@ -55,11 +54,7 @@ public final class TimeReports {
     Consumer<List<Bytes>> merge = answers -> result.accept(
         Stream.concat(Stream.of(answer(question)), answers.stream()).flatMap(TimeReports::entries)
             .sorted(Comparator.comparingLong(it -> -it.entry.endedAtMillis())).limit(count).toList());
-    if (node.view().format() > Format.SECOND) {
-      node.clients().polls().ask(PeerMessage.Subject.SLOW_LOG, question, node.shared(), vertx, merge);
-    } else {
-      merge.accept(List.of());
-    }
+    node.clients().polls().ask(PeerMessage.Subject.SLOW_LOG, question, node.shared(), vertx, merge);
   }
 
   /** The latest entries of this node, for the node that answers KV.SLOWLOG. */
