@@ -50,7 +50,8 @@ final class FakeNode {
   }
 
   private static String info(String name, String seeds) {
-    var info = new StringBuilder("# Torc\r\ntorc_ready:1\r\nnode_name:" + name + "\r\nring_digest:ab\r\n");
+    var info = new StringBuilder(
+        "# Torc\r\ntorc_ready:1\r\nnode_name:" + name + "\r\nnode_id:00\r\nring_digest:ab\r\n");
     String[] nodes = seeds.split(",");
     for (int i = 0; i < nodes.length; i++) {
       int port = Integer.parseInt(nodes[i].substring(nodes[i].indexOf(':') + 1));

@@ -2,6 +2,8 @@ package dev.torc.client;
 
 import dev.torc.client.ClientCall.Lane;
 import dev.torc.client.ClusterAddress.Host;
+import io.vertx.core.Future;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -52,7 +54,8 @@ final class ClientRing {
   private Map<Host, KnownNode> byHost = new LinkedHashMap<>();
   /** The best one first. */
   private List<KnownNode> nodes;
-  private String version = "";
+  /** Any thread may read it. */
+  private volatile RingIdentity identity = RingIdentity.UNKNOWN;
   /** That of the first node that has answered; null before. */
   private String dataCenter;
   private boolean isMinorityView;
@@ -130,21 +133,52 @@ final class ClientRing {
   // ---- changes
 
   byte[][] question() {
-    return TorcCommand.words("KV.RING", version);
+    return TorcCommand.words("KV.RING", identity.version());
+  }
+
+  /** Whether the user has given this address. */
+  boolean isSeed(KnownNode node) {
+    return cluster.seeds().contains(node.host);
+  }
+
+  /**
+   * Takes the first answer on a new connection, and fails if the connection must not be used. A seed may lead to any
+   * node, and it need not show the ring. It may lead to a new cluster only if no other node is connected.
+   */
+  Future<Void> onFirstAnswer(KnownNode node, TorcReply answer) {
+    boolean isKnown = identity.matches(answer);
+    boolean isTrusted = isSeed(node) && (isKnown || identity.cluster().isEmpty() || maySeedAnswer(node, answer));
+    if (isKnown || isTrusted) {
+      onAnswer(node, answer);
+    }
+    return isTrusted ? Future.succeededFuture() : check(node, answer);
+  }
+
+  private boolean maySeedAnswer(KnownNode seed, TorcReply answer) {
+    return answer.isError()
+        ? !answer.asText().startsWith("ERR unknown command")
+        : nodes.stream().allMatch(other -> other.equals(seed) || other.connections() == 0);
+  }
+
+  /** Fails unless the answer comes from the node that has announced this address. From any thread. */
+  Future<Void> check(KnownNode node, TorcReply answer) {
+    return identity.matches(answer) && (answer.field("name").isNil() || answer.field("name").asText().equals(node.name))
+        ? Future.succeededFuture()
+        : Future.failedFuture(new IOException("the server there is not the expected node of this cluster"
+            + (answer.isError() ? ": " + answer.asText() : "")));
   }
 
   /** An error changes nothing: the node may be starting, or the user may lack the right. */
+  @SuppressWarnings("NonAtomicVolatileUpdate")
   void onAnswer(KnownNode source, TorcReply answer) {
     if (answer.kind() != TorcReply.Kind.MAP) {
       return;
     }
     source.onTime(answer.field("time").asLong());
     dataCenter = dataCenter == null ? answer.field("data-center").asText() : dataCenter;
-    if (!answer.field("nodes").isNil()) {
-      version = answer.field("version").asText();
-      if (!cluster.options().isSeedsOnly) {
-        follow(answer.field("nodes").asList(), answer.field("slots").asList());
-      }
+    identity = identity.after(answer);
+    if (!answer.field("nodes").isNil() && !cluster.options().isSeedsOnly) {
+      follow(answer.field("nodes").asList(), answer.field("slots").asList());
     }
     if (isMinorityView) {
       source.avoid(System.nanoTime());
@@ -165,6 +199,7 @@ final class ClientRing {
       var node = host.name().isEmpty() ? null : byHost.computeIfAbsent(host, known);
       listed.add(node);
       if (node != null) {
+        node.name = member.field("name").asText();
         node.isPreferred = (isMinorityView || isUp(member)) && member.field("data-center").asText().equals(dataCenter);
         if (member.field("zone").asText().equals(cluster.options().zone)) {
           inZone.add(node);

@@ -263,13 +263,20 @@ final class Dispatcher implements KnownNode.Owner {
     return NodeSocket.open(context, client, node.host, cluster, timeoutMillis).compose(socket -> {
       long timer = context.setTimer(timeoutMillis,
           fired -> socket.close(new IOException("KV.RING got no answer in " + timeoutMillis + " ms")));
-      return socket.ask(ring.question()).compose(answer -> {
-        if (!hasEnded) {
-          ring.onAnswer(node, answer);
-        }
-        return lane == Lane.TRACKED ? cache.track(socket) : Future.succeededFuture();
-      }).onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(socket::close).map(socket);
+      return socket.ask(ring.question())
+          .compose(answer -> hasEnded ? Future.<Void>succeededFuture() : ring.onFirstAnswer(node, answer))
+          .compose(checked -> lane == Lane.TRACKED ? cache.track(socket) : Future.succeededFuture())
+          .onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(socket::close).map(socket);
     });
+  }
+
+  /** A connection for the caller alone. From any thread. */
+  Future<TorcConnection> connectAlone(KnownNode node) {
+    return TorcConnection.open(context.owner(), node.host, cluster).compose(connection -> ring.isSeed(node)
+        ? Future.succeededFuture(connection)
+        : connection.send("KV.RING", (Object) ring.question()[1]).compose(answer -> ring.check(node, answer))
+            .map(connection).recover(failure -> connection.close().transform(ended -> Future
+                .failedFuture(new TorcException.Unavailable(node.host + ": " + failure.getMessage(), failure)))));
   }
 
   @Override
@@ -284,7 +291,7 @@ final class Dispatcher implements KnownNode.Owner {
     unreachable = new IOException(node.host + ": " + cause.getMessage(), cause);
     boolean isFinal = cause instanceof TorcException.Rejected rejected && !TorcReply.REFUSALS.contains(rejected.code())
         && !rejected.getMessage().contains("max number of clients")
-        && ring.nodes().stream().allMatch(other -> other.connections() == 0);
+        && ring.isSeed(node) && ring.nodes().stream().allMatch(other -> other.connections() == 0);
     for (var lane : Lane.values()) {
       for (var call : isFinal ? List.copyOf(parked.get(lane)) : List.<ClientCall>of()) {
         finish(call, null, call.doubts > 0 ? call.failure("the login has failed", cause) : (TorcException) cause);

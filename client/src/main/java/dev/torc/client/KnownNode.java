@@ -52,6 +52,8 @@ final class KnownNode {
   final int rank = ThreadLocalRandom.current().nextInt();
   /** Whether the ring names it as up, and in the client's data centre. Without a ring, the seeds are. */
   boolean isPreferred = true;
+  /** Of the node that has announced this address; empty if none has. */
+  volatile String name = "";
   private final Owner owner;
   private final int mostAwaited;
   private final Sockets[] lanes = Stream.generate(Sockets::new).limit(Lane.values().length).toArray(Sockets[]::new);

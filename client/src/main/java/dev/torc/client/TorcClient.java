@@ -96,7 +96,7 @@ public final class TorcClient {
   public Future<TorcConnection> connect() {
     var call = dispatcher.controlCall();
     return dispatcher.submit(call)
-        .compose(pong -> TorcConnection.open(dispatcher.context.owner(), call.node.host, dispatcher.cluster));
+        .compose(pong -> dispatcher.connectAlone(call.node));
   }
 
   /** Refuses new requests, and closes the connections when the open ones have ended. Commands that block fail. */

@@ -78,6 +78,59 @@ class DispatcherTest {
   }
 
   @Test
+  void anotherServerAtAnAnnouncedAddressGetsNoRequest() throws InterruptedException {
+    first.ring = second.asOnlyNode("ours", "n1");
+    for (var stranger : List.of("-ERR unknown command", "-NOPERM no", second.asOnlyNode("theirs", "n1"),
+        second.asOnlyNode("ours", "n2"), first.asOnlyNode("", ""))) {
+      second.ring = stranger;
+      var client = clientOfOne(PATIENT);
+      for (int i = 0; i < 20; i++) {
+        assertThat(receiverOfAWrite(client)).as(stranger).isEqualTo(first);
+      }
+      client.close().await();
+    }
+  }
+
+  @Test
+  void theExpectedNodeIsUsedAlsoIfItHasTheFormatBefore() throws InterruptedException {
+    first.ring = second.asOnlyNode("ours", "n0");
+    for (var cluster : List.of("ours", "")) {
+      second.ring = second.asOnlyNode(cluster, "n1");
+      var client = clientOfOne(PATIENT);
+      writeUntilItReaches(second, client);
+      client.connect().await().send("ECHO", "alone");
+      assertThat(received.take().node()).isEqualTo(second);
+    }
+  }
+
+  @Test
+  void eachNewConnectionIsCheckedAndTheSeedShowsTheRingAgain() throws InterruptedException {
+    first.ring = second.asOnlyNode("ours", "n0");
+    second.ring = second.asOnlyNode("ours", "n1");
+    var client = clientOfOne(PATIENT);
+    writeUntilItReaches(second, client);
+    var moved = new ScriptedNode(vertx, received::add);
+    moved.ring = moved.asOnlyNode("ours", "n1");
+    first.ring = moved.asOnlyNode("ours", "n0");
+    second.restartWith(second.asOnlyNode("theirs", "n1"));
+    writeUntilItReaches(moved, client);
+  }
+
+  private void writeUntilItReaches(ScriptedNode wanted, TorcClient client) throws InterruptedException {
+    for (var node = receiverOfAWrite(client); !node.equals(wanted); node = receiverOfAWrite(client)) {
+      assertThat(node).isEqualTo(first);
+    }
+  }
+
+  private ScriptedNode receiverOfAWrite(TorcClient client) throws InterruptedException {
+    var set = client.keys(Codec.text()).set("k", "v");
+    var write = received.take();
+    write.answer("+OK");
+    set.await();
+    return write.node();
+  }
+
+  @Test
   void aSuspendedNodeLosesItsRequestsToAnother() throws InterruptedException {
     var sum = client(PATIENT).send("INCR", "n");
     var unanswered = received.take();

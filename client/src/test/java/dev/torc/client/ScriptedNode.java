@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /** A server that logs clients in, and leaves each other command to the test. */
@@ -21,11 +22,14 @@ final class ScriptedNode {
   }
 
   private final NetServer server;
+  private final List<NetSocket> sockets = new CopyOnWriteArrayList<>();
   /** Like a process that is suspended. */
   volatile boolean isSilent;
+  volatile String ring = "%2\r\n+time\r\n:" + CLOCK_MILLIS + "\r\n+data-center\r\n+default";
 
   ScriptedNode(Vertx vertx, Consumer<Received> onCommand) {
     server = vertx.createNetServer().connectHandler(socket -> {
+      sockets.add(socket);
       var parser = new ReplyParser(command -> {
         var received = new Received(this, command.asList().stream().map(TorcReply::asText).toList(), socket);
         var usual = usualReply(received.words);
@@ -46,13 +50,32 @@ final class ScriptedNode {
     server.listen(0, "127.0.0.1").await();
   }
 
-  private static Optional<String> usualReply(List<String> words) {
+  private Optional<String> usualReply(List<String> words) {
     return Optional.ofNullable(switch (words.getFirst()) {
       case "HELLO", "PING", "CLIENT" -> "+OK";
-      case "KV.RING" -> "%2\r\n+time\r\n:" + CLOCK_MILLIS + "\r\n+data-center\r\n+default";
+      case "KV.RING" -> ring;
       case "COMMAND" -> "*1\r\n*10\r\n+incr\r\n:2\r\n*1\r\n+write\r\n:1\r\n:1\r\n:1\r\n*0\r\n*0\r\n*0\r\n*0";
       default -> null;
     });
+  }
+
+  /**
+   * An answer to KV.RING in which this server is n1, and has all slots.
+   *
+   * @param cluster empty for an answer of format 3
+   * @param name of the node that answers
+   */
+  String asOnlyNode(String cluster, String name) {
+    return ((cluster.isEmpty() ? "%5" : "%7 +cluster +" + cluster + " +name +" + name)
+        + " +time :1 +data-center +d +version +v +slots *1 *4 :0 :16383 :0 :0 +nodes *1 %6 +name +n1 +host +127.0.0.1"
+        + " +zone +z +data-center +d +state +up +port :" + server.actualPort()).replace(" ", "\r\n");
+  }
+
+  /** Another process takes the address. */
+  void restartWith(String newRing) {
+    ring = "-LOADING";
+    sockets.forEach(socket -> socket.close().await());
+    ring = newRing;
   }
 
   String host() {

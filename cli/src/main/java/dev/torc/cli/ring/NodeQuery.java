@@ -17,8 +17,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Asks one node for its view of the ring, or for a change, and waits for the answer. */
-public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
+/**
+ * Asks one node for its view of the ring, or for a change, and waits for the answer.
+ *
+ * @param id of the node that has announced this address, and must answer there; empty if the user has given it
+ */
+public record NodeQuery(String host, int port, int timeoutMillis, Login login, String id) {
   private static final int CONNECT_MILLIS = 5_000;
 
   /** It starts with the first question, and ends with the process. */
@@ -29,6 +33,10 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
             new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
   }
 
+  public NodeQuery(String host, int port, int timeoutMillis, Login login) {
+    this(host, port, timeoutMillis, login, "");
+  }
+
   /** For all clients of a command. */
   public static Vertx vertx() {
     return SharedVertx.INSTANCE;
@@ -36,7 +44,7 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
 
   /** The same node, with another limit for each answer. */
   public NodeQuery within(int millis) {
-    return new NodeQuery(host, port, millis, login);
+    return new NodeQuery(host, port, millis, login, id);
   }
 
   /**
@@ -63,7 +71,9 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
     var command = TorcCommand.of(words.getFirst(), words.subList(1, words.size()).toArray())
         .within(Duration.ofMillis(timeoutMillis));
     try {
-      var reply = connect().compose(connection -> connection.send(command).eventually(connection::close)).await();
+      var reply = connect().compose(
+          connection -> identify(connection).compose(known -> connection.send(command)).eventually(connection::close))
+          .await();
       if (reply.kind() != TorcReply.Kind.STRING) {
         throw new IOException("the answer is " + reply);
       }
@@ -74,6 +84,15 @@ public record NodeQuery(String host, int port, int timeoutMillis, Login login) {
       }
       throw new IOException(reason(failure.getCause()), failure);
     }
+  }
+
+  private Future<Void> identify(TorcConnection connection) {
+    if (id.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    return connection.send("INFO", "torc").compose(info -> info.asText().lines().anyMatch(("node_id:" + id)::equals)
+        ? Future.succeededFuture()
+        : Future.failedFuture(new IOException("the server at " + host + ":" + port + " is not the node " + id)));
   }
 
   /** The system's resolver finds the host. A node that needs no password is asked whatever the login is. */

@@ -51,7 +51,7 @@ public record RingView(boolean ready, String digest, String name, String catchin
       int colon = address.lastIndexOf(':');
       boolean isSecure = login.tls().isPresent() && tlsPort > 0;
       return new NodeQuery(address.substring(0, colon),
-          isSecure ? tlsPort : Integer.parseInt(address.substring(colon + 1)), timeoutMillis, login);
+          isSecure ? tlsPort : Integer.parseInt(address.substring(colon + 1)), timeoutMillis, login, id);
     }
 
     private static Member parse(String text) {

@@ -44,7 +44,9 @@ public final class RingReplies {
     }
     var fields = new ArrayList<>(List.of(RespValue.bulk("time"), RespValue.integer(SystemClock.wallMillis()),
         RespValue.bulk("data-center"), RespValue.bulk(current.self().dataCenter()),
-        RespValue.bulk("version"), RespValue.bulk(version)));
+        RespValue.bulk("version"), RespValue.bulk(version), RespValue.bulk("cluster"),
+        RespValue.bulk(Long.toHexString(current.ring().cluster())),
+        RespValue.bulk("name"), RespValue.bulk(current.self().name())));
     if (!known.equals(version)) {
       slots = slots == null ? slots(current) : slots;
       fields.addAll(List.of(RespValue.bulk("nodes"), nodes, RespValue.bulk("slots"), slots));
