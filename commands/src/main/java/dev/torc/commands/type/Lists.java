@@ -1,6 +1,7 @@
 package dev.torc.commands.type;
 
 import dev.torc.commands.keyspace.KeyElement;
+import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
@@ -31,6 +32,7 @@ public record Lists(CommandRun run) {
       }
       case ListCommand.Index index ->
         at(view(index.key()), index.index()).map(item -> RespValue.bulk(item.value())).orElse(RespValue.NIL);
+      case ListCommand.Between between -> between(between);
       case ListCommand.Position position -> positions(position);
       case ListCommand.Len length -> RespValue.integer(view(length.key()).count());
       case ListCommand.Push push -> push(push);
@@ -69,6 +71,13 @@ public record Lists(CommandRun run) {
     return rank < 0 || rank >= list.count()
         ? Optional.empty()
         : list.range((int) rank, (int) rank + 1).stream().findFirst();
+  }
+
+  private RespValue between(ListCommand.Between range) {
+    var from = new SortPosition(Bytes.EMPTY, range.after()).next();
+    var to = range.before().size() == 0 ? SortPosition.END : new SortPosition(Bytes.EMPTY, range.before());
+    return RespValue.array(view(range.key()).between(from, to, false, 0).limit(range.count()).map(run::counted)
+        .flatMap(item -> Stream.of(item.name(), item.value())).map(RespValue::bulk).toList());
   }
 
   private List<Match> search(OpenCollection list, PositionSearch search) {

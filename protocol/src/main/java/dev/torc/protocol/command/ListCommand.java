@@ -50,6 +50,14 @@ public sealed interface ListCommand extends CollectionCommand {
    */
   record Position(Bytes key, PositionSearch search, boolean isArray) implements Read {}
 
+  /**
+   * KV.LRANGE: the id and the value of each item between two ids. An item keeps its id while others come and go.
+   *
+   * @param after empty for the head
+   * @param before empty for the tail
+   */
+  record Between(Bytes key, Bytes after, Bytes before, long count) implements Read {}
+
   /** LLEN: the number of elements. */
   record Len(Bytes key) implements Read {}
 

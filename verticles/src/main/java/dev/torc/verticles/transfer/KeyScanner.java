@@ -9,6 +9,7 @@ import dev.torc.protocol.rdb.KeySink;
 import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,11 +29,18 @@ public final class KeyScanner {
 
   private final KeyServer server;
   private final int maxBytes;
+  private final Path scratch;
   /** Redis before 7.0 gives only the time that a key has left. */
   private final boolean hasExpiryTimes;
 
   /** @param maxBytes a key with a longer string is unfit */
   public KeyScanner(KeyServer server, int maxBytes) {
+    this(server, maxBytes, Path.of(System.getProperty("java.io.tmpdir")));
+  }
+
+  /** @param scratch a directory with room for the largest list */
+  KeyScanner(KeyServer server, int maxBytes, Path scratch) {
+    this.scratch = scratch;
     this.server = server;
     this.maxBytes = maxBytes;
     this.hasExpiryTimes = !Answers.isError(server.askOne(0, "PEXPIRETIME", "key"), "ERR");
@@ -90,7 +98,7 @@ public final class KeyScanner {
 
   private void readInPages(int database, Bytes name, long bytes, KeySink sink) {
     head(database, name, server.ask(database, List.of(expiryQuestion(name))).getFirst())
-        .ifPresent(head -> new PageReader(server, head, maxBytes, sink).read(bytes));
+        .ifPresent(head -> new PageReader(server, head, maxBytes, sink, scratch).read(bytes));
   }
 
   /** The command whose reply {@link #head} takes. */

@@ -15,6 +15,7 @@ import dev.torc.protocol.rdb.PartCutter;
 import dev.torc.protocol.rdb.RdbFile;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,21 +25,28 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Reads one large key page by page. If clients change it meanwhile, the result mixes its states. */
+/**
+ * Reads one large key page by page. If clients change it meanwhile, the result mixes its states. It has each element
+ * that exists all the time, or else the key is reported as unfit.
+ */
 final class PageReader {
   private static final long PAGE_BYTES = 4 << 20;
   /** The memory of an element in a reply, beside its strings. */
   private static final long ELEMENT_BYTES = 150;
   private static final int MOST_ELEMENTS = 5_000;
-  /** A server skips the items before each page of a list. So these pages are as large as the memory allows. */
+  /** Redis skips the items before each page of a list. So these pages are as large as the memory allows. */
   private static final int MOST_ITEMS = 50_000;
   private static final int UNKNOWN_ELEMENTS = 100;
+  private static final int MOST_PASSES = 32;
 
   private final KeyServer server;
   private final DumpedPart.Head head;
   private final int maxBytes;
   private final KeySink sink;
   private final PartCutter parts;
+  private final Path scratch;
+  /** The number of elements in a page. */
+  private long page;
 
   /** Ends the reading of a key that cannot be passed on. */
   private static final class Unfit extends RuntimeException {
@@ -49,7 +57,8 @@ final class PageReader {
     }
   }
 
-  PageReader(KeyServer server, DumpedPart.Head head, int maxBytes, KeySink sink) {
+  PageReader(KeyServer server, DumpedPart.Head head, int maxBytes, KeySink sink, Path scratch) {
+    this.scratch = scratch;
     this.server = server;
     this.head = head;
     this.maxBytes = maxBytes;
@@ -65,11 +74,11 @@ final class PageReader {
         case "none" -> {
         }
         case "string" -> readString();
-        case "list" -> readList(page("LLEN", bytes, MOST_ITEMS));
-        case "set" -> readMembers(ValueType.SET, "SSCAN", page("SCARD", bytes, MOST_ELEMENTS));
-        case "zset" -> readMembers(ValueType.SORTED_SET, "ZSCAN", page("ZCARD", bytes, MOST_ELEMENTS));
-        case "hash" -> readMembers(ValueType.HASH, "HSCAN", page("HLEN", bytes, MOST_ELEMENTS));
-        case "stream" -> readStream(page("XLEN", bytes, MOST_ELEMENTS));
+        case "list" -> sized("LLEN", bytes, MOST_ITEMS).readList();
+        case "set" -> sized("SCARD", bytes, MOST_ELEMENTS).readMembers(ValueType.SET, "SSCAN");
+        case "zset" -> sized("ZCARD", bytes, MOST_ELEMENTS).readMembers(ValueType.SORTED_SET, "ZSCAN");
+        case "hash" -> sized("HLEN", bytes, MOST_ELEMENTS).readMembers(ValueType.HASH, "HSCAN");
+        case "stream" -> sized("XLEN", bytes, MOST_ELEMENTS).readStream();
         default -> throw new Unfit("Torc lacks the type " + type);
       }
     } catch (Unfit unfit) {
@@ -77,13 +86,13 @@ final class PageReader {
     }
   }
 
+  /** A group that was destroyed meanwhile has no consumers and no pending entries. */
   private RespValue ask(Object... words) {
     var reply = server.askOne(head.database(), words);
-    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, "NOGROUP")
-        || Answers.isError(reply, "ERR no such key")) {
+    if (Answers.isError(reply, "WRONGTYPE") || Answers.isError(reply, "ERR no such key")) {
       throw new Unfit("it was replaced or deleted while it was read");
     }
-    return reply;
+    return Answers.isError(reply, "NOGROUP") ? RespValue.EMPTY_ARRAY : reply;
   }
 
   private Bytes string(RespValue reply) {
@@ -94,10 +103,22 @@ final class PageReader {
     return Answers.bytes(reply);
   }
 
-  /** The number of elements in a page. */
-  private long page(String countCommand, long bytes, int most) {
+  /** Sets the size of a page. */
+  private PageReader sized(String countCommand, long bytes, int most) {
     long count = Math.max(1, Answers.number(ask(countCommand, head.name())));
-    return bytes < 0 ? UNKNOWN_ELEMENTS : Math.clamp(PAGE_BYTES / (bytes / count + ELEMENT_BYTES), 1, most);
+    page = bytes < 0 ? UNKNOWN_ELEMENTS : Math.clamp(PAGE_BYTES / (bytes / count + ELEMENT_BYTES), 1, most);
+    return this;
+  }
+
+  /** Appends the size of a page to the words. That size is an estimate, so it shrinks if the reply is too large. */
+  private List<RespValue> askPage(Object... words) {
+    while (true) {
+      var reply = ask(Stream.concat(Stream.of(words), Stream.of(page)).toArray());
+      if (page == 1 || !(reply instanceof RespValue.Error error && error.text().contains("client.reply-limit"))) {
+        return Answers.items(reply);
+      }
+      page /= 2;
+    }
   }
 
   private void readString() {
@@ -107,21 +128,74 @@ final class PageReader {
     }
   }
 
-  private void readList(long page) {
-    List<RespValue> items;
-    long from = 0;
-    do {
-      items = Answers.items(ask("LRANGE", head.name(), from, from + page - 1));
-      items.forEach(item -> parts.add(ValueType.LIST, new DumpedElement(Bytes.EMPTY, string(item))));
-      from += page;
-    } while (items.size() == page);
+  // ---- lists
+
+  private void readList() {
+    if (ask("KV.LRANGE", head.name(), "", "", 0) instanceof RespValue.Error) {
+      readByIndexes();
+    } else {
+      readBefore(Bytes.EMPTY, 1);
+    }
     parts.end();
   }
 
-  private void readMembers(ValueType type, String command, long page) {
+  /**
+   * Passes on the items before an id. While the pages are read, LMOVE may take an unread item to the head. So the pages
+   * wait on disk, and a further pass reads what is before them now. A pass of one page sees one moment, and is the
+   * last.
+   */
+  private void readBefore(Bytes end, int pass) {
+    var items = askPage("KV.LRANGE", head.name(), "", end);
+    try (var spool = new FileSpool(scratch)) {
+      if (items.size() == 2 * page) {
+        if (pass == MOST_PASSES) {
+          throw new Unfit("items arrive at its head faster than they can be read");
+        }
+        var first = Answers.bytes(items.getFirst());
+        while (items.size() == 2 * page) {
+          spool.add(DumpPayload.of(new DumpPayload.Content.Elements(ValueType.LIST, withoutIds(items))));
+          items = askPage("KV.LRANGE", head.name(), Answers.bytes(items.get(items.size() - 2)), end);
+        }
+        readBefore(first, pass + 1);
+      }
+      spool.drain(
+          payload -> addItems(((DumpPayload.Content.Elements) DumpPayload.read(payload, maxBytes)).elements()));
+      addItems(withoutIds(items));
+    }
+  }
+
+  private List<DumpedElement> withoutIds(List<RespValue> items) {
+    return IntStream.range(0, items.size() / 2).mapToObj(i -> item(items.get(2 * i + 1))).toList();
+  }
+
+  private DumpedElement item(RespValue value) {
+    return new DumpedElement(Bytes.EMPTY, string(value));
+  }
+
+  private void addItems(List<DumpedElement> items) {
+    items.forEach(item -> parts.add(ValueType.LIST, item));
+  }
+
+  /** For a server whose items have no ids. Pages overlap by one item, which shows whether the indexes have shifted. */
+  private void readByIndexes() {
+    var items = Answers.items(ask("LRANGE", head.name(), 0, page - 1));
+    addItems(items.stream().map(this::item).toList());
+    for (long from = page; items.size() == page; from += page) {
+      var next = Answers.items(ask("LRANGE", head.name(), from - 1, from + page - 1));
+      if (next.isEmpty() || !next.getFirst().equals(items.getLast())) {
+        throw new Unfit("its items have moved while it was read. Stop its writers");
+      }
+      items = next.subList(1, next.size());
+      addItems(items.stream().map(this::item).toList());
+    }
+  }
+
+  // ---- hashes and sets
+
+  private void readMembers(ValueType type, String command) {
     var cursor = KeyScanner.START;
     do {
-      var reply = Answers.items(ask(command, head.name(), cursor, "COUNT", page));
+      var reply = askPage(command, head.name(), cursor, "COUNT");
       cursor = Answers.text(reply.getFirst());
       var strings = Answers.items(reply.getLast()).stream().map(this::string).toList();
       switch (type) {
@@ -150,9 +224,10 @@ final class PageReader {
   // ---- streams
 
   /** The state comes last, so its ids are not below those of the entries. */
-  private void readStream(long page) {
-    long length = eachRow(page, from -> ask("XRANGE", head.name(), from, "+", "COUNT", page), row -> parts
+  private void readStream() {
+    long length = eachRow(from -> askPage("XRANGE", head.name(), from, "+", "COUNT"), row -> parts
         .add(new StreamEntry(id(row.getFirst()), Answers.items(row.getLast()).stream().map(this::string).toList())));
+    page = MOST_ELEMENTS;
     var groups = Answers.items(ask("XINFO", "GROUPS", head.name())).stream().map(this::group).toList();
     var info = ask("XINFO", "STREAM", head.name());
     var deleted = Answers.field(info, "max-deleted-entry-id");
@@ -166,7 +241,7 @@ final class PageReader {
     long nowMillis = SystemClock.wallMillis();
     var pending = new ArrayList<DumpedStream.Pending>();
     var consumers = new TreeMap<Bytes, DumpedStream.Consumer>();
-    eachRow(MOST_ELEMENTS, from -> ask("XPENDING", head.name(), name, from, "+", MOST_ELEMENTS), row -> {
+    eachRow(from -> askPage("XPENDING", head.name(), name, from, "+"), row -> {
       var consumer = string(row.get(1));
       consumers.put(consumer, new DumpedStream.Consumer(consumer, nowMillis));
       pending
@@ -183,10 +258,10 @@ final class PageReader {
   }
 
   /** Passes all rows of a range that is ordered by the ids with which they begin. Returns their number. */
-  private static long eachRow(long page, Function<StreamId, RespValue> pageFrom, Consumer<List<RespValue>> rows) {
+  private long eachRow(Function<StreamId, List<RespValue>> pageFrom, Consumer<List<RespValue>> rows) {
     long count = 0;
     for (var from = Optional.of(StreamId.ZERO); from.isPresent();) {
-      var found = Answers.items(pageFrom.apply(from.get()));
+      var found = pageFrom.apply(from.get());
       found.forEach(row -> rows.accept(Answers.items(row)));
       count += found.size();
       from = found.size() < page ? Optional.empty() : id(Answers.items(found.getLast()).getFirst()).next();

@@ -23,7 +23,7 @@ public final class RdbExport implements KeySink {
 
   /**
    * @param databases so many are read, from 0 on
-   * @param scratch a directory with room for the largest key
+   * @param scratch a directory with room for two copies of the largest key
    * @param keys counts what is written
    * @param unfit gets each key that the file lacks, with the reason
    * @return whether the file has fields that expire
@@ -31,7 +31,7 @@ public final class RdbExport implements KeySink {
   public static boolean write(KeyServer server, int databases, Path scratch, Consumer<byte[]> output, AtomicLong keys,
       BiConsumer<DumpedPart.Head, String> unfit) {
     try (var spool = new FileSpool(scratch)) {
-      var scanner = new KeyScanner(server, Integer.MAX_VALUE);
+      var scanner = new KeyScanner(server, Integer.MAX_VALUE, scratch);
       var libraries = scanner.libraries();
       var export = new RdbExport(new RdbFileWriter(output, spool), keys, unfit);
       libraries.forEach(export.file::addLibrary);

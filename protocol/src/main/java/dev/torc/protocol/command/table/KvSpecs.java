@@ -4,6 +4,7 @@ import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.parse.data.KeyParsing;
 import dev.torc.protocol.command.parse.data.KvParsing;
+import dev.torc.protocol.command.parse.data.ListParsing;
 import dev.torc.protocol.command.parse.data.SetParsing;
 import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.protocol.command.parse.server.PolicyParsing;
@@ -86,6 +87,9 @@ final class KvSpecs {
         KvParsing::del);
     group.row("KV.CAS key context value [" + EXPIRIES + " | KEEPTTL]", -4, "write denyoom @string", KeyRange.ONE, SINCE,
         "O(1)", "Sets a key if nothing was written to it since its context was read.", SetParsing::kvCas);
+    group.row("KV.LRANGE key after before count", 5, "readonly @list", KeyRange.ONE, SINCE,
+        "O(N) where N is the number of items returned.", "Returns the items of a list between two ids, with their ids.",
+        ListParsing::between);
     group.row("KV.EXPLAIN key", 2, "readonly @keyspace tip:nondeterministic_output", KeyRange.ONE, SINCE, "O(1)",
         "Returns the slot and the replicas of a key, and what each replica holds of it.",
         words -> new KvCommand.Explain(words.get(1)));

@@ -27,6 +27,11 @@ public final class ListParsing {
     return new ListCommand.Range(words.get(1), indexes(words));
   }
 
+  public static Command between(List<Bytes> words) {
+    return new ListCommand.Between(words.get(1), words.get(2), words.get(3),
+        PopOptions.notNegative(words.get(4), Errors.COUNT_NEGATIVE));
+  }
+
   public static Command trim(List<Bytes> words) {
     return new ListCommand.Trim(words.get(1), indexes(words));
   }
