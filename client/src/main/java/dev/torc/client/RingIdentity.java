@@ -26,7 +26,7 @@ record RingIdentity(String cluster, String version, int layout) {
     if (answer.kind() != TorcReply.Kind.MAP) {
       return false;
     }
-    return cluster.isEmpty() || answer.field("cluster").isNil()
+    return (cluster.isEmpty() || answer.field("cluster").isNil())
         ? answer.field("nodes").isNil() || layoutOf(answer) == layout
         : answer.field("cluster").asText().equals(cluster);
   }

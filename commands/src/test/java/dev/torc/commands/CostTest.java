@@ -2,6 +2,7 @@ package dev.torc.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.keyspace.CachingKeyspace;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import java.lang.reflect.Proxy;
@@ -63,6 +64,30 @@ class CostTest {
     var model = new Model(KEYS);
     for (int width = 0; width < 4_000; width += 64) {
       assertThat(model.ask("ZCOUNT ranked 777 (" + (777 + width))).isEqualTo(Integer.toString(width));
+    }
+  }
+
+  /** Each listing of a batch begins by passing the elements that the batch has removed. */
+  @ParameterizedTest
+  @ValueSource(strings = {"LPOP l", "ZPOPMAX z", "LSET l # x", "LREM l 1 #", "ZREMRANGEBYSCORE z -inf #"})
+  void aLoopBeginsFewListings(String command) {
+    var keys = new MemoryKeyspace();
+    Stream.of("RPUSH l #", "ZADD z # #").forEach(line -> new Model(keys).repeat(1_000, line));
+    new Model(new CachingKeyspace((Keyspace) Proxy.newProxyInstance(getClass().getClassLoader(),
+        new Class<?>[] {Keyspace.class}, (proxy, method, arguments) -> {
+          touched += method.getReturnType() == Stream.class ? 1 : 0;
+          return method.invoke(keys, arguments);
+        }))).repeat(1_000, command);
+    assertThat(touched).isBetween(1L, 40L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"HSET k # ~, HSCAN, 2", "SADD k #~, SSCAN, 1", "ZADD k 1 #~, ZSCAN, 2"})
+  void onlyShortElementsAreScannedAtOnce(String adding, String scan, int wordsOfEach) {
+    for (int bytes : List.of(60, 70)) {
+      var model = new Model();
+      model.repeat(400, adding.replace("~", "x".repeat(bytes)));
+      assertThat(Model.words(model.execute(scan + " k 0 COUNT 10"))).hasSize(1 + wordsOfEach * (bytes < 64 ? 400 : 10));
     }
   }
 

@@ -15,6 +15,7 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
+import java.lang.management.ManagementFactory;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,6 +35,15 @@ class ScanTranscriptTest extends Transcript {
     says(stores(1, page(ScanPoint.END, 0, 2)));
     says(answers(2, page(ScanPoint.END, 1, 2)), reply(listed(ScanPoint.END, 0, 1, 2)));
     nothingIsOpen();
+  }
+
+  @Test
+  void aPageAllocatesNothingForEachSlotBehindIt() {
+    var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
+    ask(scan(ScanPoint.START, 10));
+    long before = threads.getCurrentThreadAllocatedBytes();
+    ask(scan(ScanPoint.START, 10));
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(8L * Slot.COUNT);
   }
 
   @Test

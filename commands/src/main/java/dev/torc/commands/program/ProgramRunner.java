@@ -1,5 +1,6 @@
 package dev.torc.commands.program;
 
+import dev.torc.commands.keyspace.CachingKeyspace;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
@@ -47,7 +48,8 @@ public final class ProgramRunner {
     if (!code.findsAll(request.programs())) {
       return List.of();
     }
-    var setting = new ProgramRun.Setting(limits, parser, host, code, keyspace, request.events(), nowMillis, mostBytes);
+    var setting = new ProgramRun.Setting(limits, parser, host, code, new CachingKeyspace(keyspace),
+        request.events(), nowMillis, mostBytes);
     var seeds = new SeededRandom(request.seed());
     var results = new ArrayList<ProgramResult>(request.programs().size());
     long firstBytes = keyspace.writtenBytes();

@@ -28,6 +28,8 @@ public final class OpenCollection {
    * Redis keeps the fields of a hash in the order of their creation up to this size, and the integers of a set sorted.
    */
   private static final int SMALL = 512;
+  /** Redis scans a small collection at once only if none of its strings is longer. */
+  private static final int SHORT_BYTES = 64;
   private static final int PAGE = 1_000;
   /** A random element is one of so many behind a random cursor. The first one alone would favour large gaps. */
   private static final int SAMPLE = 16;
@@ -166,11 +168,13 @@ public final class OpenCollection {
       all.addAll(page.items());
       cursor = page.next();
     } while (cursor != 0);
-    if (type == ValueType.SET) {
-      return inSetOrder(all);
-    }
-    all.sort(Comparator.comparing(KeyElement::position));
-    return all;
+    return sorted(all);
+  }
+
+  private List<KeyElement> sorted(List<KeyElement> all) {
+    return type == ValueType.SET
+        ? inSetOrder(all)
+        : all.stream().sorted(Comparator.comparing(KeyElement::position)).toList();
   }
 
   public List<Bytes> names() {
@@ -184,11 +188,27 @@ public final class OpenCollection {
         : members.stream().sorted(Comparator.comparingLong(it -> Decimal.parse(it.name()).getAsLong())).toList();
   }
 
-  /** A page of HSCAN and its relatives. As in Redis, a small collection is on the first one. */
+  /** A page of HSCAN and its relatives. As in Redis, a small collection of short strings is on the first one. */
   public Keyspace.Page<KeyElement> scan(long cursor, long count) {
-    return cursor == 0 && count() <= SMALL
-        ? new Keyspace.Page<>(all(), 0)
-        : page(cursor, (int) Math.min(count, PAGE));
+    var first = page(cursor, (int) Math.min(count, PAGE));
+    if (cursor != 0 || count() > SMALL) {
+      return first;
+    }
+    var all = new ArrayList<>(first.items());
+    long next = first.next();
+    while (next != 0 && all.stream().allMatch(OpenCollection::isShort)) {
+      var more = keyspace.elements(key, next, SAMPLE + 2 * all.size());
+      if (!more.items().stream().allMatch(OpenCollection::isShort)) {
+        return first;
+      }
+      more.items().forEach(element -> all.add(run.counted(element)));
+      next = more.next();
+    }
+    return next == 0 ? new Keyspace.Page<>(sorted(all), 0) : first;
+  }
+
+  private static boolean isShort(KeyElement element) {
+    return element.name().size() <= SHORT_BYTES && element.value().size() <= SHORT_BYTES;
   }
 
   private Keyspace.Page<KeyElement> page(long cursor, int count) {

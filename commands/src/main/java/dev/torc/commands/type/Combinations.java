@@ -17,8 +17,7 @@ final class Combinations {
   /** The members have the scores of the first set that was read. */
   static List<KeyElement> of(SetOperation operation, List<OpenCollection> sets) {
     return switch (operation) {
-      case INTERSECTION -> Collections.min(sets, Comparator.comparingInt(OpenCollection::count)).all().stream()
-          .filter(member -> sets.stream().allMatch(set -> set.has(member.name()))).toList();
+      case INTERSECTION -> smallest(sets).all().stream().filter(member -> isInAll(member, sets)).toList();
       case DIFFERENCE -> sets.getFirst().all().stream()
           .filter(member -> sets.stream().skip(1).noneMatch(set -> set.has(member.name()))).toList();
       case UNION -> {
@@ -31,7 +30,25 @@ final class Combinations {
 
   /** @param limit 0 for none */
   static RespValue countCommon(List<OpenCollection> sets, long limit) {
-    long count = of(SetOperation.INTERSECTION, sets).size();
-    return RespValue.integer(limit == 0 ? count : Math.min(limit, count));
+    var smallest = smallest(sets);
+    long wanted = limit == 0 ? Integer.MAX_VALUE : limit;
+    long count = 0;
+    long cursor = 0;
+    long read = 0;
+    do {
+      var page = smallest.scan(cursor, Math.max(wanted, read));
+      count += page.items().stream().filter(member -> isInAll(member, sets)).count();
+      read += page.items().size();
+      cursor = page.next();
+    } while (cursor != 0 && count < wanted);
+    return RespValue.integer(Math.min(wanted, count));
+  }
+
+  private static OpenCollection smallest(List<OpenCollection> sets) {
+    return Collections.min(sets, Comparator.comparingInt(OpenCollection::count));
+  }
+
+  private static boolean isInAll(KeyElement member, List<OpenCollection> sets) {
+    return sets.stream().allMatch(set -> set.has(member.name()));
   }
 }

@@ -11,6 +11,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -145,33 +146,36 @@ public final class ScanCoordination extends Coordination {
   }
 
   /** The next ranges whose slots have the same replicas, in slot order. */
+  @SuppressWarnings("ReferenceEquality")
   private List<SlotRange> nextGroup(EventContext context) {
     var ranges = new ArrayList<SlotRange>();
-    List<NodeId> replicas = null;
+    PreferenceList last = null;
     for (var range : scan.ranges()) {
-      for (int slot = Math.max(range.from(), from.slot()); slot <= range.to(); slot++) {
-        var holders = sorted(context.ring().preferenceList(slot).owned().nodes());
-        if (replicas != null && !holders.equals(replicas)) {
+      int first = Math.max(range.from(), from.slot());
+      for (int slot = first; slot <= range.to(); slot++) {
+        var list = context.ring().preferenceList(slot);
+        // Neighbours with the same nodes in the same order share their list.
+        if (list != last && last != null && !areSame(list.owned().nodes(), last.owned().nodes())) {
+          extend(ranges, first, slot - 1);
           groupEnd = new ScanPoint(slot, 0);
           return ranges;
         }
-        replicas = holders;
-        extend(ranges, slot);
+        last = list;
       }
+      extend(ranges, first, range.to());
     }
     groupEnd = ScanPoint.END;
     return ranges;
   }
 
-  private static List<NodeId> sorted(List<NodeId> nodes) {
-    return nodes.stream().sorted().toList();
+  private static boolean areSame(List<NodeId> some, List<NodeId> others) {
+    return some.size() == others.size() && some.containsAll(others);
   }
 
-  private static void extend(List<SlotRange> ranges, int slot) {
-    if (!ranges.isEmpty() && ranges.getLast().to() == slot - 1) {
-      ranges.set(ranges.size() - 1, new SlotRange(ranges.getLast().from(), slot));
-    } else {
-      ranges.add(new SlotRange(slot, slot));
+  private static void extend(List<SlotRange> ranges, int first, int last) {
+    if (first <= last) {
+      boolean joins = !ranges.isEmpty() && ranges.getLast().to() == first - 1;
+      ranges.add(new SlotRange(joins ? ranges.removeLast().from() : first, last));
     }
   }
 

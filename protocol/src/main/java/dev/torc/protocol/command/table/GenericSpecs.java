@@ -86,17 +86,20 @@ final class GenericSpecs {
   }
 
   private static void moving(CommandGroup group) {
-    group.row("RENAME key newkey", 3, "write key:RW+access+delete key:OW+update", KeyRange.TWO, "1.0.0", "O(1)",
+    group.row("RENAME key newkey", 3, "write key:RW+access+delete key:OW+update", KeyRange.TWO, "1.0.0",
+        "O(N) where N is the size of the value.",
         "Renames a key and overwrites the destination.",
         words -> new Rename(words.get(1), words.get(2), false));
-    group.row("RENAMENX key newkey", 3, "write fast key:RW+access+delete key:OW+insert", KeyRange.TWO, "1.0.0", "O(1)",
+    group.row("RENAMENX key newkey", 3, "write fast key:RW+access+delete key:OW+insert", KeyRange.TWO, "1.0.0",
+        "O(N) where N is the size of the value.",
         "Renames a key only when the destination does not exist.",
         words -> new Rename(words.get(1), words.get(2), true));
     group.row("COPY source destination [DB destination-db] [REPLACE]", -3, "write denyoom key:RO+access key:OW+update",
-        KeyRange.TWO, "6.2.0",
-        "O(1)", "Copies the value and the expiry of a key to another key, also in another database.",
+        KeyRange.TWO, "6.2.0", "O(N) where N is the size of the value.",
+        "Copies the value and the expiry of a key to another key, also in another database.",
         StrongParsing::copy);
-    group.row("MOVE key db", 3, "write fast key:RW+access+update", KeyRange.ONE, "1.0.0", "O(1)",
+    group.row("MOVE key db", 3, "write fast key:RW+access+update", KeyRange.ONE, "1.0.0",
+        "O(N) where N is the size of the value.",
         "Moves a key to another database, unless it exists there.", StrongParsing::move);
     group.row("DUMP key", 2, "readonly merges tip:nondeterministic_output", KeyRange.ONE, "2.6.0",
         "O(N) where N is the length of the value.", "Returns the value of a key in the format of Redis's RESTORE.",

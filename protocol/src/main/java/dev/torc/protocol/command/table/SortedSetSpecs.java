@@ -15,6 +15,12 @@ import java.util.List;
 
 /** The table's group {@code sorted-set}. */
 final class SortedSetSpecs {
+  private static final String TO_NEARER_END = "O(N) where N is the distance of the member from the nearer end.";
+  private static final String SMALLER_SIDE = "O(N) where N counts the members inside or outside of the range, "
+      + "whichever are fewer.";
+  private static final String BY_INDEX = "O(S+N) where N counts the members in the range, and S is the offset, or the "
+      + "distance of an index from the nearer end.";
+
   private SortedSetSpecs() {}
 
   static List<CommandSpec> rows() {
@@ -37,9 +43,9 @@ final class SortedSetSpecs {
         words -> new SortedSetCommand.Score(words.get(1), Words.from(words, 2), true));
     group.row("ZCARD key", 2, "readonly merges fast key:RO", KeyRange.ONE, "1.2.0", "O(1)",
         "Returns the number of members in a sorted set.", words -> new SortedSetCommand.Card(words.get(1)));
-    group.row("ZRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", "O(log(N))",
+    group.row("ZRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", TO_NEARER_END,
         "Returns the index of a member in a sorted set ordered by ascending scores.", SortedSetParsing.rank("zrank"));
-    group.row("ZREVRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", "O(log(N))",
+    group.row("ZREVRANK key member [WITHSCORE]", -3, "readonly merges fast", KeyRange.ONE, "2.0.0", TO_NEARER_END,
         "Returns the index of a member in a sorted set ordered by descending scores.",
         SortedSetParsing.rank("zrevrank"));
     group.row("ZRANDMEMBER key [count [WITHSCORES]]", -2, "readonly merges tip:nondeterministic_output", KeyRange.ONE,
@@ -54,14 +60,10 @@ final class SortedSetSpecs {
 
   private static void ranges(CommandGroup group) {
     group.row("ZRANGE key start=string stop=string [BYSCORE | BYLEX] [REV] [LIMIT offset count] [WITHSCORES]", -4,
-        "readonly merges", KeyRange.ONE, "1.2.0",
-        "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-            + "returned.",
+        "readonly merges", KeyRange.ONE, "1.2.0", BY_INDEX,
         "Returns members in a sorted set within a range of indexes.",
         MemberRangeParsing::range);
-    group.row("ZREVRANGE key start stop [WITHSCORES]", -4, "readonly merges", KeyRange.ONE, "1.2.0",
-        "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-            + "returned.",
+    group.row("ZREVRANGE key start stop [WITHSCORES]", -4, "readonly merges", KeyRange.ONE, "1.2.0", BY_INDEX,
         "Returns members in a sorted set within a range of indexes in reverse order.",
         MemberRangeParsing.range(Bounds.INDEX, true));
     group.row("ZRANGEBYSCORE key min=double max=double [WITHSCORES] [LIMIT offset count]", -4, "readonly merges",
@@ -90,12 +92,10 @@ final class SortedSetSpecs {
             + "can consider it O(log(N)).",
         "Returns members in a sorted set within a lexicographical range in reverse order.",
         MemberRangeParsing.range(Bounds.LEX, true));
-    group.row("ZCOUNT key min=double max=double", 4, "readonly merges fast", KeyRange.ONE, "2.0.0",
-        "O(log(N)) with N being the number of elements in the sorted set.",
+    group.row("ZCOUNT key min=double max=double", 4, "readonly merges fast", KeyRange.ONE, "2.0.0", SMALLER_SIDE,
         "Returns the count of members in a sorted set that have scores within a range.",
         MemberRangeParsing.count(Bounds.SCORE));
-    group.row("ZLEXCOUNT key min max", 4, "readonly merges fast", KeyRange.ONE, "2.8.9",
-        "O(log(N)) with N being the number of elements in the sorted set.",
+    group.row("ZLEXCOUNT key min max", 4, "readonly merges fast", KeyRange.ONE, "2.8.9", SMALLER_SIDE,
         "Returns the number of members in a sorted set within a lexicographical range.",
         MemberRangeParsing.count(Bounds.LEX));
   }
@@ -116,9 +116,7 @@ final class SortedSetSpecs {
         "Removes one or more members from a sorted set. Deletes the sorted set if all members were "
             + "removed.",
         words -> new SortedSetCommand.Rem(words.get(1), Words.from(words, 2)));
-    group.row("ZREMRANGEBYRANK key start stop", 4, "write merges key:RW+delete", KeyRange.ONE, "2.0.0",
-        "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-            + "removed by the operation.",
+    group.row("ZREMRANGEBYRANK key start stop", 4, "write merges key:RW+delete", KeyRange.ONE, "2.0.0", BY_INDEX,
         "Removes members in a sorted set within a range of indexes. Deletes the sorted set if all "
             + "members were removed.",
         MemberRangeParsing.remove(Bounds.INDEX));
@@ -135,9 +133,7 @@ final class SortedSetSpecs {
             + "members were removed.",
         MemberRangeParsing.remove(Bounds.LEX));
     group.row("ZRANGESTORE dst src min max [BYSCORE | BYLEX] [REV] [LIMIT offset count]", -5,
-        "write merges denyoom key:OW+update key:RO+access", KeyRange.TWO, "6.2.0",
-        "O(log(N)+M) with N being the number of elements in the sorted set and M the number of elements "
-            + "stored into the destination key.",
+        "write merges denyoom key:OW+update key:RO+access", KeyRange.TWO, "6.2.0", BY_INDEX,
         "Stores a range of members from sorted set in a key.",
         MemberRangeParsing::store);
   }

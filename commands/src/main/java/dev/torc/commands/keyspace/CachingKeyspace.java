@@ -1,0 +1,223 @@
+package dev.torc.commands.keyspace;
+
+import dev.torc.protocol.Bytes;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.stream.Stream;
+
+/**
+ * The keyspace of one request. If the request lists ranges again and again, as a loop in a script does, each ordered
+ * collection gets a {@link KnownOrder}. All writes reach the inner keyspace at once.
+ */
+public final class CachingKeyspace implements Keyspace {
+  /** Most requests list fewer ranges, and keep nothing. Each element that is skipped counts as one more. */
+  private static final int DIRECT_LISTINGS = 16;
+  private static final long MOST_BYTES = 4 << 20;
+  private static final int MOST_KEYS = 64;
+  private static final int MOST_WALKED = 64;
+
+  private final Keyspace inner;
+  /** The key that was used last is at the end. */
+  private final SequencedMap<KeyName, KnownOrder> known = new LinkedHashMap<>(0, 0.75f, true);
+  private long listings;
+  private long bytes;
+
+  public CachingKeyspace(Keyspace inner) {
+    this.inner = inner;
+  }
+
+  @Override
+  public Stream<KeyElement> between(KeyName key, SortPosition from, SortPosition to, boolean isDescending,
+      long skipped) {
+    if (listings < DIRECT_LISTINGS) {
+      listings += 1 + Math.min(skipped, DIRECT_LISTINGS);
+      return inner.between(key, from, to, isDescending, skipped);
+    }
+    var order = known.computeIfAbsent(key, absent -> new KnownOrder(inner, key, this::onGrowth));
+    if (known.size() > MOST_KEYS) {
+      known.pollFirstEntry();
+    }
+    return order.between(from, to, isDescending, skipped);
+  }
+
+  /** A short range is walked, so that its elements are known afterwards. */
+  @Override
+  public int countBetween(KeyName key, SortPosition from, SortPosition to) {
+    listings += DIRECT_LISTINGS / 4;
+    var order = orderOf(key);
+    long walked = order == null ? MOST_WALKED : order.between(from, to, false, 0).limit(MOST_WALKED).count();
+    return walked < MOST_WALKED ? (int) walked : inner.countBetween(key, from, to);
+  }
+
+  private void onGrowth(long moreBytes) {
+    bytes += moreBytes;
+    if (bytes > MOST_BYTES) {
+      known.values().forEach(KnownOrder::clear);
+      bytes = moreBytes;
+    }
+  }
+
+  /** Null if nothing is known of the key. */
+  private KnownOrder orderOf(KeyName key) {
+    return known.isEmpty() ? null : known.get(key);
+  }
+
+  // ---- writes of elements
+
+  /**
+   * Only a member of a sorted set can change its position. For other elements, the count shows whether they are new.
+   */
+  @Override
+  public void putElement(KeyName key, KeyElement element) {
+    var order = orderOf(key);
+    if (order == null) {
+      inner.putElement(key, element);
+      return;
+    }
+    var old = element.order().size() == 0 ? element : inner.element(key, element.name()).orElse(element);
+    int count = inner.count(key);
+    inner.putElement(key, element);
+    if (inner.count(key) == count) {
+      order.onRemoved(old.position());
+    }
+    order.onAdded(element);
+  }
+
+  @Override
+  public void removeElement(KeyName key, Bytes name) {
+    var order = orderOf(key);
+    if (order != null) {
+      inner.element(key, name).ifPresent(old -> order.onRemoved(old.position()));
+    }
+    inner.removeElement(key, name);
+  }
+
+  @Override
+  public void append(KeyName key, KeyElement entry) {
+    inner.append(key, entry);
+    var order = orderOf(key);
+    if (order != null) {
+      order.onAdded(entry);
+    }
+  }
+
+  @Override
+  public boolean trim(KeyName key, Bytes first, Bytes last, int count) {
+    boolean isTrimmed = inner.trim(key, first, last, count);
+    var order = orderOf(key);
+    if (isTrimmed && order != null) {
+      order.onRemovedUpTo(new SortPosition(Bytes.EMPTY, last));
+    }
+    return isTrimmed;
+  }
+
+  // ---- writes after which nothing is known
+
+  @Override
+  public void remove(KeyName key) {
+    known.remove(key);
+    inner.remove(key);
+  }
+
+  @Override
+  public void removeForGood(KeyName key) {
+    known.remove(key);
+    inner.removeForGood(key);
+  }
+
+  @Override
+  public void flush(int database) {
+    known.clear();
+    inner.flush(database);
+  }
+
+  @Override
+  public void rollBack(int savepoint) {
+    known.clear();
+    inner.rollBack(savepoint);
+  }
+
+  // ---- calls that change no element
+
+  @Override
+  public Optional<Root> root(KeyName key) {
+    return inner.root(key);
+  }
+
+  @Override
+  public long fingerprint(KeyName key) {
+    return inner.fingerprint(key);
+  }
+
+  @Override
+  public long writtenAtMillis(KeyName key) {
+    return inner.writtenAtMillis(key);
+  }
+
+  @Override
+  public Page<Bytes> keys(int database, long cursor, int count, long nowMillis) {
+    return inner.keys(database, cursor, count, nowMillis);
+  }
+
+  @Override
+  public long size(int database) {
+    return inner.size(database);
+  }
+
+  @Override
+  public int savepoint() {
+    return inner.savepoint();
+  }
+
+  @Override
+  public long writtenBytes() {
+    return inner.writtenBytes();
+  }
+
+  @Override
+  public long writtenRecords() {
+    return inner.writtenRecords();
+  }
+
+  @Override
+  public int count(KeyName key) {
+    return inner.count(key);
+  }
+
+  @Override
+  public Optional<KeyElement> element(KeyName key, Bytes name) {
+    return inner.element(key, name);
+  }
+
+  @Override
+  public Page<KeyElement> elements(KeyName key, long cursor, int count) {
+    return inner.elements(key, cursor, count);
+  }
+
+  @Override
+  public List<Bytes> expired(KeyName key, long nowMillis) {
+    return inner.expired(key, nowMillis);
+  }
+
+  @Override
+  public Bytes nameBetween(KeyName key, Bytes left, Bytes right) {
+    return inner.nameBetween(key, left, right);
+  }
+
+  @Override
+  public Bytes nameAtEnd(KeyName key, boolean isRight) {
+    return inner.nameAtEnd(key, isRight);
+  }
+
+  @Override
+  public long nextNumber(KeyName key) {
+    return inner.nextNumber(key);
+  }
+
+  @Override
+  public void put(KeyName key, Root root) {
+    inner.put(key, root);
+  }
+}
