@@ -11,6 +11,7 @@ import dev.torc.cli.profile.ProfileCommand;
 import dev.torc.cli.remote.BackupCommand;
 import dev.torc.cli.remote.HotCommand;
 import dev.torc.cli.remote.LeaveCommand;
+import dev.torc.cli.remote.OkToStopCommand;
 import dev.torc.cli.remote.RemoveCommand;
 import dev.torc.cli.remote.ReplicasCommand;
 import dev.torc.cli.remote.StatusCommand;
@@ -70,7 +71,8 @@ public final class Main implements Runnable {
     return new CommandLine(new Main()).setCommandName(ProgramName.asCalled())
         .addSubcommand(new UpCommand(launcher, environment))
         .addSubcommand(new DownCommand())
-        .addSubcommand(new StatusCommand()).addSubcommand(new HotCommand()).addSubcommand(new PartitionCommand())
+        .addSubcommand(new StatusCommand()).addSubcommand(new OkToStopCommand()).addSubcommand(new HotCommand())
+        .addSubcommand(new PartitionCommand())
         .addSubcommand(new HealCommand())
         .addSubcommand(new NodeCommand(starter, environment)).addSubcommand(new RehearseCommand(starter))
         .addSubcommand(new JoinCommand(starter, environment)).addSubcommand(new ReplaceCommand(starter, environment))

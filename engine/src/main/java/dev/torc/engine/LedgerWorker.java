@@ -3,6 +3,7 @@ package dev.torc.engine;
 import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -62,7 +63,7 @@ public final class LedgerWorker implements LedgerState {
   private Ledger<Asker> ledger;
   private List<Ledger.Answered<Asker>> unsynced = new ArrayList<>();
   private volatile long overdueAtMillis = Long.MAX_VALUE;
-  private volatile boolean hasEntries;
+  private volatile LedgerFigures figures = LedgerFigures.NONE;
   private volatile boolean stopping;
 
   LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, EngineHost host) {
@@ -72,7 +73,7 @@ public final class LedgerWorker implements LedgerState {
     this.store = new RocksLedgerStore(database, shards);
   }
 
-  /** The locks of the last process are there when this returns. */
+  /** The locks of the last process are there when this returns. If they cannot be read, all keys count as locked. */
   void start() {
     load();
     worker.start();
@@ -85,7 +86,11 @@ public final class LedgerWorker implements LedgerState {
 
   @Override
   public boolean hasEntries() {
-    return hasEntries;
+    return figures.entries() > 0;
+  }
+
+  public LedgerFigures figures() {
+    return figures;
   }
 
   /**
@@ -194,10 +199,12 @@ public final class LedgerWorker implements LedgerState {
       deliver(unsynced, Optional.of(UNSYNCED));
       unsynced = new ArrayList<>();
     }
+    locks.onLoaded(false);
     var next = new Ledger<Asker>(store, locks, database.config().maxClockSkewMillis());
     var now = host.time().get();
     boolean isLoaded = store.load((name, value) -> next.load(name, value, now));
     ledger = isLoaded ? next : null;
+    locks.onLoaded(isLoaded);
     if (isLoaded) {
       publish();
     }
@@ -206,7 +213,7 @@ public final class LedgerWorker implements LedgerState {
 
   private void publish() {
     overdueAtMillis = ledger.overdueAtMillis();
-    hasEntries = ledger.hasEntries();
+    figures = ledger.figures();
   }
 
   /** Each receiver gets its answers at once. */

@@ -1,17 +1,20 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.engine.config.DiskState;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.SetAside;
+import dev.torc.engine.database.SyncTimes;
 import dev.torc.engine.files.DatabaseIds;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.ForgottenMark;
@@ -246,6 +249,18 @@ public final class RocksEngine implements AutoCloseable {
    */
   public void onContact() {
     database.attendance().onContact();
+  }
+
+  /** The present troubles of the disk. This never waits for it. */
+  public Fitness fitness() {
+    boolean fails = database.refusalOfAll() != null || syncs().hangs();
+    return Fitness.FIT.with(Fitness.Trouble.DISK_FAILING, fails)
+        .with(Fitness.Trouble.DISK_FULL, database.state() == DiskState.LOW_SPACE)
+        .with(Fitness.Trouble.DISK_SLOW, !fails && syncs().isSlow());
+  }
+
+  public SyncTimes syncs() {
+    return database.syncs();
   }
 
   /** Why writes are refused, in one line; empty if they are accepted. */

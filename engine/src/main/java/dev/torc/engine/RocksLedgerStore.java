@@ -145,6 +145,11 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   }
 
   @Override
+  public long budgetBytes() {
+    return database.config().maxQueuedBytes() * shards.size();
+  }
+
+  @Override
   public NodeId self() {
     return database.self();
   }

@@ -5,7 +5,6 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.store.LoadedRecord;
@@ -183,9 +182,11 @@ public final class StorageShard {
     try {
       cacheLoaded();
       var now = host.time().get();
-      var answers = queue.isEmpty() && !stopping ? store.performCached(batch.steps(), now) : List.<StoreAnswer>of();
+      var answers = queue.isEmpty() && !stopping
+          ? locks.around(batch.steps(), () -> store.performCached(batch.steps(), now), now)
+          : List.<StoreAnswer>of();
       sweep.onRequests(answers.size(), now);
-      return withLocks(batch.steps(), answers, now);
+      return answers;
     } finally {
       inUse.unlock();
     }
@@ -223,18 +224,6 @@ public final class StorageShard {
     }
     sweep.onWrites(records);
     written += records;
-  }
-
-  /** Called before the store is released, so no batch has ended since the steps were performed. */
-  private List<StoreAnswer> withLocks(List<StoreStep> steps, List<StoreAnswer> answers, Moment now) {
-    if (!locks.matter()) {
-      return answers;
-    }
-    var marked = new ArrayList<StoreAnswer>(answers.size());
-    for (int i = 0; i < answers.size(); i++) {
-      marked.add(locks.beside(steps.get(i), answers.get(i), now));
-    }
-    return marked;
   }
 
   private boolean enqueue(StepBatch batch) {
@@ -395,7 +384,7 @@ public final class StorageShard {
     boolean alone = taken.size() == 1;
     var now = host.time().get();
     var steps = alone ? taken.getFirst().steps() : allSteps();
-    var answers = withLocks(steps, store.performUntilStalled(steps, now), now);
+    var answers = locks.around(steps, () -> store.performUntilStalled(steps, now), now);
     sweep.onRequests(answers.size(), now);
     countWrites(steps);
     if (isRetry && !answers.isEmpty()) {

@@ -147,8 +147,8 @@ final class LoopVerticle extends VerticleBase {
   }
 
   /**
-   * Serves clients as soon as this loop reaches all other members, or at the given time. Before that, the node would
-   * refuse requests that the other members can serve.
+   * Serves clients as soon as this loop reaches all other members and the time is confirmed, or at the given time.
+   * Before that, the node would refuse requests that the other members can serve.
    */
   Future<?> open(long latestNanos) {
     var opened = Promise.<Object>promise();
@@ -157,7 +157,8 @@ final class LoopVerticle extends VerticleBase {
   }
 
   private void open(long latestNanos, Promise<Object> opened) {
-    boolean reachesAll = !ring.isEmpty() && links.live() >= ring.members().size() - 1;
+    boolean reachesAll = !ring.isEmpty() && links.live() >= ring.members().size() - 1
+        && shell.turn().clock().now().isConfirmed();
     if (hasLeft) {
       opened.complete();
     } else if (reachesAll || SystemClock.nanos() - latestNanos >= 0) {
@@ -276,13 +277,13 @@ final class LoopVerticle extends VerticleBase {
     if (view.policies() != policies) {
       policies = view.policies();
       node.engine().onReplicaCounts(ReplicaCounts.of(policies));
-
     }
     if (!ring.isEmpty()) {
       node.engine().onFormat(view.format());
     }
     shell.onFormat(view.format());
     shell.onClock(view.trustsClock());
+    view.members().forEach(member -> shell.onFitness(member.id(), view.fitness(member)));
     links.onView(view);
   }
 }

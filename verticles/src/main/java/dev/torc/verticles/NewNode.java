@@ -10,7 +10,7 @@ import dev.torc.engine.StepBatch;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
-import dev.torc.verticles.time.SystemClock;
+import dev.torc.verticles.time.NodeClock;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class NewNode implements AutoCloseable {
     this.member = member;
     this.directory = directory;
     this.engine = RocksEngine.open(EngineConfig.of(directory, memoryBytes),
-        EngineHost.ofThisMachine(SystemClock::now, new SecureRandom(), TorcNode::onBroken));
+        EngineHost.ofThisMachine(new NodeClock()::now, new SecureRandom(), TorcNode::onBroken));
   }
 
   Member member() {

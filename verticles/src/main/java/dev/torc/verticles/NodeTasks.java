@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.antientropy.AntiEntropyConfig;
 import dev.torc.cluster.commit.decision.LedgerWatch;
+import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.key.Key;
@@ -10,9 +11,9 @@ import dev.torc.cluster.migration.Migration;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.ExpiryWatch;
 import dev.torc.cluster.path.port.KeyEvents;
-import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.reaping.Baselines;
 import dev.torc.cluster.reaping.CollectionExpiry;
+import dev.torc.cluster.reaping.EarlyExpiries;
 import dev.torc.cluster.reaping.ElementSweep;
 import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.reaping.ReapingConfig;
@@ -22,15 +23,17 @@ import dev.torc.cluster.topology.GivenSlots;
 import dev.torc.cluster.topology.MoveWatch;
 import dev.torc.cluster.topology.NewSlots;
 import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.engine.RocksEngine;
+import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates the background tasks of a node, and connects those that depend on each other. */
 final class NodeTasks {
@@ -47,6 +50,9 @@ final class NodeTasks {
   private static final long DROP_MILLIS = 10 * 60_000;
   private static final int REAPED_AT_ONCE = 256;
 
+  private static final String NO_EARLY_TOMBSTONES = "expiries";
+  private static final Logger LOG = LoggerFactory.getLogger(NodeTasks.class);
+
   private NodeTasks() {}
 
   static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter) {
@@ -56,9 +62,10 @@ final class NodeTasks {
     node.engine().expired().want(node.notifications()::wantsExpired);
     return List.of(new AntiEntropy(config, node.engine().trees(), catchUp::isTakingIn, node.rounds()::note),
         new HintedHandoff(hintLimits(node), replicasOf(node), node.hints()::onTally),
-        new NewSlots(node.engine().slots(), () -> replicas(node)), catchUp,
+        new AwaitedHints(() -> !node.engine().fitness().keepsUp(), node.upkeep()::onAwaitedHints), earlyExpiries(node),
+        new NewSlots(node.engine().slots(), () -> node.view().replicaCounts()), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
-        new MoveWatch(() -> replicas(node), NOTICE_MILLIS, node.shared()::onProgress),
+        new MoveWatch(() -> node.view().replicaCounts(), NOTICE_MILLIS, node.shared()::onProgress),
         new Migration(node.engine()::isMigrated, replicasOf(node)),
         new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()),
         new ElementSweep(DROP_MILLIS),
@@ -74,6 +81,20 @@ final class NodeTasks {
   private static Bytes finding(Key key, NodeState node, NodeInterpreter interpreter) {
     node.notifications().onChanged(ChangedKeys.of(key), KeyEvents.NO_CLIENT);
     return interpreter.finding(key);
+  }
+
+  private static BackgroundTask earlyExpiries(NodeState node) {
+    if (RocksEngine.kept(node.config().data(), NO_EARLY_TOMBSTONES).isPresent()) {
+      return context -> {};
+    }
+    return new EarlyExpiries(replicasOf(node), node.config().maxClockSkewMillis(),
+        () -> Thread.startVirtualThread(() -> {
+          try {
+            node.engine().save(NO_EARLY_TOMBSTONES, new byte[1]);
+          } catch (EngineException unsaved) {
+            LOG.debug("the next start looks for early tombstones again", unsaved);
+          }
+        }));
   }
 
   private static HintLimits hintLimits(NodeState node) {
@@ -105,18 +126,7 @@ final class NodeTasks {
     var engine = node.engine();
     var config = CatchUpConfig.of(node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
         node.config().antiEntropy().maxBytesPerSecond(), node.config().topology().maxBytesPerSecond());
-    return new CatchUp(config, engine.slots(), engine.trees(), () -> replicas(node), new CatchUpReport(node.upkeep()));
-  }
-
-  /** The numbers of replicas that keys may have: those of the policies, and 0 for the cluster's own. */
-  private static List<Integer> replicas(NodeState node) {
-    return IntStream.concat(IntStream.of(0),
-        node.view().policies().said().stream().flatMapToInt(entry -> entry.policy().flatMap(NodeTasks::replicas)
-            .stream().mapToInt(Integer::intValue)))
-        .distinct().sorted().boxed().toList();
-  }
-
-  private static Optional<Integer> replicas(Policy policy) {
-    return policy.replicas().isPresent() ? Optional.of(policy.replicas().getAsInt()) : Optional.empty();
+    return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(),
+        new CatchUpReport(node.upkeep()));
   }
 }

@@ -53,6 +53,7 @@ import dev.torc.verticles.start.KeyStart;
 import dev.torc.verticles.start.MembersFile;
 import dev.torc.verticles.start.OlderCopy;
 import dev.torc.verticles.start.Removal;
+import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
@@ -89,6 +90,7 @@ public final class TorcNode {
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
   private volatile OrderlyStop orderlyStop;
+  private volatile OwnFitness fitness;
   private volatile boolean isStopping;
 
   /** Events that end a node from outside. Each is reported at most once, and the node must not be used afterwards. */
@@ -137,7 +139,7 @@ public final class TorcNode {
     var vertx = VertxSetup.of(config, registry);
     // This promise belongs to no event loop, because a failed start ends all event loops before it reports the failure.
     var started = Promise.<TorcNode>promise();
-    var opening = vertx.executeBlocking(opening(config, registry, cause));
+    var opening = vertx.executeBlocking(opening(config, registry, cause, NodeClock.of(vertx)));
     opening.compose(opened -> {
       var node = new TorcNode(vertx, opened.state, listener);
       return node.deploy(opened, registry).map(node);
@@ -166,6 +168,9 @@ public final class TorcNode {
   /** Closes all connections, and marks the data directory as cleanly closed. */
   public Future<Void> stop() {
     isStopping = true;
+    if (fitness != null) {
+      fitness.close();
+    }
     return vertx.close().transform(closed -> {
       state.engine().close();
       LOG.info("stopped");
@@ -177,8 +182,8 @@ public final class TorcNode {
   private record Opened(NodeState state, Gossiper gossiper, ClusterFiles files, Topologies.Saved saved,
       boolean isMember, boolean isFounding, KeyStart keys, KeyKeeping keeping) {}
 
-  private static Callable<Opened> opening(NodeConfig config, PrometheusMeterRegistry registry,
-      RestartCause cause) {
+  private static Callable<Opened> opening(NodeConfig config, PrometheusMeterRegistry registry, RestartCause cause,
+      NodeClock clock) {
     return () -> {
       var random = new SecureRandom();
       var keys = new KeyStart(config);
@@ -188,7 +193,7 @@ public final class TorcNode {
       cause.refusal().ifPresentOrElse(former::comeBackRefused, former::comeBack);
       boolean isCertain = new OlderCopy(config, inquiry).setAside(cause.laterLife());
       new Removal(config).refuseStart(inquiry.latest());
-      var host = EngineHost.ofThisMachine(SystemClock::now, random, TorcNode::onBroken).withNanos(SystemClock::nanos);
+      var host = EngineHost.ofThisMachine(clock::now, random, TorcNode::onBroken).withNanos(SystemClock::nanos);
       var engine = RocksEngine.open(NodeSettings.engine(config),
           host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
       engine.doubt(!isCertain);
@@ -249,11 +254,12 @@ public final class TorcNode {
     metrics.watch(state);
     var loopFigures = new LoopFigures();
     metrics.watch(loopFigures);
+    fitness = new OwnFitness(state, opened.isFounding);
     var current = Promise.<Void>promise();
     var gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
-            config.cluster().replicas(), this::load, opened.files, opened.saved,
+            config.cluster().replicas(), this::load, fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
     var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter)));

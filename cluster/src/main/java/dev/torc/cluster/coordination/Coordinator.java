@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.commit.ordered.ContendedWrites;
 import dev.torc.cluster.commit.ordered.Executor;
+import dev.torc.cluster.commit.ordered.Routes;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.Coordination.Failure;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
@@ -15,6 +16,7 @@ import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
@@ -27,6 +29,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SharedSlots;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -35,6 +38,7 @@ import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
@@ -69,6 +73,7 @@ public final class Coordinator {
   final CoalescedReads reads = new CoalescedReads();
   final CoalescedWrites writes = new CoalescedWrites();
   final TreeSet<NodeId> live = new TreeSet<>();
+  final TreeMap<NodeId, Fitness> unfit = new TreeMap<>();
   private final AwaitedTopology awaited = new AwaitedTopology();
   Ring ring;
   private SharedSlots shared;
@@ -126,6 +131,15 @@ public final class Coordinator {
   /** @param isTrusted whether this node's clock is close enough to its peers' clocks to stamp writes */
   public void onClock(boolean isTrusted) {
     trustsClock = isTrusted;
+  }
+
+  /** Takes the report of a peer, or of this node. */
+  public void onFitness(NodeId node, Fitness fitness) {
+    unfit.compute(node, (same, before) -> fitness.equals(Fitness.FIT) ? null : fitness);
+  }
+
+  public boolean isLive(NodeId node) {
+    return node.equals(self) || live.contains(node);
   }
 
   /** @param ofCluster the lowest format of all members; format 3 until this is called */
@@ -241,7 +255,7 @@ public final class Coordinator {
 
   // Messages of peers: their requests, and their answers to this node's requests.
 
-  /** @param origin the connection that the message came by */
+  /** @param origin the connection that the message came by; negative for another event loop of this node */
   public List<Effect> onPeerMessage(long origin, PeerMessage message, Moment now) {
     var event = event(now);
     if (!clock.fold(message.hlc(), now)) {
@@ -290,8 +304,11 @@ public final class Coordinator {
       event.answer(origin, forward, clockIsOff());
     } else if (isFull()) {
       event.answer(origin, forward, full());
-    } else if (!replicas.contains(self) && !(forward.request() instanceof Request.Execute)) {
+    } else if (ring.isEmpty() || (!replicas.contains(self) && !(forward.request() instanceof Request.Execute))) {
       event.answer(origin, forward, new Outcome.Refused(Reason.BUSY, RINGS_DIFFER));
+    } else if (origin >= 0 && forward.request() instanceof Request.Execute it && Routes.hasFitter(it.anchor(), event)) {
+      event.announce(Effect.Event.EXECUTION_DECLINED);
+      event.answer(origin, forward, Routes.DECLINED);
     } else {
       letEarlierWritesStart(forward.request(), event);
       event.openHere(forward.request(), new ReplyTarget.Peer(origin, forward.id(), forward.request()));
@@ -370,7 +387,9 @@ public final class Coordinator {
     switch (open.answered(id, event.now)) {
       case Call.OfOperation call when answer instanceof StoreAnswer.Moved moved -> onMoved(call, moved.epoch(), event);
       case Call.OfOperation call -> {
-        executor.routes().onAnswer(call.replica());
+        if (call.step() instanceof BatchStep) {
+          executor.routes().onAnswer(call.replica());
+        }
         boolean isOfDisk = answer instanceof StoreAnswer.Failed failed && failed.isOfDisk();
         if (isOfDisk && call.replica().equals(self)) {
           executor.onDiskFailed(event.now);
@@ -455,7 +474,7 @@ public final class Coordinator {
    */
   public List<Effect> onTick(Moment now) {
     var event = event(now);
-    executor.onTick();
+    executor.onTick(event);
     open.wake(event);
     return event.bundled();
   }

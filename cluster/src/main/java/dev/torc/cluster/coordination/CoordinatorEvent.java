@@ -8,6 +8,7 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -275,7 +276,7 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public boolean isLive(NodeId node) {
-    return node.equals(coordinator.self) || coordinator.live.contains(node);
+    return coordinator.isLive(node);
   }
 
   @Override
@@ -285,7 +286,18 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public boolean isBehind(NodeId node) {
-    return coordinator.open.latencies().isBehind(node, now);
+    return coordinator.open.latencies().isBehind(node, now)
+        || (!fitness(node).keepsUp() && !node.equals(coordinator.self));
+  }
+
+  @Override
+  public Fitness fitness(NodeId node) {
+    return coordinator.unfit.getOrDefault(node, Fitness.FIT);
+  }
+
+  @Override
+  public long silentMillis(NodeId node) {
+    return coordinator.open.latencies().silentMillis(node, now);
   }
 
   @Override

@@ -92,6 +92,10 @@ final class Latencies {
     return p99 < 0 ? latestMillis : Math.min(latestMillis, Math.max(SOONEST_MILLIS, p99));
   }
 
+  long silentMillis(NodeId node, Moment now) {
+    return of(node).silentMillis(awakeSince, now.steadyMillis());
+  }
+
   boolean isSlow(NodeId node, Moment now) {
     var latency = nodes.find(node.value());
     return latency != null

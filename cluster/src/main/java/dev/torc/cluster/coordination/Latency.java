@@ -101,6 +101,11 @@ final class Latency {
     return slow;
   }
 
+  /** 0 unless the node owes the answer to a step. */
+  long silentMillis(long since, long now) {
+    return steps == 0 ? 0 : now - Math.max(silentSince, since);
+  }
+
   private void onNoLongerAwaited(boolean isForward) {
     steps -= isForward ? 0 : 1;
     forwards -= isForward ? 1 : 0;

@@ -75,6 +75,24 @@ public sealed interface Effect {
     STRONG_REJOIN,
     /** A replica has decided a batch whose executor was silent. */
     BATCH_RECOVERED,
+    /** A batch was committed in one round trip, because all replicas voted yes. */
+    BATCH_FAST,
+    /** A batch was committed by a majority, in two round trips. */
+    BATCH_SLOW,
+    /** A batch was aborted, because another one locked a key. */
+    BATCH_ABORTED_LOCKED,
+    /** A batch was aborted, because replicas held another state than the executor had read. */
+    BATCH_ABORTED_DIFFERING,
+    /** A batch was aborted, because a committed one had one of its requests. */
+    BATCH_ABORTED_DUPLICATE,
+    /** A batch was aborted, because disks took no writes. */
+    BATCH_ABORTED_DISK,
+    /** A batch was aborted, because replicas were silent, busy or catching up. */
+    BATCH_ABORTED_UNANSWERED,
+    /** This node left an ordered request to a fitter one. */
+    EXECUTION_DECLINED,
+    /** A command at SLOPPY merged, because no majority of its replicas could be reached. It was not atomic. */
+    MERGED_WITHOUT_MAJORITY,
     /** All replicas of a key were asked to remove the rest of its deletion. */
     REAPED,
     /**

@@ -133,6 +133,6 @@ final class Bounds {
   }
 
   private long oldest(TaskContext context) {
-    return context.now().wallMillis() - limits.maxAgeMillis();
+    return context.now().isConfirmed() ? context.now().wallMillis() - limits.maxAgeMillis() : 0;
   }
 }

@@ -41,8 +41,9 @@ final class Delivery {
   /** Whether no hint was left at the last look. */
   boolean isDone() { return isDone && !isBusy; }
 
-  /** The owner has hints again. */
-  void begin() {
+  /** The owner has so many hints. */
+  void begin(long hints) {
+    pace.onBacklog(hints);
     isDone = false;
   }
 

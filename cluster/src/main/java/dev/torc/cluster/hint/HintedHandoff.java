@@ -85,7 +85,7 @@ public final class HintedHandoff implements BackgroundTask {
     if (answer instanceof Tally tally) {
       listener.accept(tally);
       for (Owed owed : tally.owners()) {
-        deliveries.computeIfAbsent(owed.owner(), owner -> new Delivery(owner, replicas, limits)).begin();
+        deliveries.computeIfAbsent(owed.owner(), owner -> new Delivery(owner, replicas, limits)).begin(owed.hints());
       }
       bounds.onTally(tally, context);
       tally.missed().forEach(missed -> report(missed, context));

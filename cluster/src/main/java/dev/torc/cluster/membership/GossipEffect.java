@@ -43,6 +43,9 @@ public sealed interface GossipEffect {
   /** Enough of the peer's monitors have voted against it for long enough. It stays in the ring. */
   record PeerDown(NodeId peer) implements GossipEffect {}
 
+  /** The entry of this node or of a peer has another fitness. */
+  record FitnessChanged(NodeId member) implements GossipEffect {}
+
   /** The cluster has formed, in this run or an earlier one. The node serves clients from now on. */
   record Formed() implements GossipEffect {}
 

@@ -15,6 +15,7 @@ import dev.torc.cluster.membership.detection.Detector;
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.membership.detection.OwnPauses;
 import dev.torc.cluster.membership.detection.Rumours;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.GossipMessage.Ack;
 import dev.torc.cluster.message.GossipMessage.Ack2;
@@ -37,6 +38,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -69,6 +71,8 @@ public final class Gossiper {
   private static final int ROUNDS_PER_EXCHANGE = 10;
   /** An entry is large, and a member that missed one asks for it. So it is passed on less often than a vote. */
   private static final int TRANSMISSIONS = 1;
+  /** Clients wait for the first confirmed time. So in these rounds the monitors are asked for it at each tick. */
+  private static final int FIRST_ROUNDS = 2;
   private static final long FETCH_AGAIN_MILLIS = 500;
   private static final int MAX_REPORTED_NEWCOMERS = 1_000;
 
@@ -102,6 +106,7 @@ public final class Gossiper {
   private long nextFetchMillis = Long.MIN_VALUE;
   /** When to ask again for the members to be persisted, after that has failed. */
   private long savesAtMillis;
+  private ConfirmedTime time = ConfirmedTime.NONE;
 
   /**
    * @param self as configured, with a generation that was raised and synced before; its place in the ring is taken from
@@ -160,6 +165,10 @@ public final class Gossiper {
       clocks.review(detector::isUp)
           .ifPresent(clock -> event.effects.add(new ClockJudged(clock.isTrusted(), clock.behindMillis())));
     }
+    time = formed() ? clocks.confirm(detector.ownMonitors(), now) : time;
+    if (round <= FIRST_ROUNDS) {
+      askForTime(event);
+    }
     return withoutMessagesIfOwed(event.effects);
   }
 
@@ -188,9 +197,17 @@ public final class Gossiper {
     } else if (round % ROUNDS_PER_EXCHANGE == 1 && !live.isEmpty()) {
       event.send(live.getFirst(), composer.syn(wallMillis, policies.digest(), epoch));
     }
+    askForTime(event);
     targets.seed(live.isEmpty())
         .ifPresent(seed -> event.send(seed, composer.syn(wallMillis, policies.digest(), epoch)));
     targets.dead().ifPresent(dead -> event.send(dead, composer.syn(wallMillis, policies.digest(), epoch)));
+  }
+
+  private void askForTime(CurrentEvent event) {
+    if (formed() && !refused && clocks.needsSamples(event.now)) {
+      detector.ownMonitors().stream().filter(detector::isUp)
+          .forEach(monitor -> event.send(monitor, new Ping(config.cluster(), table.self().id(), monitor, false)));
+    }
   }
 
   /** The random peers get digests of other members with the heartbeat. The monitors get the heartbeat alone. */
@@ -307,11 +324,17 @@ public final class Gossiper {
     reconciliation.onView(theirView == table.view(), from, awakeMillis).ifPresent(event.answers::add);
   }
 
-  /** The answer carries a heartbeat that is later than any that the asking node can know. */
+  /**
+   * The answer carries a heartbeat that is later than any that the asking node can know. The time of this node follows,
+   * for {@link ClockWatch}.
+   */
   private void onPing(Ping ping, Contact from, CurrentEvent event) {
     if (ping.target().equals(table.self().id())) {
       own.beat();
       event.answer(from, new Pong(config.cluster(), ping.asker(), table.self().digest(), ping.isRelayed()));
+      if (!ping.isRelayed() && table.member(ping.asker()) instanceof Member asker) {
+        event.answer(from, composer.echo(event.now.wallMillis(), policies.digest(), epoch, asker.digest()));
+      }
     } else if (!ping.isRelayed()) {
       relay(ping.target(), new Ping(config.cluster(), ping.asker(), ping.target(), true), event);
     }
@@ -359,7 +382,7 @@ public final class Gossiper {
     heard.forEach(digest -> detector.observe(digest, awakeMillis, event));
   }
 
-  /** A change of load alone is not passed on. A member that lacks it asks for the entry. */
+  /** A change of the figures alone is not passed on. A member that lacks it asks for the entry. */
   private void merge(Member entry, List<MemberDigest> heard, CurrentEvent event) {
     Member before = table.member(entry.id());
     switch (table.merge(entry)) {
@@ -370,7 +393,11 @@ public final class Gossiper {
       case CHANGED -> {
         heard.add(entry.digest());
         changed = true;
-        if (before == null || !before.standsAs(entry)) {
+        boolean hasOtherFitness = before != null && !before.load().fitness().equals(entry.load().fitness());
+        if (hasOtherFitness) {
+          event.effects.add(new GossipEffect.FitnessChanged(entry.id()));
+        }
+        if (before == null || hasOtherFitness || !before.standsAs(entry)) {
           changedEntries.add(entry.id());
         }
       }
@@ -526,6 +553,17 @@ public final class Gossiper {
     return refused || access.equals(table.self().access()) ? List.of() : announce(table.self().withAccess(access), now);
   }
 
+  /** This node has judged its fitness. The others hear of a change at once. */
+  public List<GossipEffect> onFitness(Fitness fitness, Moment now) {
+    var self = table.self();
+    var effects = new ArrayList<GossipEffect>();
+    if (!refused && !fitness.equals(self.load().fitness())) {
+      effects.addAll(announce(self.withLoad(self.load().with(fitness)), now));
+      effects.add(new GossipEffect.FitnessChanged(self.id()));
+    }
+    return effects;
+  }
+
   private List<GossipEffect> announce(Member self, Moment now) {
     var event = event(now);
     publish(self);
@@ -551,6 +589,11 @@ public final class Gossiper {
   }
 
   // What a node knows.
+
+  /** As of the last tick. Gossip itself gets the machine's time, because it compares the clocks. */
+  public ConfirmedTime time() {
+    return time;
+  }
 
   public PolicyLayers policies() {
     return policies.layers();

@@ -41,6 +41,7 @@ final class OwnEntry {
   /** Called in each round. */
   void renew(long awakeMillis) {
     beat();
+    load = load.with(table.self().load().fitness());
     if (!load.equals(table.self().load()) && awakeMillis >= loadDueMillis) {
       loadDueMillis = awakeMillis + Math.max(LOAD_MILLIS, LOAD_MILLIS_PER_MEMBER * table.size());
       table.setSelf(table.self().withLoad(load).revised());

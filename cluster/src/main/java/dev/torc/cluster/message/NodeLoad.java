@@ -1,13 +1,14 @@
 package dev.torc.cluster.message;
 
 /**
- * Figures of a member for operators. No decision depends on them.
+ * What a member reports of its present state. A change of it is not persisted. The figures are only for operators.
  *
  * @param keys about how many keys it holds, including replicas
  * @param diskBytes size of its data directory
  * @param startedAtMillis start of its process, wall time in milliseconds since 1970
+ * @param fitness from format 4 on
  */
-public record NodeLoad(long keys, long diskBytes, long startedAtMillis, Room room) {
+public record NodeLoad(long keys, long diskBytes, long startedAtMillis, Room room, Fitness fitness) {
   public static final NodeLoad NONE = new NodeLoad(0, 0, 0);
 
   /**
@@ -23,5 +24,13 @@ public record NodeLoad(long keys, long diskBytes, long startedAtMillis, Room roo
 
   public NodeLoad(long keys, long diskBytes, long startedAtMillis) {
     this(keys, diskBytes, startedAtMillis, Room.UNKNOWN);
+  }
+
+  public NodeLoad(long keys, long diskBytes, long startedAtMillis, Room room) {
+    this(keys, diskBytes, startedAtMillis, room, Fitness.FIT);
+  }
+
+  public NodeLoad with(Fitness newFitness) {
+    return new NodeLoad(keys, diskBytes, startedAtMillis, room, newFitness);
   }
 }

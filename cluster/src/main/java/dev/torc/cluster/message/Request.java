@@ -108,9 +108,13 @@ public sealed interface Request {
    * @param anchor the slot whose executor it is sent to
    * @param leftMillis the time that the executor has
    * @param mayTakeLonger whether the executor may answer {@link Outcome.LacksTime}
+   * @param commitLevel from format 4 on
+   * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
+   *   From format 4 on
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
-      int anchor, Sending sending, long leftMillis, boolean mayTakeLonger) implements ToReplica {
+      int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, CommitLevel commitLevel,
+      boolean mayBeGivenBack) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
         throw new IllegalArgumentException("a request with " + leftMillis + " ms left");

@@ -110,6 +110,7 @@ public final class KeyCommands {
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused
         && (refused.reason() == Outcome.Reason.READ_LEVEL || refused.reason() == Outcome.Reason.WRITE_LEVEL)
         && !keys(call.command(), call.by().database()).stream().allMatch(requests::reachesMajority)) {
+      requests.onMergedWithoutMajority();
       merge.run();
     } else {
       place.fail(error);

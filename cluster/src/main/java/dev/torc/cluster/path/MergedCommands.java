@@ -147,6 +147,9 @@ final class MergedCommands {
       var following = new ArrayList<Need.Look>();
       for (int i = 0; i < outcomes.length; i++) {
         var look = looks.get(i);
+        outcomes[i] = command.access() == Access.READ
+            ? ValueReplies.certain(outcomes[i], look.selected())
+            : outcomes[i];
         if (outcomes[i] instanceof Outcome.Found found) {
           long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
           by.memory().charge((found.record().elements().size() + listed) * ELEMENT_BYTES);

@@ -17,6 +17,7 @@ import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Chooses the path of each command, once. The choice follows from the command's row in the table, and from the levels
@@ -101,17 +102,27 @@ public final class Paths {
         || command instanceof DataCommand.Exists;
   }
 
-  /** The level of an ordered request: QUORUM, unless a key needs more replicas. */
+  /** The level of an ordered request: QUORUM, unless a key needs further replicas. */
   public Level level(List<Key> keys, boolean onlyReads, ConnectionTerms by) {
+    Level needed = Level.QUORUM;
     for (int i = 0; i < keys.size(); i++) {
       var key = keys.get(i).bytes();
       var terms = onlyReads ? levels.read(key, by) : levels.write(key, by);
       int replicas = requests.replicas(terms);
-      if (Level.EACH_QUORUM.equals(terms.level())
+      if (Level.EACH_QUORUM.equals(terms.level()) || (terms.level().isLocal() && !onlyReads)
           || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
-        return terms.level();
+        needed = stricter(needed, terms.level());
       }
     }
-    return Level.QUORUM;
+    return needed;
+  }
+
+  private static Level stricter(Level one, Level other) {
+    if (Level.QUORUM.equals(one) || one.equals(other)) {
+      return other;
+    }
+    return Stream.of(one, other).allMatch(it -> it.isLocal() || Level.EACH_QUORUM.equals(it))
+        ? Level.EACH_QUORUM
+        : Level.ALL;
   }
 }

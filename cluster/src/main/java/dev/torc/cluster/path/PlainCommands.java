@@ -7,6 +7,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -48,7 +49,8 @@ final class PlainCommands {
   }
 
   private void get(DataCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply, Action onHash) {
-    requests.ask(requests.read(get.key(), by), by, outcome -> {
+    requests.ask(requests.read(get.key(), by), by, read -> {
+      var outcome = ValueReplies.certain(read, Selected.NONE);
       if (!(outcome instanceof Outcome.Found found)) {
         reply.accept(OutcomeReplies.error(outcome));
         return;
@@ -94,6 +96,9 @@ final class PlainCommands {
   private RespValue values(Outcome[] outcomes) {
     var values = new ArrayList<RespValue>(outcomes.length);
     for (var outcome : outcomes) {
+      if (ValueReplies.certain(outcome, Selected.NONE) instanceof Outcome.Refused unknown) {
+        return OutcomeReplies.error(unknown);
+      }
       values.add(
           ValueReplies.bulk(ValueReplies.latest((Outcome.Found) outcome, requests.loop())
               .filter(it -> !it.content().isCollection())));

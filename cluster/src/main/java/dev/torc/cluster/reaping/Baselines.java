@@ -73,6 +73,11 @@ public final class Baselines implements BackgroundTask {
   }
 
   @Override
+  public boolean needsConfirmedTime() {
+    return true;
+  }
+
+  @Override
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
     if (round != null) {

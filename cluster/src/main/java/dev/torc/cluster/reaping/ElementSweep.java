@@ -46,6 +46,11 @@ public final class ElementSweep implements BackgroundTask {
   }
 
   @Override
+  public boolean needsConfirmedTime() {
+    return true;
+  }
+
+  @Override
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
     if (open == 0 && now >= restUntilMillis && !context.ring().isEmpty()) {

@@ -49,6 +49,11 @@ public final class Reaper implements BackgroundTask {
   }
 
   @Override
+  public boolean needsConfirmedTime() {
+    return true;
+  }
+
+  @Override
   public void onTick(TaskContext context) {
     if (round != null) {
       round.onTick(context);

@@ -102,7 +102,8 @@ public final class CatchUp implements BackgroundTask {
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
     if (!isStarted) {
-      isStarted = true;
+      // A clock that is behind would give a stamp below the lost votes.
+      isStarted = context.now().isConfirmed();
       stampMillis = context.now().wallMillis() + config.maxSkewMillis();
     }
     // A stamp further ahead is of a clock that was wrong. The sources refuse it, as they refused batches with it.

@@ -3,6 +3,7 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Conflict;
 import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Proposal;
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.ring.NodeId;
@@ -14,13 +15,26 @@ import java.util.OptionalLong;
 /** The answers to a {@link BatchStep}. */
 public sealed interface BatchAnswer extends StoreAnswer {
 
-  record Yes() implements BatchAnswer {}
+  /** @param unsettled the voters whose watermarks are overdue at this ledger. From format 4 on */
+  record Yes(List<NodeId> unsettled) implements BatchAnswer {
+    public Yes() {
+      this(List.of());
+    }
+  }
 
   /** A vote against the batch, for some of its keys. */
   record Conflicting(List<Conflict> conflicts) implements BatchAnswer {}
 
-  /** A vote against the batch, because a committed batch had these of its requests. */
-  record Done(List<KeptReply> replies) implements BatchAnswer {}
+  /**
+   * A vote against the batch, because a committed batch had these of its requests.
+   *
+   * @param places of the committed batches. From format 4 on
+   */
+  record Done(List<KeptReply> replies, List<Place> places) implements BatchAnswer {
+    public Optional<KeptReply> replyOf(long request) {
+      return replies.stream().filter(kept -> kept.request() == request).findFirst();
+    }
+  }
 
   /** A vote against the batch, because its stamp is not above this one. */
   record Fenced(long stampMillis) implements BatchAnswer {}

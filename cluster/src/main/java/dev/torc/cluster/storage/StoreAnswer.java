@@ -12,7 +12,7 @@ import java.util.List;
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange,
-    StoreAnswer.Seen, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
+    StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer,
     ReapAnswer, TreeAnswer {
@@ -90,6 +90,11 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * nothing is left in the ranges.
    */
   record Page(List<Key> keys, ScanPoint next) implements StoreAnswer {}
+
+  /** Answers a {@link StoreStep.SumElements}. A part that ends behind {@code lastPlace} is incomplete. */
+  record ElementSums(List<Part> parts, int lastPlace) implements StoreAnswer {
+    public record Part(int count, long bytes, long checksum) {}
+  }
 
   record Counted(long keys) implements StoreAnswer {}
 

@@ -3,13 +3,16 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer.Before;
+import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Counter;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.EarlyTombstones;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Publication;
@@ -19,8 +22,10 @@ import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.error.Errors;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,7 +35,8 @@ import java.util.function.Function;
  * the same code. A step on a key reads, decides and writes atomically.
  */
 public sealed interface StoreStep
-    permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.Scan,
+    permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.SumElements,
+    StoreStep.Scan,
     StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, MigrationStep, HintStep, SlotStep, ReapStep, TreeStep {
   /** Whether the answer waits until everything so far is on disk, whatever the store's setting for syncs. */
   default boolean isSynced() {
@@ -163,6 +169,44 @@ public sealed interface StoreStep
    * no summary yet. Each further step then counts more of it.
    */
   record Look(Key key, Selected selected) implements StoreStep {}
+
+  /**
+   * Divides a range of places evenly, and sums up the live elements of each part as a {@link Summary} does. Answered
+   * with {@link StoreAnswer.ElementSums}. From format 4 on.
+   */
+  record SumElements(Key key, ValueType type, PlaceRange range, int parts) implements StoreStep {
+
+    public static final int MOST_PARTS = 256;
+
+    /** The answer ends after so many elements, because other steps wait meanwhile. */
+    public static final int MOST_ELEMENTS = 8_192;
+
+    public SumElements {
+      if (type == ValueType.STRING || parts < 1 || parts > Math.min(MOST_PARTS, range.width())) {
+        throw new IllegalArgumentException(parts + " parts of " + range + " in a " + type.word());
+      }
+    }
+
+    public Selected.Page page() {
+      return new Selected.Page(type, range.first(), MOST_ELEMENTS);
+    }
+
+    /** @param live the elements of the {@link #page}, which ends at {@code lastPlace} */
+    public StoreAnswer answer(List<Element> live, VersionVector deleted, int lastPlace) {
+      var sums = new ArrayList<>(Collections.nCopies(parts, new StoreAnswer.ElementSums.Part(0, 0, 0)));
+      for (var element : live) {
+        int place = Key.place(element.id());
+        if (place <= range.last()) {
+          int index = range.indexOf(place, parts);
+          var part = sums.get(index);
+          sums.set(index, new StoreAnswer.ElementSums.Part(part.count() + 1,
+              part.bytes() + element.id().size() + element.record().valueBytes(),
+              part.checksum() ^ Summary.term(element.id(), element.record(), deleted)));
+        }
+      }
+      return new StoreAnswer.ElementSums(sums, Math.min(lastPlace, range.last()));
+    }
+  }
 
   /**
    * A new write. Only this step creates a dot. The dot is above every HLC that the write supersedes or follows: those
@@ -426,7 +470,9 @@ public sealed interface StoreStep
     @Override
     public Applied apply(StoredRecord current, StepContext at) {
       at.clock().fold(incoming.version().greatestHlc(), at.now());
-      var merged = current.merge(incoming);
+      var merged = key.isElement()
+          ? current.merge(incoming)
+          : EarlyTombstones.merge(current, incoming, at.clock().furthestMillis(at.now()));
       var record = merged.equals(current) ? current : merged;
       boolean hasMoreCounts = incoming.hasCounts() && !merged.equals(incoming);
       var before = Before.of(current, incoming, at.now().wallMillis());

@@ -39,7 +39,12 @@ public final class HybridClock {
   }
 
   public boolean isTooFarAhead(long hlc, Moment now) {
-    return Hlc.millis(hlc) > now.wallMillis() + maxSkewMillis;
+    return Hlc.millis(hlc) > furthestMillis(now);
+  }
+
+  /** No right clock shows a later time. */
+  public long furthestMillis(Moment now) {
+    return now.wallMillis() + maxSkewMillis;
   }
 
   /** The greatest reading so far, own or folded in. */

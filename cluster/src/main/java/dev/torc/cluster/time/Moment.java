@@ -4,11 +4,16 @@ package dev.torc.cluster.time;
  * The current time, passed to the core with each event.
  *
  * @param steadyMillis a clock that only moves forward, for timeouts and durations; its zero has no meaning
- * @param wallMillis this machine's time of day in milliseconds since 1970; it may jump in both directions
+ * @param wallMillis the time of day in milliseconds since 1970; it may jump in both directions
+ * @param isConfirmed whether that is a {@link ConfirmedTime}. Otherwise nothing may be destroyed for its age
  */
-public record Moment(long steadyMillis, long wallMillis) {
+public record Moment(long steadyMillis, long wallMillis, boolean isConfirmed) {
+
+  public Moment(long steadyMillis, long wallMillis) {
+    this(steadyMillis, wallMillis, true);
+  }
 
   public Moment plus(long millis) {
-    return new Moment(steadyMillis + millis, wallMillis + millis);
+    return new Moment(steadyMillis + millis, wallMillis + millis, isConfirmed);
   }
 }

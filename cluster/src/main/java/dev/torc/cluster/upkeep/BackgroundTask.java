@@ -17,4 +17,9 @@ public interface BackgroundTask {
 
   /** The peer cannot be reached any more. Open requests to it have been answered with {@code LOST} before this call. */
   default void onPeerDown(NodeId peer, TaskContext context) {}
+
+  /** Whether the task judges data by its age. It gets no ticks while the time is not confirmed. */
+  default boolean needsConfirmedTime() {
+    return false;
+  }
 }

@@ -61,7 +61,11 @@ public final class Upkeep {
   public List<Effect> onTick(Moment now) {
     var event = new Event(now);
     deadlines.drain(now, id -> answered(id, lost("no answer came in time"), event));
-    tasks.forEach(task -> task.onTick(event));
+    for (var task : tasks) {
+      if (now.isConfirmed() || !task.needsConfirmedTime()) {
+        task.onTick(event);
+      }
+    }
     return event.bundled();
   }
 

@@ -101,9 +101,12 @@ public final class BatchCodec {
 
   static void write(BatchAnswer answer, ByteWriter out) {
     switch (answer) {
+      case BatchAnswer.Yes it when out.format() >= 4 -> writeNodes(it.unsettled(), out.u8(YES));
       case BatchAnswer.Yes it -> out.u8(YES);
       case BatchAnswer.Conflicting it -> out.u8(CONFLICTING).all(it.conflicts(),
           (conflict, to) -> to.put(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
+      case BatchAnswer.Done it when out.format() >= 4 ->
+        writePlaces(it.places(), out.u8(DONE).all(it.replies(), BatchCodec::write));
       case BatchAnswer.Done it -> out.u8(DONE).all(it.replies(), BatchCodec::write);
       case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
       case BatchAnswer.Promised it ->
@@ -121,10 +124,10 @@ public final class BatchCodec {
   static BatchAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case YES -> new BatchAnswer.Yes();
+      case YES -> new BatchAnswer.Yes(in.format() >= 4 ? readNodes(in) : List.of());
       case CONFLICTING -> new BatchAnswer.Conflicting(
           in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from))));
-      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply));
+      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply), in.format() >= 4 ? readPlaces(in) : List.of());
       case FENCED -> new BatchAnswer.Fenced(in.i64());
       case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
       case ACCEPTED -> new BatchAnswer.Accepted();
@@ -153,20 +156,23 @@ public final class BatchCodec {
     return new Proposal(in.i64(), in.oneOf(VERDICTS));
   }
 
-  /** Most places share their replicas, so each list is written once. */
   private static ByteWriter write(BatchHeader header, ByteWriter out) {
     out.i64(header.id()).varint(header.epoch()).varint(header.stampMillis()).varint(header.deadlineMillis())
         .varint(header.keepMillis()).varint(header.patienceMillis());
+    return writeNodes(header.voters(), writePlaces(header.places(), out));
+  }
+
+  /** Most places share their replicas, so each list is written once. */
+  private static ByteWriter writePlaces(List<Place> places, ByteWriter out) {
     var lists = new ArrayList<PreferenceList>(4);
-    for (var place : header.places()) {
+    for (var place : places) {
       if (!lists.contains(place.nodes())) {
         lists.add(place.nodes());
       }
     }
     out.all(lists, (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
-    out.all(header.places(),
+    return out.all(places,
         (place, to) -> to.u16(place.slot()).u8(place.replicas()).varint(lists.indexOf(place.nodes())));
-    return writeNodes(header.voters(), out);
   }
 
   private static BatchHeader readHeader(ByteReader in) {

@@ -2,6 +2,7 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.CommitLevel;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
@@ -12,6 +13,8 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.option.Level;
+import java.util.Optional;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
 final class OrderedCodec {
@@ -37,6 +40,10 @@ final class OrderedCodec {
     }
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
+    if (out.format() >= 4) {
+      out.optional(Optional.of(request.commitLevel()).filter(it -> !it.isMajority()),
+          (it, to) -> to.text(it.level().toString()).text(it.dataCenter())).bool(request.mayBeGivenBack());
+    }
   }
 
   private static void writeCopy(Work.Publish.Copy copy, ByteWriter out) {
@@ -47,7 +54,12 @@ final class OrderedCodec {
 
   static Request.Execute readRequest(ByteReader in) {
     return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
-        BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool());
+        BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevel(in),
+        in.format() >= 4 && in.bool());
+  }
+
+  private static CommitLevel readLevel(ByteReader in) {
+    return in.format() >= 4 && in.bool() ? new CommitLevel(Level.parse(in.text()), in.text()) : CommitLevel.MAJORITY;
   }
 
   private static Work readWork(ByteReader in) {

@@ -20,6 +20,7 @@ import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
@@ -64,6 +65,9 @@ final class StepCodec {
   private static final int OF_BATCH = 40;
   private static final int LOCKED = 41;
 
+  /** From format 4 on, as a step and as an answer. */
+  private static final int ELEMENT_SUMS = 60;
+
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
   private static final int MERGED = 3;
@@ -102,6 +106,8 @@ final class StepCodec {
           .varint(fetch.page().fromPlace()).varint(fetch.page().limit()).varint(fetch.mostSent());
       case StoreStep.FetchRange fetch -> SurveyCodec.write(fetch.range(), out.u8(FETCH_RANGE).put(fetch.key()));
       case StoreStep.Look look -> SurveyCodec.write(look.selected(), out.u8(LOOK).put(look.key()));
+      case StoreStep.SumElements it -> out.u8(ELEMENT_SUMS).put(it.key()).u8(it.type().ordinal())
+          .varint(it.range().first()).varint(it.range().last()).varint(it.parts());
       case StoreStep.Merge merge -> {
         out.u8(MERGE).put(merge.key());
         RecordCodec.write(merge.incoming(), out);
@@ -140,6 +146,8 @@ final class StepCodec {
       case FETCH_PAGE -> new StoreStep.FetchPage(Key.read(in), readPage(in), in.intVarint());
       case FETCH_RANGE -> new StoreStep.FetchRange(Key.read(in), SurveyCodec.readRange(in));
       case LOOK -> new StoreStep.Look(Key.read(in), SurveyCodec.readSelected(in));
+      case ELEMENT_SUMS -> new StoreStep.SumElements(Key.read(in), in.oneOf(ValueType.values()),
+          new PlaceRange(in.intVarint(), in.intVarint()), in.intVarint());
       case MERGE -> new StoreStep.Merge(Key.read(in), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
       case SCAN_IN -> readScan(readDatabase(in), in);
@@ -210,15 +218,10 @@ final class StepCodec {
         SurveyCodec.write(held.others(), out);
       }
       case StoreAnswer.Seen seen -> SurveyCodec.write(seen, out.u8(SEEN));
-      case StoreAnswer.Merged merged -> {
-        var before = merged.before();
-        out.u8(MERGED).i64(before.rank()).i64(before.actor())
-            .u8((before.isLive() ? LIVE : 0) | (before.isUnseen() ? UNSEEN : 0)
-                | (merged.counts().isEmpty() ? 0 : WITH_COUNTS));
-        if (!merged.counts().isEmpty()) {
-          RecordCodec.write(merged.counts(), out);
-        }
-      }
+      case StoreAnswer.ElementSums it -> out.u8(ELEMENT_SUMS)
+          .all(it.parts(), (part, to) -> to.varint(part.count()).varint(part.bytes()).i64(part.checksum()))
+          .varint(it.lastPlace());
+      case StoreAnswer.Merged merged -> writeMerged(merged, out.u8(MERGED));
       case StoreAnswer.Page page -> {
         out.u8(PAGE).varint(page.keys().size());
         page.keys().forEach(out::put);
@@ -257,6 +260,9 @@ final class StepCodec {
       case HELD_PAGE_SUM -> new StoreAnswer.HeldPageSum(RecordCodec.read(in), in.intVarint(), in.i64());
       case HELD_RANGE -> new StoreAnswer.HeldRange(RecordCodec.read(in), SurveyCodec.readSurvey(in));
       case SEEN -> SurveyCodec.readSeen(in);
+      case ELEMENT_SUMS -> new StoreAnswer.ElementSums(
+          in.all(part -> new StoreAnswer.ElementSums.Part(part.intVarint(), part.varint(), part.i64())),
+          in.intVarint());
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(in.all(Key::read), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());
@@ -273,6 +279,15 @@ final class StepCodec {
       case MOVED -> new StoreAnswer.Moved(in.i64());
       default -> throw new MalformedException("an answer of kind " + kind);
     };
+  }
+
+  private static void writeMerged(StoreAnswer.Merged merged, ByteWriter out) {
+    var before = merged.before();
+    out.i64(before.rank()).i64(before.actor()).u8((before.isLive() ? LIVE : 0) | (before.isUnseen() ? UNSEEN : 0)
+        | (merged.counts().isEmpty() ? 0 : WITH_COUNTS));
+    if (!merged.counts().isEmpty()) {
+      RecordCodec.write(merged.counts(), out);
+    }
   }
 
   private static StoreAnswer readMerged(ByteReader in) {

@@ -2,6 +2,7 @@ package dev.torc.cluster.path;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -77,7 +78,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
 
   @ParameterizedTest
   @CsvSource({"one, k, MERGED, quorum", "1, k, MERGED, quorum", "any, k, MERGED, quorum",
-      "local_quorum, k, MERGED, quorum", "sloppy, k, ELSE_MERGED, quorum", "quorum, k, ONLY, quorum",
+      "local_quorum, k, MERGED, local_quorum", "sloppy, k, ELSE_MERGED, quorum", "quorum, k, ONLY, quorum",
       "2, k, ONLY, quorum", "3, k, ONLY, 3", "all, k, ONLY, all", "strong, k, ONLY, quorum",
       "quorum, merge:k, MERGED, quorum", "strong, merge:k, ONLY, quorum"})
   void theLevelAndTheModeChooseThePath(String level, String key, String path, String ofOrdered) {
@@ -208,6 +209,9 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   public boolean reachesMajority(Key key) {
     return true;
   }
+
+  @Override
+  public void announce(Effect.Event event) {}
 
   @Override
   public int format() {

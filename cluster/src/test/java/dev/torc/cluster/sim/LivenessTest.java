@@ -2,77 +2,97 @@ package dev.torc.cluster.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.commit.ordered.Routes;
-import dev.torc.cluster.key.Key;
+import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.sim.cluster.Mutant;
-import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
-import dev.torc.cluster.sim.kernel.SimKernel;
-import dev.torc.cluster.sim.workload.CommandWorkload;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ConfirmedTime;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.api.Test;
 
 /**
- * After the usual faults, one node stays sick for good, and all others heal. Each ordered command through the others
- * must then succeed. {@code -Dsim.trace=true} prints the trace of a seed that fails.
+ * Runs {@link Liveness}. Consecutive seeds take each sickness in turn. {@code -Dsim.trace=true} prints the traces. The
+ * mutants each lack one rule.
  */
 @Tag("system")
 class LivenessTest {
-  private static final long FAULTS_MILLIS = 2_000;
-  /** The faults and their late messages end within this time. */
-  private static final long HEALING_MILLIS = 10_000;
-  private static final long SICK_MILLIS = 12_000;
-  private static final int CLIENTS = 4;
-  private static final long GOOD_DISK_MILLIS = 2;
 
-  @ParameterizedTest
-  @EnumSource
-  void orderedCommandsSucceedBesideOneSickNode(Sickness sickness) {
-    Seeds.of(2, seed -> !SimConfig.of(seed).mayLoseWrites())
-        .forEach(seed -> assertThat(run(seed, sickness)).as("seed %d", seed).isEmpty());
-  }
+  private static final Sickness[] ALL = Sickness.values();
 
-  private static Map<Invariant, String> run(long seed, Sickness sickness) {
-    var kernel = new SimKernel(seed, Boolean.getBoolean("sim.trace"));
-    var cluster = new SimCluster(kernel, SimConfig.of(seed).lasting(FAULTS_MILLIS), Mutant.NONE);
-    cluster.oracle().rest();
-    cluster.compare();
-    cluster.nodes().forEach(SimNode::start);
-    cluster.links().look(1);
-    Simulation.keepTime(cluster);
-    var workload = new CommandWorkload(cluster);
-    IntStream.range(0, CLIENTS).forEach(client -> workload.go());
-    new Nemesis(cluster).go();
-    kernel.runUntil(FAULTS_MILLIS);
-
-    cluster.network().heal();
-    cluster.nodes().forEach(node -> node.disk().take(GOOD_DISK_MILLIS));
-    kernel.runUntil(FAULTS_MILLIS + HEALING_MILLIS);
-    int sick = executor(cluster, workload.keys());
-    var good = IntStream.range(0, cluster.nodes().size()).filter(node -> node != sick).boxed().toList();
-    long end = kernel.now() + SICK_MILLIS;
-    IntStream.range(0, CLIENTS).forEach(client -> workload.succeedUntil(end, good.get(client % good.size())));
-    kernel.after(kernel.between(0, 500), () -> sickness.begin(cluster.node(sick)));
-    kernel.runUntil(end + 2 * SimConfig.COORDINATOR.timeoutMillis());
-
-    cluster.clients().checkAllAnswered();
-    workload.judge();
-    if (!cluster.violations().found().isEmpty()) {
-      kernel.trace().forEach(System.out::println);
+  @Test
+  void theClientsOfGoodNodesGetNoErrorBesideOneSickNode() {
+    var broken = new TreeMap<String, Map<Invariant, String>>();
+    long number = Long.getLong("sim.from", 1);
+    for (long seed : seeds(2 * ALL.length).toArray()) {
+      var sickness = ALL[(int) (number % ALL.length)];
+      broken.put("-Dsim.from=" + number++ + " " + sickness, Liveness.run(seed, sickness, Mutant.NONE));
     }
-    return cluster.violations().found();
+    broken.values().removeIf(Map::isEmpty);
+    assertThat(broken).isEmpty();
   }
 
-  /** The node at which the requests on all these keys meet. Its fault does the most harm. */
-  private static int executor(SimCluster cluster, List<Key> keys) {
-    int anchor = keys.stream().mapToInt(Key::slot).min().orElseThrow();
-    return cluster.indexOf(Routes.executors(cluster.ring().preferenceList(anchor)).getFirst());
+  @Test
+  void aNodeThatFollowsItsOwnClockEndsValuesEarly() {
+    assertFound(Invariant.NOTHING_ENDS_EARLY, Sickness.CLOCK_AHEAD, new Mutant() {
+      @Override
+      public ConfirmedTime time(ConfirmedTime confirmed) {
+        return ConfirmedTime.ALONE;
+      }
+    });
+  }
+
+  @Test
+  void aVoterWithoutWatermarksThatIsNotLeftOutLetsTheLedgersGrow() {
+    assertFound(Invariant.QUEUES_ARE_BOUNDED, Sickness.HUNG_DISK, new Mutant() {
+      @Override
+      public List<Ledger.Answered<Effect.Store>> perform(SimNode node, Ledger<Effect.Store> ledger,
+          List<Ledger.Asked<Effect.Store>> steps) {
+        return super.perform(node, ledger, steps).stream().map(it -> it.answer() instanceof BatchAnswer.Yes
+            ? new Ledger.Answered<>(it.to(), new BatchAnswer.Yes(), it.needsSync())
+            : it).toList();
+      }
+    });
+  }
+
+  @Test
+  void anExecutorThatKeepsRequestsWhichItCannotCommitLetsThemFail() {
+    assertFound(Invariant.RECOVERS, Sickness.ONLY_ANSWERS,
+        losing(message -> message instanceof PeerMessage.Forwarded it && it.outcome() instanceof Outcome.Uncertain));
+  }
+
+  @Test
+  void aStaleCopyThatIsNotRepairedAtOnceLetsRequestsFail() {
+    assertFound(Invariant.RECOVERS, Sickness.DEAD_BESIDE_STALE_COPY,
+        losing(message -> message instanceof PeerMessage.Perform it && it.step() instanceof StoreStep.Look));
+  }
+
+  private static Mutant losing(Predicate<PeerMessage.Single> isLost) {
+    return new Mutant() {
+      @Override
+      public List<PeerMessage.Single> received(SimNode node, PeerMessage.Single message) {
+        return isLost.test(message) ? List.of() : List.of(message);
+      }
+    };
+  }
+
+  /** The seed chooses the sick node, and not each choice needs the rule. */
+  private static void assertFound(Invariant invariant, Sickness sickness, Mutant mutant) {
+    assertThat(seeds(5).anyMatch(seed -> Liveness.run(seed, sickness, mutant).containsKey(invariant))).isTrue();
+  }
+
+  private static LongStream seeds(int count) {
+    return Seeds.of(count, seed -> !SimConfig.of(seed).mayLoseWrites());
   }
 }

@@ -1,11 +1,13 @@
 package dev.torc.cluster.sim;
 
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.protocol.command.option.Level;
 import java.util.TreeSet;
+import java.util.random.RandomGenerator;
 
 /** Causes the faults that the seed allows, and ends most of them after some time. */
 public final class Nemesis {
@@ -29,6 +31,26 @@ public final class Nemesis {
       node.setClock(kernel.between(-1_000, 1_000));
     }
     next();
+    var random = kernel.stream("reports", 0);
+    if (!cluster.config().isCalm() && !cluster.gossips() && random.nextInt(3) == 0) {
+      misreport(random);
+    }
+  }
+
+  /** Each node gets its own wrong reports of fitness, until the faults end. */
+  private void misreport(RandomGenerator random) {
+    boolean isOver = kernel.now() >= cluster.config().activeMillis();
+    var troubles = Fitness.Trouble.values();
+    for (var node : cluster.nodes().stream().filter(SimNode::isUp).toList()) {
+      for (var about : cluster.nodes()) {
+        var report = Fitness.FIT.with(troubles[random.nextInt(troubles.length)], !isOver && random.nextInt(3) == 0);
+        node.coordinators().forEach(coordinator -> coordinator.onFitness(about.id(), report));
+      }
+    }
+    if (!isOver) {
+      kernel.after(Math.min(random.nextLong(100, 1_500), cluster.config().activeMillis() - kernel.now()),
+          () -> misreport(random));
+    }
   }
 
   private void next() {

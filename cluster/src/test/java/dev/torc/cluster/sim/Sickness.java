@@ -1,7 +1,8 @@
 package dev.torc.cluster.sim;
 
+import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
-import java.util.stream.IntStream;
+import java.util.function.Predicate;
 
 /** A fault of one node that never ends. */
 enum Sickness {
@@ -14,13 +15,26 @@ enum Sickness {
   STALLING,
   /** It receives messages, and its own ones are lost. */
   MUTE,
+  DEAF,
   CUT_FROM_ONE_PEER,
-  CRASH_LOOP;
+  /** The connections that it opens carry nothing, and those of its peers work. */
+  ONLY_ANSWERS,
+  ONLY_UDP,
+  ONLY_TCP,
+  /** TCP sends a tenth of its messages again, after its timeout. */
+  LOSSY,
+  CLOCK_AHEAD,
+  CLOCK_BEHIND,
+  CLOCK_JUMPING,
+  CRASH_LOOP,
+  /** Another node has missed writes for a time. This node dies with the hints for it. */
+  DEAD_BESIDE_STALE_COPY;
+
+  private static final long HOUR = 3_600_000;
 
   void begin(SimNode node) {
     var cluster = node.cluster();
     var kernel = cluster.kernel();
-    int nodes = cluster.nodes().size();
     kernel.trace(() -> "FAULT for good " + this + " " + node.index());
     switch (this) {
       case DEAD -> node.stop(false);
@@ -30,17 +44,44 @@ enum Sickness {
       case HUNG_DISK -> node.disk().take(Integer.MAX_VALUE);
       case STALLING -> kernel.every(100, () -> {
         node.pause();
-        kernel.after(80, node::resume);
+        kernel.after(79, node::resume);
       });
-      case MUTE -> IntStream.range(0, nodes).forEach(peer -> cluster.network().cut(node.index(), peer));
-      case CUT_FROM_ONE_PEER -> {
-        cluster.network().cut(node.index(), (node.index() + 1) % nodes);
-        cluster.network().cut((node.index() + 1) % nodes, node.index());
-      }
+      case CLOCK_AHEAD -> node.setClock(HOUR);
+      case CLOCK_BEHIND -> node.setClock(-HOUR);
+      case CLOCK_JUMPING -> kernel.every(700, () -> node.setClock(HOUR * kernel.between(-1, 1)));
       case CRASH_LOOP -> kernel.every(1_500, () -> {
         node.stop(false);
         kernel.after(700, node::start);
       });
+      default -> disturbLinks(node, cluster.node((node.index() + 1) % cluster.nodes().size()));
     }
+  }
+
+  private void disturbLinks(SimNode node, SimNode neighbour) {
+    var cluster = node.cluster();
+    var network = cluster.network();
+    Predicate<SimNetwork.Envelope> isOwn = it -> it.from() == node.index() || it.to().equals(node.id());
+    switch (this) {
+      case MUTE -> cluster.nodes().forEach(peer -> network.cut(node.index(), peer.index()));
+      case DEAF -> cluster.nodes().forEach(peer -> network.cut(peer.index(), node.index()));
+      case CUT_FROM_ONE_PEER -> {
+        network.cut(node.index(), neighbour.index());
+        network.cut(neighbour.index(), node.index());
+      }
+      case ONLY_ANSWERS -> lose(it -> it.from() == node.index() && SimNetwork.isAsk(it.message()), network);
+      case ONLY_UDP -> lose(isOwn, network);
+      case ONLY_TCP -> network.dropDatagrams(node.index());
+      case LOSSY -> network.disturbConnections(it -> isOwn.test(it) && cluster.kernel().happens(0.1) ? 200 : 0);
+      case DEAD_BESIDE_STALE_COPY -> {
+        lose(it -> it.from() == node.index() && it.to().equals(neighbour.id()) && SimNetwork.isAsk(it.message()),
+            network);
+        cluster.kernel().after(1_500, () -> node.stop(false));
+      }
+      default -> throw new IllegalArgumentException("no fault of links: " + this);
+    }
+  }
+
+  private static void lose(Predicate<SimNetwork.Envelope> which, SimNetwork network) {
+    network.disturbConnections(envelope -> which.test(envelope) ? SimNetwork.LOST : 0);
   }
 }

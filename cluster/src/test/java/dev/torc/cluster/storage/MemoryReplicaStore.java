@@ -177,6 +177,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case StoreStep.FetchPage page -> fetched(page);
             case StoreStep.FetchRange range -> fetched(range);
             case StoreStep.Look look -> StoreAnswer.CatchingUp.unless(look.key().slot(), this, seen(look));
+            case StoreStep.SumElements sum -> sums(sum);
             case HintStep.ReportMissed report -> trees.onMissed();
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
             case HintStep.Report report -> new ReapAnswer.Reported(hints.tally(Strays.count(owners, self, trees)),
@@ -212,7 +213,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
     int looked = 0;
     for (var key : List.copyOf(records.keySet())) {
-      looked += looked < limit && sweep(key, at.wallMillis(), listener) ? 1 : 0;
+      looked += at.isConfirmed() && looked < limit && sweep(key, at.wallMillis(), listener) ? 1 : 0;
     }
     return looked;
   }
@@ -344,6 +345,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private List<Element> elements(Key collection, ValueType type, List<Bytes> apart) {
     return elements(collection).map(key -> new Element(key.elementId(), held(key)))
         .filter(it -> it.id().at(0) == type.ordinal() && !apart.contains(it.id())).toList();
+  }
+
+  private StoreAnswer sums(StoreStep.SumElements sum) {
+    var seen = seen(new StoreStep.Look(sum.key(), sum.page()));
+    return sum.answer(seen.record().elements(), held(sum.key()).deleted(0), seen.lastPlace());
   }
 
   private StoreAnswer.Seen seen(StoreStep.Look look) {

@@ -53,6 +53,7 @@ public final class Database implements AutoCloseable {
   private final DiskSpace space;
   private final WriteRefusal refusal;
   private final Healing healing;
+  private final SyncTimes syncs;
   private final Gate gate = new Gate();
   private final Reclaiming reclaiming = new Reclaiming(this);
   private final FormerStates formerStates = new FormerStates(this);
@@ -69,6 +70,7 @@ public final class Database implements AutoCloseable {
     this.directory = new DataDirectory(config, host);
     this.space = new DiskSpace(config.directory());
     this.refusal = new WriteRefusal(config.lowSpaceBytes());
+    this.syncs = new SyncTimes(host.nanos());
     this.healing = new Healing(config, space, host.time());
   }
 
@@ -222,7 +224,11 @@ public final class Database implements AutoCloseable {
       throw new RocksDBException(refusalOfAll());
     }
     try {
-      into.write(batch, synced);
+      if (synced || config.writeSync() == WriteSync.ALWAYS) {
+        timed(into, tables -> tables.write(batch, true));
+      } else {
+        into.write(batch, false);
+      }
       if (refusal.onWritten(batch.getDataSize())) {
         look(into);
       }
@@ -237,8 +243,27 @@ public final class Database implements AutoCloseable {
 
   /** Syncs all writes so far, whatever the configuration says. False if the disk fails. */
   public boolean sync() {
-    write(Tables::sync);
+    write(this::sync);
     return state() != DiskState.FAILED;
+  }
+
+  private void sync(Tables tables) throws RocksDBException {
+    if (!tables.isSynced()) {
+      timed(tables, Tables::sync);
+    }
+  }
+
+  private void timed(Tables tables, TablesWrite syncing) throws RocksDBException {
+    long begunNanos = syncs.onBegun();
+    try {
+      syncing.on(tables);
+    } finally {
+      syncs.onEnded(begunNanos);
+    }
+  }
+
+  public SyncTimes syncs() {
+    return syncs;
   }
 
   /** Called once a second. Syncs the latest writes, checks the disk, and opens the database again after a failure. */
@@ -260,7 +285,7 @@ public final class Database implements AutoCloseable {
       comeBack();
     }
     if (config.writeSync() == WriteSync.EVERYSEC) {
-      write(Tables::sync);
+      write(this::sync);
     }
     write(attendance()::note);
     write(directory::noteWritten);

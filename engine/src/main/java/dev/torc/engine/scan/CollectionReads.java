@@ -60,6 +60,17 @@ final class CollectionReads {
     };
   }
 
+  StoreAnswer sums(StoreStep.SumElements step) throws RocksDBException {
+    var count = counts.of(step.key(), step.type(), reader.record(step.key()).deleted(0), LOOKS, reader);
+    if (!count.isComplete()) {
+      return COUNTING;
+    }
+    counts.list(count, reader);
+    var sums = new ElementPage(step.key(), step.page(), reader).sum(step, count, counts.hasIndex(step.type()));
+    counts.onRead(count);
+    return sums;
+  }
+
   /** @param own the count of the type that the root shows; null if it shows no collection */
   private StoreAnswer seen(Key key, StoredRecord root, CollectionCount own, List<Bytes> ids, Survey survey)
       throws RocksDBException {

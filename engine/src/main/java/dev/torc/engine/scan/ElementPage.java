@@ -1,6 +1,8 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
@@ -21,10 +23,20 @@ final class ElementPage {
   private final List<Element> found = new ArrayList<>();
   private long bytes;
 
+  /** The page ends at the first element behind this place. */
+  private int endPlace = Key.LAST_PLACE;
+
   ElementPage(Key collection, Selected.Page page, RecordReader reader) {
     this.collection = collection;
     this.page = page;
     this.reader = reader;
+  }
+
+  /** Takes the live elements of the step's range, and sums them up. */
+  StoreAnswer sum(StoreStep.SumElements step, CollectionCount count, boolean hasIndex) throws RocksDBException {
+    endPlace = step.range().last();
+    int lastPlace = listLive(count, hasIndex);
+    return step.answer(found, count.deleted(), lastPlace);
   }
 
   /** Sorted by id. */
@@ -40,7 +52,7 @@ final class ElementPage {
           if (isListed.test(element)) {
             add(element);
           }
-          return !isFull();
+          return !isFull(key.place());
         });
   }
 
@@ -62,7 +74,7 @@ final class ElementPage {
     try (var cursor = OrderCursor.of(count, OrderIndex.at(page.fromPlace()), null, false, reader)) {
       while (cursor.next()) {
         var order = cursor.order();
-        if (OrderIndex.place(order) != last && (isFull() || looks >= ElementScan.LOOKS_FOR_PAGE)) {
+        if (OrderIndex.place(order) != last && (isFull(last) || looks >= ElementScan.LOOKS_FOR_PAGE)) {
           return last;
         }
         looks++;
@@ -80,7 +92,7 @@ final class ElementPage {
     int last = -1;
     for (var id : count.orders().stream().map(order -> OrderIndex.id(page.type(), order)).filter(page::includes)
         .sorted(Comparator.comparingInt(Key::place)).toList()) {
-      if (Key.place(id) != last && isFull()) {
+      if (Key.place(id) != last && isFull(last)) {
         return last;
       }
       last = Key.place(id);
@@ -101,5 +113,7 @@ final class ElementPage {
     bytes += element.id().size() + element.record().valueBytes();
   }
 
-  private boolean isFull() { return found.size() >= page.limit() || bytes >= Selected.Page.MAX_BYTES; }
+  private boolean isFull(int place) {
+    return place >= endPlace || found.size() >= page.limit() || bytes >= Selected.Page.MAX_BYTES;
+  }
 }

@@ -94,6 +94,10 @@ public final class Listings {
     return new CollectionReads(counts, cache, tables, mostBytes);
   }
 
+  public StoreAnswer sums(StoreStep.SumElements step, Tables tables) {
+    return answer("a range of elements", () -> reads(tables).sums(step));
+  }
+
   public StoreAnswer leftovers(StoreStep.Leftovers left, Tables tables) {
     return answer("a page of leftovers", () -> new LeftoverScan(left, tables).page());
   }

@@ -225,7 +225,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
 
   @Override
   public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
-    if (!expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
+    if (!at.isConfirmed() || !expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
       return 0;
     }
     now = at;
@@ -418,6 +418,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
             answered.admit(listings.elements(page, tables, this)));
         case StoreStep.FetchRange range -> answers.add(answered.admit(listings.range(range, tables, this)));
         case StoreStep.Look look -> answers.add(answered.admit(listings.look(look, tables, this)));
+        case StoreStep.SumElements sum -> answers.add(listings.sums(sum, tables));
         case HintStep list -> answers.add(listings.hints(list, tables));
         case Scan scan -> answers.add(listings.keys(scan, now, tables));
         case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));

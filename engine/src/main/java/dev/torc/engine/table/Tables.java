@@ -347,6 +347,11 @@ public final class Tables implements AutoCloseable {
     }
   }
 
+  /** Whether all writes so far are on disk. */
+  public boolean isSynced() {
+    return onDisk.get() >= unsyncedWrites.get();
+  }
+
   /** Makes a copy of the database as it is now. Its table files are hard links. */
   public void copyTo(Path directory) throws RocksDBException {
     try (var checkpoint = Checkpoint.create(db)) {

@@ -152,7 +152,9 @@ public sealed interface KvCommand extends Command {
     /** The last change of a node is taken back. */
     CANCEL,
     /** This node decides alone, because a majority of the council is lost for good. */
-    RECOVER
+    RECOVER,
+    /** Asks whether nodes can stop without harm. It changes nothing. */
+    CANSTOP
   }
 
   /**

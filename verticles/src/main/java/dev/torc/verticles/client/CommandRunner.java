@@ -89,7 +89,7 @@ public final class CommandRunner implements CommandHandler {
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
     this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
-    this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond());
+    this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive);
     this.backups = new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies());
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);

@@ -44,9 +44,7 @@ public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, 
   private static List<String> troubles(NodeState node) {
     var troubles = new ArrayList<String>();
     node.engine().refusal().ifPresent(why -> troubles.add("refuses writes: " + why));
-    if (!node.view().trustsClock()) {
-      troubles.add("has a clock that is too far from those of its peers");
-    }
+    node.view().fitness(node.view().self()).complaint().ifPresent(troubles::add);
     var catchUp = node.upkeep().catchUp();
     if (catchUp.isWaiting()) {
       troubles.add("cannot catch up: it reaches too few other replicas");

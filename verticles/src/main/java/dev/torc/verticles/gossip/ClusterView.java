@@ -2,6 +2,7 @@ package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.detection.HealthReport;
 import dev.torc.cluster.membership.detection.PeerHealth;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
  * The cluster as this node knows it. The object is immutable, and each change replaces it.
@@ -116,21 +118,46 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
     return members.stream().map(Member::id).filter(node -> standing(node, alive, health) == wanted).toList();
   }
 
-  /**
-   * The nodes at which slots are announced. A node with a wrong clock is up, but refuses the requests of clients. A
-   * node that is about to stop would soon refuse them, and one that starts does not serve them yet.
-   */
+  /** What the member reports, and what this node knows of its clock. */
+  public Fitness fitness(Member member) {
+    return fitness(member, self, trustsClock, health);
+  }
+
+  private static Fitness fitness(Member member, Member self, boolean trustsClock, HealthReport health) {
+    return member.fitness().with(Fitness.Trouble.CLOCK,
+        member.id().equals(self.id()) ? !trustsClock : health.wrongClocks().contains(member.id()));
+  }
+
+  /** Why load balancers should send no clients here. A full disk is no reason if most nodes are unfit. */
+  public Optional<String> whyUnready() {
+    var fitness = fitness(self);
+    boolean isOnlyFull = fitness.has(Fitness.Trouble.DISK_FULL) && fitness.troubles().stream()
+        .allMatch(it -> !Fitness.of(it).isFitTo(Fitness.Duty.STORE) || Fitness.of(it).isFitTo(Fitness.Duty.SERVE));
+    return fitness.isFitTo(Fitness.Duty.SERVE)
+        || (isOnlyFull && coordinating(self, members, alive, trustsClock, health).contains(self.id()))
+            ? Optional.empty()
+            : Optional.of(fitness.reasons());
+  }
+
+  /** The nodes at which slots are announced: those that are fit to serve, unless they are fewer than half. */
   private static List<NodeId> coordinating(Member self, List<Member> members, List<NodeId> alive, boolean trustsClock,
       HealthReport health) {
-    var others = members.stream().filter(it -> !isServing(it, self)).map(Member::id).toList();
-    return standing(Standing.UP, members, alive, health).stream().filter(node -> !others.contains(node))
-        .filter(node -> node.equals(self.id()) ? trustsClock : !health.wrongClocks().contains(node)).toList();
+    var able = members.stream().filter(it -> standing(it.id(), alive, health) == Standing.UP && isServing(it, self)
+        && !fitness(it, self, trustsClock, health).has(Fitness.Trouble.CLOCK)).toList();
+    var fit = able.stream().filter(it -> it.load().fitness().isFitTo(Fitness.Duty.SERVE)).toList();
+    return (2 * fit.size() >= able.size() ? fit : able).stream().map(Member::id).toList();
   }
 
   /** A node that a client asks does serve clients. */
   private static boolean isServing(Member member, Member self) {
     return member.service() == Member.Service.SERVING
         || member.service() == Member.Service.STARTING && member.id().equals(self.id());
+  }
+
+  /** The numbers of replicas that keys may have: those of the policies, and 0 for the cluster's own. */
+  public List<Integer> replicaCounts() {
+    return IntStream.concat(IntStream.of(0), policies.said().stream().flatMap(entry -> entry.policy().stream())
+        .flatMapToInt(policy -> policy.replicas().stream())).distinct().sorted().boxed().toList();
   }
 
   /** What an operator should do; empty until there is a topology. */

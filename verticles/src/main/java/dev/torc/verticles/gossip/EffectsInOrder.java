@@ -77,6 +77,7 @@ final class EffectsInOrder {
       case GossipEffect.PeerUp up -> publication.publish();
       case GossipEffect.PeerUnreached silent -> publication.publish();
       case GossipEffect.PeerDown down -> publication.publish();
+      case GossipEffect.FitnessChanged changed -> publication.publish();
       case GossipEffect.Formed formed -> publication.publish();
       case GossipEffect.ClockJudged judged -> publication.onClock(judged.isTrusted());
       case GossipEffect.Refused refused -> around.onRefused().accept(refused.reason());

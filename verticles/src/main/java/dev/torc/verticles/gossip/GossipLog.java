@@ -33,6 +33,7 @@ final class GossipLog {
         LOG.info("node {} is silent and cannot be reached", name(silent.peer()));
       case GossipEffect.PeerDown down -> LOG.info("node {} is down, as its monitors agree", name(down.peer()));
       case GossipEffect.Formed formed -> LOG.info("the cluster has formed");
+      case GossipEffect.FitnessChanged changed -> LOG.debug("{} has another fitness", name(changed.member()));
       case GossipEffect.ClockJudged judged -> write(judged);
       case GossipEffect.Refused refused -> LOG.error("this node cannot join: {}", refused.reason());
       case GossipEffect.Outlived outlived ->

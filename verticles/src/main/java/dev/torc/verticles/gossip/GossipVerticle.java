@@ -2,20 +2,24 @@ package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.membership.Contact;
 import dev.torc.cluster.membership.Gossiper;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.TopologyMessage;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.config.TlsSettings;
+import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -33,6 +37,7 @@ public final class GossipVerticle extends VerticleBase {
    *   any more; {@code onCurrent} is called when clients may be served
    */
   public record Surroundings(String bind, int port, TlsSettings tls, int replicas, Supplier<NodeLoad> load,
+      Function<Moment, Fitness> fitness,
       Keeping keeping, Topologies.Saved saved, Consumer<String> onRefused, Consumer<Long> onOutlived,
       Runnable onRemoved, Runnable onCurrent) {}
 
@@ -90,6 +95,8 @@ public final class GossipVerticle extends VerticleBase {
       gossiper.onLoad(around.load().get());
     }
     doing.perform(gossiper.onTick(now));
+    NodeClock.of(vertx).follow(gossiper.time());
+    doing.perform(gossiper.onFitness(around.fitness().apply(now), now));
     publication.reviewKey();
     doing.perform(gossiper.onAccess(access(), now));
     topologies.onTick(now);

@@ -99,9 +99,7 @@ public final class HttpVerticle extends VerticleBase {
     }
   }
 
-  /**
-   * Ready when the ring has formed, the disk accepts writes, the clock is close to those of the peers, and reads work.
-   */
+  /** Ready when the ring has formed, the node is fit to serve, and reads work. */
   private void health(HttpServerRequest request) {
     var trouble = trouble();
     if (trouble.isPresent()) {
@@ -132,7 +130,8 @@ public final class HttpVerticle extends VerticleBase {
     if (!node.view().trustsClock()) {
       return Optional.of("this node's clock is too far from its peers'");
     }
-    return node.engine().refusal().map(why -> "writes are refused: " + why);
+    return node.view().whyUnready().map(reasons -> node.engine().refusal().map(why -> "writes are refused: " + why)
+        .orElse("this node is not ready: " + reasons));
   }
 
   private static void answer(HttpServerRequest request, int status, String type, String body) {

@@ -4,6 +4,7 @@ import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
@@ -16,7 +17,7 @@ import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
-import dev.torc.verticles.time.SystemClock;
+import dev.torc.verticles.time.NodeClock;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final Coordinator coordinator;
   private final StoreLinks stores;
   private final LoopTurn turn;
+  private final NodeClock clock;
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
   private final LongPredicate isAwaited;
@@ -50,7 +52,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private Pulse pulse;
   private final OpenRequests waiting = new OpenRequests();
   /** When the last request began. */
-  private Moment requested = SystemClock.now();
+  private Moment requested;
   private int format = Format.THIRD;
 
   /** @param announce receives each event, on the loop */
@@ -61,6 +63,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     coordinator.reportTimes(waiting::onSpent);
     coordinator.executor().pauseBy(new Gathering(turn::nanos, nanos -> turn.after(nanos, () -> perform(List::of))));
     this.turn = turn;
+    this.clock = turn.clock();
+    this.requested = clock.now();
     this.announce = announce;
     this.context = context;
     this.stores = new StoreLinks(stores, context, turn, sizes, this::onStored);
@@ -96,11 +100,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   private void beginRound() {
     isRoundDue = false;
-    perform(() -> coordinator.onRoundDue(SystemClock.now()));
+    perform(() -> coordinator.onRoundDue(clock.now()));
   }
 
   private void onRound(Optional<String> fault) {
-    perform(() -> coordinator.onRound(fault, SystemClock.now()));
+    perform(() -> coordinator.onRound(fault, clock.now()));
     turn.finish();
   }
 
@@ -110,7 +114,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   @Override
   public void request(Request request, Consumer<Outcome> outcome) {
-    requested = SystemClock.after(requested);
+    requested = clock.after(requested);
     int place = placeFor(outcome);
     perform(() -> coordinator.onRequest(place, request, requested));
   }
@@ -122,17 +126,17 @@ public final class CoordinatorShell implements PeerEvents, Requests {
       int index = i;
       places[i] = placeFor(outcome -> outcomes.accept(outcome, index));
     }
-    perform(() -> coordinator.onRequests(places, requests, SystemClock.now()));
+    perform(() -> coordinator.onRequests(places, requests, clock.now()));
   }
 
   @Override
   public void onSeen(long hlc) {
-    coordinator.onSeen(hlc, SystemClock.now());
+    coordinator.onSeen(hlc, clock.now());
   }
 
   @Override
   public void onPeerMessage(long origin, PeerMessage message) {
-    perform(() -> coordinator.onPeerMessage(origin, message, SystemClock.now()));
+    perform(() -> coordinator.onPeerMessage(origin, message, clock.now()));
     if (coordinator.open() > 0) {
       pulse.quicken();
     }
@@ -150,11 +154,11 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   @Override
   public void onPeerDown(NodeId peer) {
-    perform(() -> coordinator.onPeerDown(peer, SystemClock.now()));
+    perform(() -> coordinator.onPeerDown(peer, clock.now()));
   }
 
   public void onRing(Ring ring) {
-    perform(() -> coordinator.onRing(ring, SystemClock.now()));
+    perform(() -> coordinator.onRing(ring, clock.now()));
   }
 
   public void onFormat(int ofCluster) {
@@ -169,7 +173,20 @@ public final class CoordinatorShell implements PeerEvents, Requests {
 
   @Override
   public boolean reachesMajority(Key key) {
-    return coordinator.reachesMajority(key, SystemClock.now());
+    return coordinator.reachesMajority(key, clock.now());
+  }
+
+  @Override
+  public void announce(Effect.Event event) {
+    announce.accept(event);
+  }
+
+  public boolean isLive(NodeId node) {
+    return coordinator.isLive(node);
+  }
+
+  public void onFitness(NodeId node, Fitness fitness) {
+    coordinator.onFitness(node, fitness);
   }
 
   public void onClock(boolean isTrusted) {
@@ -177,7 +194,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   public void onTick() {
-    perform(() -> coordinator.onTick(SystemClock.now()));
+    perform(() -> coordinator.onTick(clock.now()));
     peers.sendHeld();
   }
 
@@ -186,7 +203,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   private void onStored(long[] tickets, List<StoreAnswer> answers) {
-    perform(() -> coordinator.onStored(tickets, answers, SystemClock.now()));
+    perform(() -> coordinator.onStored(tickets, answers, clock.now()));
     turn.finish();
   }
 
@@ -234,6 +251,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   private void onUndelivered(long id) {
-    perform(() -> coordinator.onUndelivered(id, SystemClock.now()));
+    perform(() -> coordinator.onUndelivered(id, clock.now()));
   }
 }

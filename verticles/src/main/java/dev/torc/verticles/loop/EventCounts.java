@@ -1,9 +1,12 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.verticles.time.SystemClock;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,6 +21,8 @@ public final class EventCounts {
 
   private final Map<Effect.Event, LongAdder> counts = new EnumMap<>(Effect.Event.class);
 
+  private volatile OptionalLong mergedNanos = OptionalLong.empty();
+
   public EventCounts() {
     for (var event : Effect.Event.values()) {
       counts.put(event, new LongAdder());
@@ -31,7 +36,19 @@ public final class EventCounts {
       LOG.warn(
           "a key has siblings.warn concurrent values or more: its writers should read it and write with its context");
     }
+    if (event == Effect.Event.MERGED_WITHOUT_MAJORITY) {
+      if (!hasMergedLately()) {
+        LOG.warn(
+            "commands at level sloppy merge and are not atomic, because most replicas of their keys cannot be reached");
+      }
+      mergedNanos = OptionalLong.of(SystemClock.nanos());
+    }
     count.increment();
+  }
+
+  /** Whether a command has merged for lack of a majority within the last minute. */
+  public boolean hasMergedLately() {
+    return mergedNanos.stream().anyMatch(nanos -> SystemClock.nanos() - nanos < TimeUnit.MINUTES.toNanos(1));
   }
 
   public long of(Effect.Event event) {

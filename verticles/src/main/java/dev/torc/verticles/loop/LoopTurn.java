@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.Loop;
+import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.ArrayDeque;
@@ -17,12 +18,18 @@ import java.util.random.RandomGenerator;
  */
 public final class LoopTurn implements Loop {
   private final Context context;
+  private final NodeClock clock;
   private final ArrayDeque<Action> tasks = new ArrayDeque<>();
   private boolean scheduled;
   private boolean finishing;
 
   public LoopTurn(Context context) {
     this.context = context;
+    this.clock = NodeClock.of(context.owner());
+  }
+
+  public NodeClock clock() {
+    return clock;
   }
 
   @Override
@@ -32,12 +39,12 @@ public final class LoopTurn implements Loop {
 
   @Override
   public long wallMillis() {
-    return SystemClock.wallMillis();
+    return clock.now().wallMillis();
   }
 
   @Override
   public long wallMicros() {
-    return SystemClock.wallMicros();
+    return clock.wallMicros();
   }
 
   @Override

@@ -88,8 +88,9 @@ final class ShardLink {
   }
 
   private static boolean isLong(StoreStep step) {
-    return step instanceof StoreStep.FetchPage || step instanceof StoreStep.FetchRange fetch && !fetch.range().isWhole()
-        && (fetch.range().needsSum() || fetch.range().limit() > SHORT_ELEMENTS);
+    return step instanceof StoreStep.FetchPage || step instanceof StoreStep.SumElements
+        || step instanceof StoreStep.FetchRange fetch && !fetch.range().isWhole()
+            && (fetch.range().needsSum() || fetch.range().limit() > SHORT_ELEMENTS);
   }
 
   private void addLong(long ticket, StoreStep step) {

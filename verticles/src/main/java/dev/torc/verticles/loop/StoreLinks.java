@@ -61,6 +61,7 @@ final class StoreLinks {
       case StoreStep.OnKey step -> step.key().slot();
       case HintStep step -> step.slot();
       case StoreStep.FetchPage page -> page.key().slot();
+      case StoreStep.SumElements sum -> sum.key().slot();
       case StoreStep.Look look -> look.key().slot();
       case StoreStep.FetchRange range -> range.key().slot();
       case StoreStep.Scan scan -> scan.from().slot();

@@ -1,10 +1,13 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.recovery.CatchUpState;
 
 /** The progress of a node's background work, as its tasks last reported it. Any thread may read it. */
 public final class UpkeepFigures {
   private volatile CatchUpState catchUp = CatchUpState.NONE;
+  private volatile boolean knowsCatchUp;
+  private volatile AwaitedHints.State awaitedHints = AwaitedHints.State.UNKNOWN;
 
   public CatchUpState catchUp() {
     return catchUp;
@@ -12,5 +15,19 @@ public final class UpkeepFigures {
 
   public void onCatchUp(CatchUpState state) {
     catchUp = state;
+    knowsCatchUp = true;
+  }
+
+  /** False until the first report. */
+  public boolean knowsCatchUp() {
+    return knowsCatchUp;
+  }
+
+  public AwaitedHints.State awaitedHints() {
+    return awaitedHints;
+  }
+
+  public void onAwaitedHints(AwaitedHints.State state) {
+    awaitedHints = state;
   }
 }

@@ -8,7 +8,6 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.engine.LedgerWorker;
 import dev.torc.engine.StorageShard;
-import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.function.Consumer;
@@ -57,30 +56,30 @@ public final class UpkeepShell {
 
   public void onTick() {
     upkeep.onFormat(coordinator.format());
-    perform(upkeep.onTick(SystemClock.now()));
+    perform(upkeep.onTick(turn.clock().now()));
   }
 
   public void onRing(Ring ring) {
-    perform(upkeep.onRing(ring, SystemClock.now()));
+    perform(upkeep.onRing(ring, turn.clock().now()));
   }
 
   public void onPeerUp(NodeId peer) {
-    perform(upkeep.onPeerUp(peer, SystemClock.now()));
+    perform(upkeep.onPeerUp(peer, turn.clock().now()));
   }
 
   public void onPeerDown(NodeId peer) {
-    perform(upkeep.onPeerDown(peer, SystemClock.now()));
+    perform(upkeep.onPeerDown(peer, turn.clock().now()));
   }
 
   /** Receives every message of the peers, and ignores those that answer no request. */
   public void onPeerMessage(PeerMessage message) {
     if (upkeep.open() > 0) {
-      perform(upkeep.onPeerMessage(message, SystemClock.now()));
+      perform(upkeep.onPeerMessage(message, turn.clock().now()));
     }
   }
 
   private void onStored(long[] tickets, List<StoreAnswer> answers) {
-    perform(upkeep.onStored(tickets, answers, SystemClock.now()));
+    perform(upkeep.onStored(tickets, answers, turn.clock().now()));
     turn.finish();
   }
 
@@ -91,7 +90,7 @@ public final class UpkeepShell {
         case Effect.Send send -> peers.send(send.to(), send.message(), undelivered);
         case Effect.Announce announced -> announce.accept(announced.event());
         case Effect.Begin begin -> coordinator.request(begin.request(),
-            outcome -> perform(upkeep.onOutcome(begin.ticket(), outcome, SystemClock.now())));
+            outcome -> perform(upkeep.onOutcome(begin.ticket(), outcome, turn.clock().now())));
         case Effect.Execute execute -> throw new IllegalStateException("background tasks have no executor");
         case Effect.Answer answer -> peers.answer(answer.origin(), answer.message());
         case Effect.Reply reply -> throw new IllegalStateException("no client asked for " + reply);
@@ -100,6 +99,6 @@ public final class UpkeepShell {
   }
 
   private void onUndelivered(long id) {
-    perform(upkeep.onUndelivered(id, SystemClock.now()));
+    perform(upkeep.onUndelivered(id, turn.clock().now()));
   }
 }

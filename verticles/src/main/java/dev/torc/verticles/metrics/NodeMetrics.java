@@ -2,6 +2,7 @@ package dev.torc.verticles.metrics;
 
 import dev.torc.cluster.antientropy.PairRound;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.topology.Advice;
 import dev.torc.engine.EngineFigures;
 import dev.torc.verticles.client.command.NodeState;
@@ -70,6 +71,7 @@ public final class NodeMetrics {
           .register(registry);
     }
     watchRounds(node);
+    watchBatches(node);
     watchHints(node);
     gauge("torc.clients.open", "connections of clients", node, state -> state.clients().open());
     counter("torc.clients.accepted", "accepted connections", node, state -> state.clients().accepted());
@@ -125,6 +127,19 @@ public final class NodeMetrics {
     engineCounter("torc.storage.failed.reads", "records that could not be read", node, EngineFigures::failedReads);
   }
 
+  private void watchBatches(NodeState node) {
+    var ledger = node.engine().ledger();
+    gauge("torc.ledger.entries", "batches that this replica still keeps", node, state -> ledger.figures().entries());
+    gauge("torc.ledger.bytes", "their estimated memory", node, state -> ledger.figures().bytes());
+    counter("torc.batches", "batches that have locked keys at this replica", node, state -> ledger.figures().batches());
+    counter("torc.batch.requests", "their requests", node, state -> ledger.figures().requests());
+    counter("torc.batch.bytes", "their keys, values and replies", node, state -> ledger.figures().batchBytes());
+    counter("torc.batch.lock.seconds", "how long they have held their locks", node,
+        state -> ledger.figures().lockMillis() / 1e3);
+    counter("torc.disk.syncs", "syncs of the log", node, state -> state.engine().syncs().count());
+    counter("torc.disk.sync.seconds", "how long they have taken", node, state -> state.engine().syncs().seconds());
+  }
+
   private void watchAccess(NodeState node) {
     gauge("torc.certificate.expiry.seconds", "end of this node's certificate, in seconds since 1970; 0 without one",
         node, state -> state.config().tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L));
@@ -135,6 +150,11 @@ public final class NodeMetrics {
   }
 
   private void watchRecovery(NodeState node) {
+    for (var trouble : Fitness.Trouble.values()) {
+      Gauge.builder("torc.unfit", node, state -> state.view().fitness(state.view().self()).has(trouble) ? 1 : 0)
+          .tag("reason", trouble.word()).strongReference(true).description("1 while this node is unfit for this reason")
+          .register(registry);
+    }
     gauge("torc.catchup.slots.pending", "slots of this node that do not count in read quorums yet", node,
         state -> state.upkeep().catchUp().pending());
     gauge("torc.catchup.slots", "slots of this node, while some do not count; 0 when all do", node,

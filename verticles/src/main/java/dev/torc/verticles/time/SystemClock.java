@@ -4,7 +4,7 @@ import dev.torc.cluster.time.Moment;
 import java.lang.management.ManagementFactory;
 import java.time.Instant;
 
-/** The only class that reads the clocks of the machine. */
+/** The only class that reads the clocks of the machine. Decisions about data use the {@link NodeClock}. */
 public final class SystemClock {
   private SystemClock() {}
 
@@ -26,12 +26,6 @@ public final class SystemClock {
   public static long wallMicros() {
     var now = Instant.now();
     return now.getEpochSecond() * 1_000_000 + now.getNano() / 1_000;
-  }
-
-  /** As {@link #now}, but within one millisecond of steady time the wall clock is read only once. */
-  public static Moment after(Moment last) {
-    long steadyMillis = nanos() / 1_000_000;
-    return steadyMillis == last.steadyMillis() ? last : new Moment(steadyMillis, System.currentTimeMillis());
   }
 
   public static Moment now() {

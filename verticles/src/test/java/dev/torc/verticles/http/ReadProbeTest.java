@@ -2,6 +2,7 @@ package dev.torc.verticles.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -97,6 +98,9 @@ class ReadProbeTest {
     public boolean reachesMajority(Key key) {
       return true;
     }
+
+    @Override
+    public void announce(Effect.Event event) {}
 
     @Override
     public int format() {

@@ -15,4 +15,8 @@ public record Conflict(Key key, Kind kind, int anchor) {
     /** The replica holds another state than the executor has read. */
     DIFFERS
   }
+
+  public boolean differs() {
+    return kind == Kind.DIFFERS;
+  }
 }

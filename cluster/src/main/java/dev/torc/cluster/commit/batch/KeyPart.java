@@ -14,6 +14,16 @@ public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes
 
   public boolean isWritten() { return !writes.isEmpty(); }
 
+  /** A removal of elements also writes the record of their key. That adds no value. */
+  public boolean addsValues() {
+    return hasValue(writes)
+        && (writes.elements().isEmpty() || writes.elements().stream().anyMatch(it -> hasValue(it.record())));
+  }
+
+  private static boolean hasValue(StoredRecord record) {
+    return record.siblings().stream().anyMatch(it -> !it.content().isTombstone());
+  }
+
   /** The size of names and values. */
   public long bytes() {
     long bytes = key.bytes().size() + writes.valueBytes();

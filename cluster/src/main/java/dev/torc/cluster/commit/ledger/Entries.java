@@ -67,6 +67,11 @@ final class Entries {
 
     boolean isLocking() { return open != null && open.isLocking(); }
 
+    /** With its places in the indexes. */
+    long bytes() {
+      return 160 + 2L * slots.length + 32L * requests.length + (open == null ? 0 : open.batch().bytes());
+    }
+
     boolean hasReplies() {
       return requests.length > 0;
     }
@@ -95,6 +100,13 @@ final class Entries {
   private final Map<Long, Locking> locking = new LinkedHashMap<>();
   private final Map<Integer, Long> copiedUpTo = new TreeMap<>();
   private long fenceMillis;
+  private long bytes;
+
+  // Of the batches whose locks have ended.
+  private long batches;
+  private long requests;
+  private long batchBytes;
+  private long lockMillis;
 
   /** Most batches have the voters of the one before, and share its list. */
   private List<NodeId> lastVoters = List.of();
@@ -136,6 +148,10 @@ final class Entries {
   }
 
   boolean isEmpty() { return byId.size() == 0; }
+
+  LedgerFigures figures() {
+    return new LedgerFigures(byId.size(), bytes, batches, requests, batchBytes, lockMillis);
+  }
 
   Collection<Locking> locking() {
     return locking.values();
@@ -216,6 +232,7 @@ final class Entries {
   /** Returns what was kept before. Null stands for nothing. */
   private Kept replace(long id, Kept next, Moment now) {
     var before = byId.remove(id);
+    bytes += (next == null ? 0 : next.bytes()) - (before == null ? 0 : before.bytes());
     if (before != null) {
       for (long request : before.requests) {
         if (byRequest.find(request) == before) {
@@ -238,7 +255,10 @@ final class Entries {
       locking.putIfAbsent(id, new Locking(header, now.steadyMillis() + patienceMillis(header)));
     } else if (before != null && before.isLocking()) {
       locks.unlock(id, before.open.batch().keys());
-      locking.remove(id);
+      lockMillis += now.steadyMillis() - locking.remove(id).overdueAtMillis + patienceMillis(before.open.header());
+      batches++;
+      requests += before.requests.length;
+      batchBytes += before.open.batch().bytes();
     }
     return before;
   }

@@ -7,8 +7,12 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -21,11 +25,19 @@ import java.util.stream.Stream;
  * write either finds the lock, or makes the vote fail.
  */
 public final class KeyLocks {
+  /**
+   * Stands for the locks of a ledger that is not loaded. A wait for it is one for all locks that the ledger then has.
+   */
+  static final List<Long> UNKNOWN = List.of(0L, 0L);
+
   private static final long CONTENDED_MILLIS = 3_000;
   private static final int MOST_CONTENDED = 1_024;
 
   /** Immutable. Several batches hold a key only if all of them just read it, at one fingerprint. */
   public record Lock(List<Long> batches, boolean isShared, long fingerprint) {}
+
+  /** Marks a ledger that is not loaded. It is in a map, because only the maps are safe for other threads. */
+  private static final Key ANY_KEY = Key.of(Key.LAST_DATABASE, Bytes.EMPTY);
 
   private final Map<Key, Lock> locks;
 
@@ -43,11 +55,41 @@ public final class KeyLocks {
     return !locks.isEmpty() || !contended.isEmpty();
   }
 
+  /** While the ledger is not loaded, every key counts as locked. */
+  public void onLoaded(boolean isLoaded) {
+    locks.compute(ANY_KEY, (key, before) -> isLoaded ? null : new Lock(UNKNOWN, false, 0));
+  }
+
+  /**
+   * The answers to steps, with the locks of their keys. A scan or a count reads the slots of all shards, and a batch
+   * may end at another shard meanwhile. So their locks are those from before.
+   *
+   * @param perform may answer only the first steps
+   */
+  public List<StoreAnswer> around(List<StoreStep> steps, Supplier<List<StoreAnswer>> perform, Moment now) {
+    var before = new TreeMap<Integer, StoreAnswer.Locked>();
+    for (int i = 0; i < steps.size() && !locks.isEmpty(); i++) {
+      var step = EpochStep.within(steps.get(i));
+      if ((step instanceof StoreStep.Scan || step instanceof StoreStep.Count)
+          && beside(step, new StoreAnswer.Counted(0), now) instanceof StoreAnswer.Locked locked) {
+        before.put(i, locked);
+      }
+    }
+    var answers = perform.get();
+    if (before.isEmpty() && !matter()) {
+      return answers;
+    }
+    var marked = new ArrayList<StoreAnswer>(answers.size());
+    for (int i = 0; i < answers.size(); i++) {
+      marked.add(before.containsKey(i)
+          ? marked(answers.get(i), before.get(i).batches(), false)
+          : beside(steps.get(i), answers.get(i), now));
+    }
+    return marked;
+  }
+
   /** The answer to a step, with the locks of its keys. No other step on these keys may run between the two. */
   public StoreAnswer beside(StoreStep step, StoreAnswer answer, Moment now) {
-    if (answer instanceof StoreAnswer.Failed || answer instanceof StoreAnswer.Moved) {
-      return answer;
-    }
     return switch (EpochStep.within(step)) {
       case StoreStep.OnKey it -> marked(answer, batches(it.key()), !it.isReadOnly() && isContended(it.key(), now));
       case StoreStep.Look it -> marked(answer, batches(it.key()), false);
@@ -60,17 +102,20 @@ public final class KeyLocks {
   }
 
   private static StoreAnswer marked(StoreAnswer answer, List<Long> batches, boolean isContended) {
-    return batches.isEmpty() && !isContended ? answer : new StoreAnswer.Locked(answer, batches, isContended);
+    return (batches.isEmpty() && !isContended) || answer instanceof StoreAnswer.Failed
+        || answer instanceof StoreAnswer.Moved ? answer : new StoreAnswer.Locked(answer, batches, isContended);
   }
 
   private List<Long> batches(Key key) {
-    var lock = locks.get(key);
+    var lock = locks.getOrDefault(key, locks.get(ANY_KEY));
     return lock == null ? List.of() : lock.batches();
   }
 
   private List<Long> batches(List<SlotRange> ranges) {
-    return locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
-        .flatMap(it -> it.getValue().batches().stream()).distinct().sorted().toList();
+    return locks.containsKey(ANY_KEY)
+        ? UNKNOWN
+        : locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
+            .flatMap(it -> it.getValue().batches().stream()).distinct().sorted().toList();
   }
 
   private boolean isContended(Key key, Moment now) {
@@ -121,7 +166,7 @@ public final class KeyLocks {
   }
 
   void clear() {
-    locks.clear();
+    locks.keySet().removeIf(key -> !key.equals(ANY_KEY));
     contended.clear();
   }
 }

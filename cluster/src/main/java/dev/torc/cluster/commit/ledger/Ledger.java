@@ -8,28 +8,23 @@ import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Verdict;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
-import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * A replica's part in the commit of batches.
@@ -84,8 +79,11 @@ public final class Ledger<T> {
   private final Claims claims = new Claims();
   private final List<Waiting<T>> waiting = new ArrayList<>();
 
-  /** The wall time at which the last round of each recovery ends. */
-  private final Map<Long, Long> rounds = new LinkedHashMap<>();
+  private final Forgetting forgetting;
+  private final DiskRoom room;
+
+  /** The outcomes of locking batches that have met a write stall. Each call tries them again. */
+  private final Map<Long, BatchStep.End> stalled = new LinkedHashMap<>();
 
   /** An empty ledger. All rows must be {@linkplain #load loaded} before the first step. */
   public Ledger(LedgerStore store, KeyLocks locks, long maxSkewMillis) {
@@ -93,6 +91,8 @@ public final class Ledger<T> {
     this.locks = locks;
     this.maxSkewMillis = maxSkewMillis;
     this.entries = new Entries(store, locks);
+    this.forgetting = new Forgetting(entries, store, maxSkewMillis);
+    this.room = new DiskRoom(store);
     locks.clear();
   }
 
@@ -112,7 +112,11 @@ public final class Ledger<T> {
 
   /** Whether a step waits. Then {@link #perform} must be called now and then, also without steps. */
   public boolean isAwaited() {
-    return !waiting.isEmpty();
+    return !waiting.isEmpty() || !stalled.isEmpty();
+  }
+
+  public LedgerFigures figures() {
+    return entries.figures();
   }
 
   public boolean hasEntries() {
@@ -125,11 +129,17 @@ public final class Ledger<T> {
    */
   public List<Answered<T>> perform(List<Asked<T>> steps, Moment now) {
     var answered = new ArrayList<Answered<T>>(steps.size());
-    var unmerged = mergeWrites(steps);
+    var ends = new ArrayList<>(stalled.values());
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
-        answered.add(
-            new Answered<>(asked.by(), unmerged.containsKey(end.id()) ? unmerged.get(end.id()) : end(end, now), false));
+        ends.add(end);
+      }
+    }
+    var unmerged = mergeWrites(ends);
+    ends.stream().filter(end -> !unmerged.containsKey(end.id())).forEach(end -> end(end, now));
+    for (var asked : steps) {
+      if (asked.step() instanceof BatchStep.End end) {
+        answered.add(new Answered<>(asked.by(), unmerged.getOrDefault(end.id(), CONFIRMED), false));
       }
     }
     for (var asked : steps) {
@@ -138,7 +148,15 @@ public final class Ledger<T> {
         answered.add(new Answered<>(asked.by(), answer, needsSync(asked.step(), answer)));
       }
     }
-    entries.write().ifPresent(failure -> answered.replaceAll(it -> new Answered<>(it.to(), failure, false)));
+    var unwritten = entries.write();
+    unwritten.ifPresent(failure -> answered.replaceAll(it -> new Answered<>(it.to(), failure, false)));
+    stalled.clear();
+    for (var end : ends) {
+      if (unmerged.getOrDefault(end.id(), unwritten.orElse(null)) instanceof StoreAnswer.Failed failed
+          && failed.cause() == StoreAnswer.Cause.BUSY && entries.isLocking(end.id())) {
+        stalled.put(end.id(), end);
+      }
+    }
     wake(answered, now);
     return answered;
   }
@@ -166,10 +184,15 @@ public final class Ledger<T> {
       case BatchStep.Recover recover -> promise(recover, now);
       case BatchStep.Accept accept -> accept(accept, now);
       case BatchStep.End end -> null;
-      case BatchStep.Await await -> await(asked, await.batches(), await.mostMillis(), now);
+      case BatchStep.Await await -> await(asked, await.batches().equals(KeyLocks.UNKNOWN)
+          ? entries.locking().stream().map(it -> it.header().id()).toList()
+          : await.batches(), await.mostMillis(), now);
       case BatchStep.Review review -> review(review, now);
-      case BatchStep.AskWatermark ask -> watermark(now);
-      case BatchStep.Forget forget -> forget(forget, now);
+      case BatchStep.AskWatermark ask -> forgetting.watermark(now);
+      case BatchStep.Forget forget -> {
+        forgetting.forget(forget, now);
+        yield CONFIRMED;
+      }
       case BatchStep.Fence fence -> fence(asked, fence, now);
       case BatchStep.Adopt adopt -> adopt(adopt, now);
     };
@@ -182,7 +205,9 @@ public final class Ledger<T> {
     long id = batch.header().id();
     var known = entries.find(id);
     if (known != null) {
-      return known.isLocking() ? YES : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING);
+      return known.isLocking()
+          ? forgetting.yes()
+          : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING);
     }
     var objection = refusal(batch, now).or(() -> duplicate(batch)).or(() -> lockedByOthers(batch.keys(),
         part -> part.isWritten() && claims.keepFrom(BatchHeader.executor(id), part.key(), now), now));
@@ -197,7 +222,7 @@ public final class Ledger<T> {
     }
     entries.put(Entry.voted(batch), now);
     batch.keys().forEach(part -> anchors.note(part, now));
-    return YES;
+    return forgetting.yes();
   }
 
   private StoreAnswer check(BatchStep.Check check, Moment now) {
@@ -215,10 +240,8 @@ public final class Ledger<T> {
       return Optional.of(LATE);
     }
     long fence = entries.fenceMillis();
-    boolean storesValue = false;
     for (var part : batch.keys()) {
       fence = Math.max(fence, entries.copiedUpToMillis(part.key().slot()));
-      storesValue |= !ReapStep.isDeleted(part.writes()) && addsValues(part.writes());
     }
     if (header.stampMillis() <= fence) {
       return Optional.of(new BatchAnswer.Fenced(fence));
@@ -226,16 +249,11 @@ public final class Ledger<T> {
     if (store.keepsAll()) {
       return Optional.of(HELD_BACK);
     }
-    return unfit(batch.keys(), header.epoch()).or(fullDisk(storesValue));
-  }
-
-  /** A removal of elements also writes the record of their key. It frees space all the same. */
-  private static boolean addsValues(StoredRecord writes) {
-    return writes.elements().isEmpty() || writes.elements().stream().anyMatch(it -> !ReapStep.isDeleted(it.record()));
-  }
-
-  private Supplier<Optional<StoreAnswer>> fullDisk(boolean storesValue) {
-    return () -> store.refusal(storesValue).map(why -> new StoreAnswer.Failed(StoreAnswer.Cause.DISK, why));
+    if (entries.figures().bytes() > store.budgetBytes()) {
+      return Optional
+          .of(busy("the ledger of a replica has more than " + store.budgetBytes() + " bytes (engine.queue-limit)"));
+    }
+    return unfit(batch.keys(), header.epoch()).or(() -> room.refusal(batch.keys()));
   }
 
   private Optional<StoreAnswer> unfit(List<KeyPart> parts, long epoch) {
@@ -253,21 +271,24 @@ public final class Ledger<T> {
 
   private Optional<StoreAnswer> duplicate(Batch batch) {
     var done = new ArrayList<KeptReply>(0);
+    var places = new LinkedHashSet<Place>(0);
     for (var reply : batch.replies()) {
       var other = entries.findByRequest(reply.request());
       if (other != null && other.isLocking()) {
         return Optional.of(DECIDING);
       }
       if (other != null) {
-        var kept = entries.row(other.id).flatMap(row -> Entry.decode(row).batch().replies().stream()
+        var committed = entries.row(other.id).map(Entry::decode);
+        var kept = committed.flatMap(entry -> entry.batch().replies().stream()
             .filter(it -> it.request() == reply.request()).findFirst());
         if (kept.isEmpty()) {
           return Optional.of(UNREADABLE);
         }
         done.add(kept.get());
+        places.addAll(committed.orElseThrow().header().places());
       }
     }
-    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done));
+    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places)));
   }
 
   private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, Predicate<KeyPart> isClaimed, Moment now) {
@@ -344,7 +365,7 @@ public final class Ledger<T> {
       return Optional.of(store.isInDoubt() ? INCOMPLETE : LATE);
     }
     if (untilMillis > header.keepMillis()) {
-      rounds.merge(header.id(), untilMillis, Math::max);
+      forgetting.onRound(header.id(), untilMillis);
     }
     boolean isReplica = false;
     boolean hasLost = false;
@@ -383,12 +404,19 @@ public final class Ledger<T> {
 
   // ---- Step 3: end.
 
-  /** Merges the writes of all committed batches at once. Returns the failures by batch. Those keep their locks. */
-  private Map<Long, StoreAnswer> mergeWrites(List<Asked<T>> steps) {
+  /**
+   * Merges the writes of all committed batches at once. Returns the failures by batch. Those keep their locks. A full
+   * disk takes the writes only if it has voted for them, or would.
+   */
+  private Map<Long, StoreAnswer> mergeWrites(List<BatchStep.End> ends) {
     var commits = new ArrayList<StoreStep>();
     var owners = new ArrayList<BatchStep.End>();
-    for (int i = 0; i < steps.size(); i++) {
-      if (steps.get(i).step() instanceof BatchStep.End end && end.verdict() == Verdict.COMMITTED) {
+    var failures = new LinkedHashMap<Long, StoreAnswer>(0);
+    for (var end : ends) {
+      if (end.verdict() == Verdict.COMMITTED && !entries.isLocking(end.id()) && !keys(end).isEmpty()) {
+        room.refusal(keys(end)).ifPresent(full -> failures.put(end.id(), full));
+      }
+      if (end.verdict() == Verdict.COMMITTED && !failures.containsKey(end.id())) {
         for (var part : keys(end)) {
           if (part.isWritten()) {
             commits.add(new StoreStep.Commit(part.key(), part.writes()));
@@ -397,7 +425,6 @@ public final class Ledger<T> {
         }
       }
     }
-    var failures = new LinkedHashMap<Long, StoreAnswer>(0);
     var answers = commits.isEmpty() ? List.<StoreAnswer>of() : store.perform(commits);
     for (int i = 0; i < answers.size(); i++) {
       if (answers.get(i) instanceof StoreAnswer.Failed failed) {
@@ -414,14 +441,13 @@ public final class Ledger<T> {
         : end.batch().map(Batch::keys).orElse(List.of());
   }
 
-  private StoreAnswer end(BatchStep.End end, Moment now) {
+  private void end(BatchStep.End end, Moment now) {
     var known = entries.find(end.id());
     if (known != null && known.isLocking()) {
       entries.put(known.open.ended(end.verdict()), now);
     } else if (end.batch().isPresent() && (known == null || known.verdict.isEmpty())) {
       entries.put(Entry.of(end.batch().get()).ended(end.verdict()), now);
     }
-    return CONFIRMED;
   }
 
   private StoreAnswer await(Asked<T> asked, List<Long> batches, long mostMillis, Moment now) {
@@ -450,52 +476,7 @@ public final class Ledger<T> {
     locks.dropExpired(now);
     var overdue = entries.locking().stream().filter(it -> it.overdueAtMillis() <= now.steadyMillis())
         .map(Entries.Locking::header).toList();
-    var voters = new TreeSet<NodeId>();
-    List<NodeId> last = List.of();
-    for (var kept : review.withVoters() ? entries.all() : List.<Entries.Kept>of()) {
-      if (kept.keepMillis < settledBeforeMillis(now) && !kept.voters.equals(last)) {
-        last = kept.voters;
-        voters.addAll(last);
-      }
-    }
-    return new BatchAnswer.Reviewed(overdue, List.copyOf(voters));
-  }
-
-  /** Steps with an earlier deadline are refused here, and also by each replica whose clock is slower. */
-  private long settledBeforeMillis(Moment now) {
-    return now.wallMillis() - 2 * maxSkewMillis;
-  }
-
-  private BatchAnswer.Watermark watermark(Moment now) {
-    long before = settledBeforeMillis(now);
-    rounds.values().removeIf(until -> until < before);
-    var locked = entries.locking().stream().map(Entries.Locking::header).filter(it -> it.keepMillis() < before)
-        .map(BatchHeader::id);
-    return new BatchAnswer.Watermark(before, Stream.concat(locked, rounds.keySet().stream()).toList());
-  }
-
-  private StoreAnswer forget(BatchStep.Forget forget, Moment now) {
-    var own = watermark(now);
-    var needed = new TreeSet<>(own.exceptions());
-    forget.watermarks().values().forEach(watermark -> needed.addAll(watermark.exceptions()));
-    List<NodeId> last = List.of();
-    long before = own.beforeMillis();
-    for (var kept : entries.all()) {
-      if (!kept.voters.equals(last)) {
-        last = kept.voters;
-        before = last.stream().mapToLong(voter -> settledBeforeMillis(voter, forget)).reduce(own.beforeMillis(),
-            Math::min);
-      }
-      if (kept.keepMillis < before && !needed.contains(kept.id)) {
-        entries.remove(kept.id, now);
-      }
-    }
-    return CONFIRMED;
-  }
-
-  private long settledBeforeMillis(NodeId voter, BatchStep.Forget forget) {
-    var watermark = forget.watermarks().get(voter);
-    return watermark != null ? watermark.beforeMillis() : store.ring().isGone(voter) ? Long.MAX_VALUE : Long.MIN_VALUE;
+    return new BatchAnswer.Reviewed(overdue, review.withVoters() ? forgetting.voters(now) : List.of());
   }
 
   // ---- Copies of slots.

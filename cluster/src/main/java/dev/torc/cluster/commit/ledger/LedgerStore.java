@@ -32,6 +32,9 @@ public interface LedgerStore {
 
   NodeId self();
 
+  /** While its entries take more memory, the ledger votes for no further batch. */
+  long budgetBytes();
+
   Wholeness wholeness(int slot);
 
   /** Whether the rows may be those of an older copy of the disk. */

@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.batch.Batch;
 import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Conflict;
 import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Proposal;
@@ -9,6 +10,7 @@ import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
@@ -16,6 +18,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,13 +27,13 @@ import java.util.Optional;
  * Commits one batch: optimistic validation with a fast path, as in TAPIR (Zhang et al., 2015).
  *
  * <ol>
- * <li><b>Prepare.</b> Each replica that is not down votes.
+ * <li><b>Prepare.</b> The {@link Voters} vote.
  * <li><b>Fast path.</b> If all replicas of all keys vote yes, the batch is committed. No recovery can abort it, because
  * a recovery aborts only if a replica has not voted yes, or if an abort was accepted.
  * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
  * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
  * <li><b>End.</b> All voters get the outcome. A replica that has not voted yes gets the writes with it, and one that is
- * down or silent gets hints.
+ * no voter, is silent or refuses them gets hints. A request with a level above a majority waits for these answers.
  * </ol>
  *
  * <p>
@@ -42,6 +45,9 @@ final class CommitCoordination extends Coordination {
   private static final long LAST_VOTE_MILLIS = 10;
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
 
+  /** A shorter wait is within the resolution of the clock. */
+  private static final long LEAST_LATE_MILLIS = 2;
+
   private final Draft draft;
   private final BatchHeader header;
   private final List<KeptReply> replies = new ArrayList<>();
@@ -50,10 +56,17 @@ final class CommitCoordination extends Coordination {
   private long begunMillis;
   private boolean isWaiting;
 
+  /** When a majority had voted; null before. */
+  private Moment majorityAt;
+
   /** Null until the executor has proposed an outcome. */
   private Verdict proposed;
   private Votes acceptances;
+
+  /** Whether a voter has failed, so that the replicas that were left out must help to decide. */
+  private boolean asksAll;
   private boolean isDecided;
+  private long hintsAtMillis;
 
   /** The replicas that have got the writes with the outcome, and have not confirmed them. */
   private final List<NodeId> unconfirmed = new ArrayList<>(0);
@@ -81,11 +94,14 @@ final class CommitCoordination extends Coordination {
       votes.onAsked(voter);
       context.ask(this, voter, new BatchStep.Prepare(batchOf(voter), isRepeated));
     }
+    if (header.voters().size() < draft.replicas.size()) {
+      context.wakeAfter(this, header.patienceMillis());
+    }
   }
 
   /** Clients wait for the votes, although this operation has no outcome of its own. */
   @Override
-  public boolean isAwaited() { return !isDecided; }
+  public boolean isAwaited() { return !isDecided || draft.awaitsLevel(); }
 
   private Batch batchOf(NodeId replica) {
     return new Batch(header, draft.partsOf(replica), replies);
@@ -94,8 +110,12 @@ final class CommitCoordination extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isDecided) {
-      if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && unconfirmed.isEmpty()) {
-        context.end(this);
+      if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && draft.awaitsLevel()) {
+        votes.onConfirmed(replica);
+        draft.answer(votes, context);
+      }
+      if (unconfirmed.isEmpty() || openCalls() == 0) {
+        onTimeout(context);
       }
     } else if (answer instanceof BatchAnswer.Decided decided) {
       end(decided.verdict(), context);
@@ -104,9 +124,18 @@ final class CommitCoordination extends Coordination {
       boolean isOfPaxos = answer instanceof BatchAnswer.Accepted || answer instanceof BatchAnswer.Preempted
           || answer instanceof BatchAnswer.Outside
           || !(answer instanceof BatchAnswer) && !votes.awaited().contains(replica);
+      if (answer instanceof BatchAnswer.Yes yes) {
+        onYes(replica, yes, context.now());
+      }
       (isOfPaxos && acceptances != null ? acceptances : votes).onAnswer(replica, answer);
       goOn(false, context);
     }
+  }
+
+  private void onYes(NodeId voter, BatchAnswer.Yes yes, Moment now) {
+    executor.voters.onYes(voter, yes);
+    executor.voters.onTimed(voter, majorityAt != null && now.steadyMillis() - majorityAt.steadyMillis() > Math
+        .max(LEAST_LATE_MILLIS, majorityAt.steadyMillis() - begunMillis));
   }
 
   @Override
@@ -116,8 +145,10 @@ final class CommitCoordination extends Coordination {
 
   /** @param isLate whether the answers that are missing are not awaited any more, if others decide without them */
   private void goOn(boolean isLate, EventContext context) {
+    if (majorityAt == null && votes.hasMajorities()) {
+      majorityAt = context.now();
+    }
     if (proposed != Verdict.ABORTED && draft.replicas.stream().allMatch(votes::isYes)) {
-      executor.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
       end(Verdict.COMMITTED, context);
     } else if (proposed != null) {
       if (acceptances.hasMajorities()) {
@@ -127,6 +158,9 @@ final class CommitCoordination extends Coordination {
         context.end(this);
         executor.onUndecided(draft, votes, context);
       }
+    } else if (!votes.done.isEmpty() && draft.hasLevel() && !votes.awaited().isEmpty() && !isLate) {
+      // The other answers say which replicas have the writes of the duplicate.
+      context.lateAfter(this, header.patienceMillis());
     } else if (!votes.isPossible() || (votes.hasMajorities() || votes.hasNo()) && !awaitsVotes(isLate, context)) {
       propose(votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
     }
@@ -141,13 +175,15 @@ final class CommitCoordination extends Coordination {
     return leftMillis <= 0;
   }
 
-  /** Whether a missing vote is worth a short wait. One of a replica that is known to be late is not. */
+  /** Whether a missing vote is worth a short wait. One of a replica that is known to be late or unfit is not. */
   private boolean awaitsVotes(boolean isLate, EventContext context) {
     var routes = executor.routes();
     if (isLate) {
       votes.awaited().forEach(node -> routes.onLate(node, begunMillis));
     }
-    if (votes.awaited().stream().allMatch(node -> routes.silentMillis(node, context.now()) > 0)) {
+    if (votes.hasMajorities()
+        ? isLate || !mayBeFast(context)
+        : votes.awaited().stream().allMatch(node -> isGivenUp(node, context))) {
       return false;
     }
     if (!isWaiting) {
@@ -157,6 +193,28 @@ final class CommitCoordination extends Coordination {
       context.lateAfter(this, Math.max(LAST_VOTE_MILLIS, Math.min(tookMillis, header.patienceMillis() / 3)));
     }
     return true;
+  }
+
+  private boolean mayBeFast(EventContext context) {
+    if (votes.hasNo() || header.voters().size() < draft.replicas.size()) {
+      return false;
+    }
+    for (var node : votes.awaited()) {
+      if (executor.voters.isLate(node) || executor.routes().silentMillis(node, context.now()) > 0
+          || (!context.fitness(node).keepsUp() && draft.hasMajorities(other -> context.fitness(other).keepsUp()))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * A missing vote decides the batch. If the others have refused it for their own state, the next batch would need the
+   * same vote. So it is awaited until a recovery would begin.
+   */
+  private boolean isGivenUp(NodeId voter, EventContext context) {
+    boolean isNeeded = context.fitness(voter).keepsUp() && votes.conflicts.stream().allMatch(Conflict::differs);
+    return executor.routes().silentMillis(voter, context.now()) > (isNeeded ? header.patienceMillis() / 2 : 0);
   }
 
   @Override
@@ -169,6 +227,7 @@ final class CommitCoordination extends Coordination {
 
   private void propose(Verdict verdict, EventContext context) {
     proposed = verdict;
+    asksAll |= votes.failure.isPresent();
     // Each recovery asks a majority of the owners, and a next owner takes an unknown batch for aborted. So an abort
     // does not wait for next owners that still copy the slot.
     var home = verdict == Verdict.ABORTED
@@ -177,7 +236,7 @@ final class CommitCoordination extends Coordination {
     acceptances = new Votes(List.of(home));
     var accept = new BatchStep.Accept(header, new Proposal(Proposal.EXECUTOR, verdict), header.keepMillis());
     for (var acceptor : home.nodes().nodes()) {
-      if (context.isLive(acceptor)) {
+      if (context.isLive(acceptor) && (header.voters().contains(acceptor) || asksAll)) {
         acceptances.onAsked(acceptor);
         context.ask(this, acceptor, accept);
       }
@@ -188,11 +247,12 @@ final class CommitCoordination extends Coordination {
   private void end(Verdict verdict, EventContext context) {
     isDecided = true;
     for (var replica : draft.replicas) {
-      if (votes.isYes(replica) && context.isLive(replica)) {
+      boolean isVoter = header.voters().contains(replica) && context.isLive(replica);
+      if (votes.isYes(replica) && isVoter) {
         context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
-      } else if (verdict == Verdict.ABORTED && context.isLive(replica)) {
+      } else if (verdict == Verdict.ABORTED && isVoter) {
         context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
-      } else if (verdict == Verdict.COMMITTED && context.isLive(replica)) {
+      } else if (verdict == Verdict.COMMITTED && isVoter) {
         unconfirmed.add(replica);
         context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
       } else if (verdict == Verdict.COMMITTED) {
@@ -202,35 +262,50 @@ final class CommitCoordination extends Coordination {
     if (unconfirmed.isEmpty()) {
       context.end(this);
     } else {
-      context.wakeAfter(this, context.config().hintAfterMillis() + ByteTime.millis(draft.bytes));
+      long waitMillis = context.config().hintAfterMillis() + ByteTime.millis(draft.bytes);
+      hintsAtMillis = context.now().steadyMillis() + waitMillis;
+      context.wakeAfter(this, waitMillis);
     }
     if (verdict == Verdict.COMMITTED) {
+      context
+          .announce(draft.replicas.stream().allMatch(votes::isYes) ? Effect.Event.BATCH_FAST : Effect.Event.BATCH_SLOW);
+      votes.awaited().forEach(voter -> executor.voters.onTimed(voter, true));
+      executor.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
       draft.jobs.forEach(job -> job.id().spend(spent()));
       executor.onCommitted(draft, votes, context);
     } else {
+      context.announce(votes.cause());
       executor.onAborted(draft, votes, context);
     }
   }
 
   private void keepHints(NodeId replica, EventContext context) {
     for (var part : draft.partsOf(replica)) {
-      if (part.isWritten() && !replica.equals(context.self())) {
-        keeperOf(part.key(), context)
+      if (part.isWritten()) {
+        keeperOf(part.key(), replica, context)
             .ifPresent(keeper -> context.tell(keeper, new HintStep.Keep(replica, part.key(), part.writes())));
       }
     }
   }
 
-  /** The executor may be far from the replicas of a key. Then one of them holds the hint. */
-  private static Optional<NodeId> keeperOf(Key key, EventContext context) {
-    return context.ring().isKeeper(context.self(), key.slot(), 0)
+  /**
+   * The executor may be far from the replicas of a key, or be the owner of the hint. Then one of them holds the hint.
+   */
+  private static Optional<NodeId> keeperOf(Key key, NodeId owner, EventContext context) {
+    return !owner.equals(context.self()) && context.ring().isKeeper(context.self(), key.slot(), 0)
         ? Optional.of(context.self())
-        : context.ring().preferenceList(key.slot()).nodes().stream().filter(context::isLive).findFirst();
+        : context.ring().preferenceList(key.slot()).nodes().stream()
+            .filter(node -> context.isLive(node) && !node.equals(owner)).findFirst();
   }
 
   @Override
   public void onWake(EventContext context) {
-    onTimeout(context);
+    if (isDecided && context.now().steadyMillis() >= hintsAtMillis && !draft.awaitsLevel()) {
+      onTimeout(context);
+    } else if (!isDecided && draft.replicas.stream().anyMatch(it -> context.isLive(it) && !votes.wasAsked(it))) {
+      asksAll = true;
+      propose(proposed != null ? proposed : votes.hasMajorities() ? Verdict.COMMITTED : Verdict.ABORTED, context);
+    }
   }
 
   @Override

@@ -10,12 +10,15 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Groups of a round that are committed, or checked, together. */
 final class Draft {
@@ -65,6 +68,25 @@ final class Draft {
     return false;
   }
 
+  /** Whether a level, or a batch that has failed without them, needs the unfit replicas too. */
+  boolean needsEveryVote() {
+    return jobs.stream().anyMatch(job -> job.id().lackedVotes) || hasLevel();
+  }
+
+  /** Whether a request needs more than any majority. */
+  boolean hasLevel() {
+    return jobs.stream().anyMatch(job -> !job.id().request.commitLevel().isMajority());
+  }
+
+  boolean hasMajorities(Predicate<NodeId> among) {
+    return places.stream().allMatch(place -> place.hasMajority(among));
+  }
+
+  /** Whether a request of a committed batch waits for further replicas. */
+  boolean awaitsLevel() {
+    return jobs.stream().anyMatch(job -> job.id().stage != Execution.Stage.ANSWERED);
+  }
+
   /** The most failures of its requests. */
   int failures() {
     int most = 0;
@@ -103,11 +125,16 @@ final class Draft {
     return most;
   }
 
-  /** Answers all requests, because the batch is committed or the check has passed. */
-  void answer(int holders, EventContext context) {
+  /** The batch is committed, or the check has passed. Answers the requests whose level these replicas reach. */
+  void answer(Votes votes, EventContext context) {
+    int holders = Math.max(votes.holders(), Level.QUORUM.required(places.getFirst().nodes().owners()));
     var byKey = new LinkedHashMap<Key, KeyResult>();
     keys.forEach(key -> byKey.put(key.key(), key));
     for (var job : jobs) {
+      if (job.hasWritten() && !hasReached(job, votes, context)) {
+        job.id().onApplied();
+        continue;
+      }
       var versions = new ArrayList<Outcome.Executed.Version>();
       boolean isWhole = true;
       for (var key : job.keys()) {
@@ -121,5 +148,15 @@ final class Draft {
       }
       job.id().answer(new Outcome.Executed(job.reply(), versions, isWhole, holders), context);
     }
+  }
+
+  private boolean hasReached(Round.Done<Execution> job, Votes votes, EventContext context) {
+    var level = job.id().request.commitLevel();
+    if (level.isMajority()) {
+      return true;
+    }
+    var own = new LinkedHashSet<>(job.keys());
+    return IntStream.range(0, parts.size()).filter(i -> parts.get(i).isWritten() && own.contains(parts.get(i).key()))
+        .allMatch(i -> LevelCheck.isReached(level, placeOf.get(i), votes::isYes, context.ring()));
   }
 }

@@ -56,6 +56,18 @@ final class Execution extends CompositeCoordination {
   /** Whether a batch of this executor has it whose outcome is not known. */
   boolean mayBeApplied;
 
+  /** Whether it is committed, and waits for the replicas of its level. */
+  private boolean isApplied;
+
+  /** Whether a batch with it has failed for a reason of a voter, and not of a key. */
+  boolean lackedVotes;
+
+  /** Whether it shares no batch. A full disk may take its writes, and refuse those of the others. */
+  boolean runsAlone;
+
+  /** Whether its last batch has found replicas that differ, and their repair has not ended. */
+  boolean awaitsRepair;
+
   /** Why its last batch has failed. */
   Outcome.Refused trouble;
 
@@ -136,6 +148,21 @@ final class Execution extends CompositeCoordination {
         .filter(context::isLive).forEach(replica -> context.tell(replica, claim));
   }
 
+  void onApplied() {
+    isApplied = true;
+    mayBeApplied = true;
+  }
+
+  /** Whether half of its time has passed in waits that another executor may not have. */
+  boolean isOverdue(EventContext context) {
+    long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
+    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && !isApplied;
+  }
+
+  long ageMillis(EventContext context) {
+    return context.now().steadyMillis() - arrivedMillis;
+  }
+
   void forgetFetched() {
     fetched = new Fetched();
     hasFetched = false;
@@ -168,7 +195,10 @@ final class Execution extends CompositeCoordination {
   }
 
   void refuse(Outcome.Refused refused, EventContext context) {
-    if (refused.reason() == Outcome.Reason.CONTENTION) {
+    if (isApplied) {
+      answer(new Outcome.Uncertain("the command is applied on a majority, but level " + request.commitLevel().level()
+          + " was not reached" + within(context)), context);
+    } else if (refused.reason() == Outcome.Reason.CONTENTION) {
       context.announce(Effect.Event.STRONG_CONTENTION);
     }
     answer(mayBeApplied || stage == Stage.IN_BATCH
@@ -181,6 +211,10 @@ final class Execution extends CompositeCoordination {
     if (stage == Stage.UNDER_WAY && trouble == null && failures == 0
         && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2) {
       onRanTooLong(context);
+      return;
+    }
+    if (awaitsRepair && stage != Stage.IN_BATCH && mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
       return;
     }
     var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;

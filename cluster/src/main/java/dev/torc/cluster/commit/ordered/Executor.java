@@ -1,27 +1,25 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.batch.BatchHeader;
-import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.Refusals;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.CommitLevel;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
-import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -51,18 +49,20 @@ public final class Executor {
   static final int BYTES_OF_A_KEY = 100;
   static final String NOTHING_APPLIED = "; nothing was applied";
 
+  private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "the other replicas answer the executor late or not at all");
   private static final int MOST_OF_A_ROUND = 512;
 
   /** No round begins while the open batches have more bytes. */
   private static final long MOST_OPEN_BYTES = 16 << 20;
   private static final long MOST_COMBINED_BYTES = 256 << 10;
   private static final long LEAST_PATIENCE_MILLIS = 150;
-  private static final int MOST_REPAIRS = 256;
 
   /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
   static final int QUICK_FAILURES = 2;
 
-  private final RandomGenerator random;
+  final Retries retries;
+  final Voters voters = new Voters();
   private final Routes routes = new Routes();
   final AbsenceGuess absence = new AbsenceGuess();
   private final CopyCache cache = new CopyCache();
@@ -95,13 +95,8 @@ public final class Executor {
   /** The round may have read these keys before the end of their batches. */
   private final Set<Key> releasedInRound = new LinkedHashSet<>();
 
-  /** The keys whose replicas are being repaired, with the requests that wait for it. */
-  private final Map<Key, List<Execution>> repairs = new LinkedHashMap<>();
-
-  private StaleCopies behind = StaleCopies.NONE;
-
   public Executor(RandomGenerator random) {
-    this.random = random;
+    this.retries = new Retries(this, cache, random);
     this.nextId = random.nextLong();
   }
 
@@ -138,35 +133,14 @@ public final class Executor {
     return mostFetchedBytes;
   }
 
-  boolean isBehindIn(Key key, Moment now) {
-    return behind.contains(key, now);
-  }
-
   /** The disk of this node has refused a step, or has failed. */
   public void onDiskFailed(Moment now) {
-    behind = behind.afterFailedWrite(now);
+    retries.onDiskFailed(now);
   }
 
   public Place place(Key key, EventContext context) {
     int replicas = replicasOf.applyAsInt(key);
     return new Place(key.slot(), replicas, context.ring().preferenceList(key.slot(), replicas));
-  }
-
-  /** The refusal if too few replicas are up for a majority, or for a level above it. */
-  static Optional<Outcome.Refused> unreachable(Place place, Level level, boolean onlyReads, EventContext context) {
-    int live = ReplicaOrder.live(place.nodes(), context);
-    if (live == place.nodes().size()) {
-      return Optional.empty();
-    }
-    int owners = place.nodes().owners();
-    var needed = level.required(owners) > Level.QUORUM.required(owners) ? level : Level.STRONG;
-    int liveOwners = ReplicaOrder.live(place.nodes().owned(), context);
-    if (place.hasMajority(context::isLive) && liveOwners >= Math.min(owners, needed.required(owners))) {
-      return Optional.empty();
-    }
-    return Optional.of((Outcome.Refused) (onlyReads
-        ? Refusals.readLevel(needed, needed.required(owners), liveOwners, owners)
-        : Refusals.writeLevel(needed, needed.required(owners), liveOwners, owners)));
   }
 
   // ---- The queue.
@@ -215,8 +189,23 @@ public final class Executor {
     gathering = timed;
   }
 
-  public void onTick() {
+  /**
+   * A node may receive requests while its own messages are lost or late. It then gives the requests of its peers back,
+   * before their time is over.
+   */
+  public void onTick(EventContext context) {
     gathering.awaitGroup(false);
+    if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
+      onDiskFailed(context.now());
+    }
+    long limitMillis = Math.clamp(2 * voteMillis, Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
+        + ByteTime.millis(openBytes);
+    var stuck = byId.values().stream().takeWhile(it -> it.ageMillis(context) > limitMillis)
+        .filter(it -> it.request.mayBeGivenBack() && (it.isOverdue(context) || !place(it.request.key(), context)
+            .hasMajority(node -> node.equals(context.self())
+                || (context.isLive(node) && context.silentMillis(node) <= limitMillis))))
+        .toList();
+    stuck.forEach(it -> it.refuse(UNANSWERED, context));
   }
 
   /**
@@ -237,11 +226,13 @@ public final class Executor {
       }
       var keys = execution.keys;
       if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
-          || !execution.hasFetched && hasAny(fetchedFor, keys)) {
+          || !execution.hasFetched && hasAny(fetchedFor, keys)
+          || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
         left.add(execution);
         reserved.addAll(keys);
       } else {
         jobs.add(execution.job());
+        reserved.addAll(execution.runsAlone ? keys : List.of());
         fetchedFor.addAll(execution.hasFetched ? keys : List.of());
       }
     }
@@ -262,7 +253,7 @@ public final class Executor {
     var ring = context.ring();
     var self = context.self();
     var replicas = replicasOf;
-    var stale = behind;
+    var stale = retries.behind();
     var now = context.now();
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
         context.config().timeoutMillis() + context.config().maxSkewMillis(),
@@ -367,7 +358,8 @@ public final class Executor {
     for (var job : group.jobs()) {
       Optional<Outcome.Refused> refusal = Optional.empty();
       for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
-        refusal = unreachable(place(job.keys().get(i), context), Level.STRONG, job.id().request.onlyReads(), context);
+        refusal = LevelCheck.unreachable(place(job.keys().get(i), context), CommitLevel.MAJORITY,
+            job.id().request.onlyReads(), context);
       }
       refusal.ifPresent(refused -> job.id().refuse(refused, context));
       any |= refusal.isPresent();
@@ -404,7 +396,7 @@ public final class Executor {
         executions.getFirst().refuse(failure.get(), later);
         repeat(executions);
       } else {
-        executions.forEach(it -> pause(it, failure.get(), later));
+        executions.forEach(it -> retries.pause(it, failure.get(), later));
       }
     }));
   }
@@ -453,12 +445,12 @@ public final class Executor {
     patience <<= Math.clamp(draft.failures() - QUICK_FAILURES, 0, 2);
     return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1),
         deadline,
-        keep, patience, draft.places, draft.replicas.stream().filter(context::isLive).toList());
+        keep, patience, draft.places, voters.of(draft, context));
   }
 
   // ---- After the votes.
 
-  /** All replicas have voted yes within this time. */
+  /** A batch was committed within this time. */
   void onVoted(long millis, long bytes) {
     long usual = Math.min(millis - ByteTime.millis(bytes) / 4, 2 * voteMillis + LEAST_PATIENCE_MILLIS / 3);
     voteMillis = Math.max(usual, voteMillis - voteMillis / 8 - 1);
@@ -468,15 +460,17 @@ public final class Executor {
     end(draft);
     gathering.onAnswered(waiting.size() + draft.jobs.size());
     cache.onCommitted(draft.keys);
-    learn(votes, context);
-    draft.answer(Math.max(votes.holders(), Level.QUORUM.required(draft.places.getFirst().nodes().owners())), context);
+    learnFence(votes, context);
+    retries.onPassed(votes, context);
+    draft.answer(votes, context);
   }
 
   /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
   void onChecked(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_READ_AT_ONCE);
-    learn(votes, context);
-    draft.answer(votes.holders(), context);
+    learnFence(votes, context);
+    retries.onPassed(votes, context);
+    draft.answer(votes, context);
   }
 
   void onAborted(Draft draft, Votes votes, EventContext context) {
@@ -497,109 +491,20 @@ public final class Executor {
     gathering.awaitGroup(false);
   }
 
-  private void learn(Votes votes, EventContext context) {
+  private void learnFence(Votes votes, EventContext context) {
     // The other replicas would refuse the stamp above a fence that a wrong clock has set.
     long furthestMillis = context.now().wallMillis() + 2 * context.config().maxSkewMillis();
     fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
         votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
-    for (var conflict : votes.conflicts) {
-      if (conflict.kind() == Conflict.Kind.DIFFERS && !repairs.containsKey(conflict.key())
-          && repairs.size() < MOST_REPAIRS) {
-        repairs.put(conflict.key(), new ArrayList<>(0));
-        context.open(new RepairCoordination(conflict.key(), this, context.config().maxTimeoutMillis()));
-      }
-    }
   }
 
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_AGAIN);
-    learn(votes, context);
-    if (!votes.conflicts.isEmpty()) {
-      // A vote names only some of the keys.
-      draft.keys.stream().filter(KeyResult::isRemote).forEach(key -> cache.drop(key.key()));
-    }
-    if (absence.isWorthIt() && votes.conflicts.stream().anyMatch(it -> it.kind() == Conflict.Kind.DIFFERS)) {
+    learnFence(votes, context);
+    if (absence.isWorthIt() && !votes.differing.isEmpty()) {
       absence.onWrong();
     }
-    var differing = votes.conflicts.stream().map(Conflict::key).filter(repairs::containsKey).toList();
-    if (!differing.isEmpty()) {
-      behind = behind.afterDifference(votes.isYes(context.self()) ? differing : List.of());
-    }
-    var atOnce = new ArrayList<Execution>();
-    for (var job : draft.jobs) {
-      var execution = job.id();
-      if (execution.stage != Execution.Stage.ANSWERED) {
-        execution.stage = Execution.Stage.UNDER_WAY;
-        execution.failures++;
-        if (!answers(execution, votes, context) && !waits(execution, job.keys(), votes, context)) {
-          atOnce.add(execution);
-        }
-      }
-    }
-    repeat(atOnce);
-  }
-
-  private boolean answers(Execution execution, Votes votes, EventContext context) {
-    var done = votes.done.stream().filter(kept -> kept.request() == execution.request.id()).findFirst();
-    if (done.isPresent()) {
-      int majority = Level.QUORUM.required(place(execution.request.key(), context).nodes().owners());
-      execution.answer(done.get().reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
-          .orElse(
-              new Outcome.Uncertain("the command was applied, but its reply was lost with its executor; replicas keep "
-                  + KeptReply.MOST_BYTES + " bytes of a reply")),
-          context);
-    } else if (votes.lacksDisks() && execution.failures > 1) {
-      execution.refuse(new Outcome.Refused(Outcome.Reason.DISK, votes.failure.orElseThrow().reason()), context);
-    }
-    return execution.stage == Execution.Stage.ANSWERED;
-  }
-
-  /** Whether the request goes to another executor, or waits here before it runs again. */
-  private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
-    var own = votes.conflicts.stream().filter(conflict -> keys.contains(conflict.key())).toList();
-    int anchor = execution.request.anchor();
-    int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
-    boolean isNearby = execution.request.sending() == Request.Sending.NEARBY;
-    if (!own.isEmpty() && (least < anchor || isNearby) && !execution.mayBeApplied) {
-      execution.answer(
-          new Outcome.Redirected(own.stream().map(Conflict::key).distinct().toList(), Math.min(least, anchor)),
-          context);
-      return true;
-    }
-    var trouble = own.isEmpty() && votes.failure.isPresent()
-        ? new Outcome.Refused(execution.request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
-            "no majority has voted for the command (" + votes.failure.get().reason() + ")")
-        : new Outcome.Refused(Outcome.Reason.CONTENTION,
-            "no batch was committed, because other commands changed its keys");
-    execution.trouble = trouble;
-    execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
-    var repaired = own.stream().map(Conflict::key).filter(repairs::containsKey).findFirst();
-    if (repaired.isPresent()) {
-      execution.differences++;
-      execution.stage = Execution.Stage.PAUSED;
-      repairs.get(repaired.get()).add(execution);
-      context.wakeAfter(execution, context.config().speculateAfterMillis());
-    } else if (execution.failures > QUICK_FAILURES) {
-      execution.pause(random.nextLong(), context);
-    }
-    return execution.stage == Execution.Stage.PAUSED;
-  }
-
-  private void pause(Execution execution, Outcome.Refused trouble, EventContext context) {
-    if (execution.stage != Execution.Stage.ANSWERED) {
-      execution.failures++;
-      execution.trouble = trouble;
-      execution.forgetFetched();
-      execution.pause(random.nextLong(), context);
-    }
-  }
-
-  void onRepaired(Key key) {
-    if (behind.keys().contains(key)) {
-      behind = behind.afterRepair(key);
-      cache.drop(key);
-    }
-    repeat(repairs.remove(key).stream().filter(it -> it.stage == Execution.Stage.PAUSED).distinct().toList());
+    retries.onFailed(draft, votes, context);
   }
 }

@@ -143,7 +143,7 @@ final class FetchCoordination extends CompositeCoordination {
     public void start(EventContext context) {
       var replicas = executor.place(look.key(), context).nodes().owned();
       order = ReplicaOrder.of(replicas, context);
-      order = replicas.contains(context.self()) && executor.isBehindIn(look.key(), context.now())
+      order = replicas.contains(context.self()) && executor.retries.behind().contains(look.key(), context.now())
           ? order.selfLast(context)
           : order;
       onLate(context);

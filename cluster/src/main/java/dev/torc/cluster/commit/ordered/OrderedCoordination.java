@@ -9,6 +9,8 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.CommitLevel;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
@@ -39,8 +41,7 @@ import java.util.stream.Stream;
  */
 public final class OrderedCoordination extends Coordination {
   /** After this time without an answer, a question finds out whether the executor's node answers at all. */
-  private static final long PROBE_MILLIS = 100;
-  private static final long SILENT_MILLIS = 2 * PROBE_MILLIS;
+  private static final long PROBE_MILLIS = Routes.SILENT_MILLIS / 2;
 
   /** The executor ends earlier by this part of the time, so that its answer arrives. */
   private static final int MARGIN_PARTS = 10;
@@ -57,6 +58,7 @@ public final class OrderedCoordination extends Coordination {
   private Request.Once once;
   private long requestId;
   private long deadlineMillis;
+  private CommitLevel level;
   private int anchor;
   private boolean isNearby;
   private boolean isProlonged;
@@ -67,11 +69,10 @@ public final class OrderedCoordination extends Coordination {
   private int sends;
   private long firstAskedMillis;
   private NodeId executor;
+  private long sentMillis;
   private long askedMillis;
   private boolean isProbing;
-
-  /** The outcome while the level is being confirmed; null before. */
-  private Outcome.Executed executed;
+  private boolean mayBeGivenBack;
 
   private OrderedCoordination(List<Key> keys, Work work, Terms terms, boolean onlyReads, boolean wantsVersions,
       UnaryOperator<Outcome> shaped, Executor own, ReplyTarget target) {
@@ -154,6 +155,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
+    level = CommitLevel.of(terms.level(), context.ring(), context.self());
     var refusal = refusal(context);
     if (refusal.isPresent()) {
       refuse(refusal.get(), context);
@@ -168,7 +170,7 @@ public final class OrderedCoordination extends Coordination {
     // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
     // they stay here, unless they meet the locks of another executor.
     isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
-        && own.place(mainKey(), context).nodes().isOwner(context.self()));
+        && own.place(mainKey(), context).nodes().isOwner(context.self()) && !Routes.hasFitter(anchor, context));
     send(context);
   }
 
@@ -195,7 +197,7 @@ public final class OrderedCoordination extends Coordination {
     for (var key : keys) {
       var place = own.place(key, context);
       var refusal = Refusals.badLevel(new Terms(terms.level(), place.replicas(), 0), false, context)
-          .or(() -> Executor.unreachable(place, terms.level(), onlyReads, context));
+          .or(() -> LevelCheck.unreachable(place, level, onlyReads, context));
       if (refusal.isPresent()) {
         return refusal;
       }
@@ -205,13 +207,17 @@ public final class OrderedCoordination extends Coordination {
 
   private void send(EventContext context) {
     context.dropCalls(this);
-    executor = isNearby ? context.self() : choose(context);
+    // An executor of format 3 would ignore the level.
+    boolean staysHere = isNearby || (!level.isMajority() && context.format() <= Format.THIRD);
+    executor = staysHere ? context.self() : routes.choose(anchor, passedOver, context);
     long left = Math.min(leftMillis(context),
         once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
+    mayBeGivenBack = passedOver.isEmpty() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
-        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0);
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack);
     askedMillis = context.now().steadyMillis();
+    sentMillis = askedMillis;
     if (sends++ == 0) {
       firstAskedMillis = askedMillis;
     } else {
@@ -226,22 +232,11 @@ public final class OrderedCoordination extends Coordination {
     }
   }
 
-  /** The first executor of the anchor that answers. Any node can execute, so this one is the last choice. */
-  private NodeId choose(EventContext context) {
-    for (var node : Routes.executors(context.ring().preferenceList(anchor))) {
-      if (context.isLive(node) && !passedOver.contains(node)
-          && (node.equals(context.self()) || routes.silentMillis(node, context.now()) < SILENT_MILLIS)) {
-        return node;
-      }
-    }
-    return context.self();
-  }
-
   /** A request may take long because it is large. So only a node that answers nothing counts as silent. */
   @Override
   public void onLate(EventContext context) {
     long now = context.now().steadyMillis();
-    if (executed != null || executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
+    if (executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
       return;
     }
     if (isProbing && routes.silentMillis(executor, context.now()) > 0) {
@@ -268,7 +263,11 @@ public final class OrderedCoordination extends Coordination {
         context);
   }
 
+  /** If the executor has cost the request time, later requests avoid it for a while. */
   private void passOver(Request.Sending next, EventContext context) {
+    if (context.now().steadyMillis() - sentMillis >= Routes.SILENT_MILLIS) {
+      routes.onFailed(executor, context.now());
+    }
     sending = next.compareTo(sending) > 0 ? next : sending;
     passedOver.add(executor);
     context.announce(Effect.Event.STRONG_HANDED_ON);
@@ -277,21 +276,26 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onPart(int number, Outcome outcome, EventContext context) {
-    if (executed != null) {
-      onConfirmed(outcome, context);
-    } else if (number == sends) {
+    if (number == sends) {
       onForwarded(outcome, context);
     }
   }
 
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
+    boolean mayPassOver = !executor.equals(context.self())
+        && leftMillis(context) > timeoutMillis(context.config()) / MARGIN_PARTS;
     switch (outcome) {
-      case Outcome.Executed it -> confirm(it, context);
+      case Outcome.Executed it -> {
+        it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
+        finish(it, context);
+      }
+      case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
+        passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it -> prolong(it.bytes(), context);
       case Outcome.Redirected it -> follow(it, context);
       case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
-          && !executor.equals(context.self()) && leftMillis(context) > timeoutMillis(context.config()) / 2 ->
+          && mayPassOver ->
         passOver(sending, context);
       case Outcome.Refused it when mayBeApplied() ->
         finish(
@@ -324,48 +328,11 @@ public final class OrderedCoordination extends Coordination {
     send(context);
   }
 
-  /** A level above a majority waits until so many replicas have the writes. */
-  private void confirm(Outcome.Executed outcome, EventContext context) {
-    var lacking = new ArrayList<Request.Confirm.Acknowledged>(0);
-    int required = 0;
-    for (var it : outcome.versions()) {
-      context.onSeen(it.version().greatestHlc());
-      if (it.isWritten() && (terms.level() == Level.ALL || terms.level() instanceof Level.Count)) {
-        var place = own.place(it.key(), context);
-        int wanted = Math.min(place.nodes().owners(), terms.level().required(place.nodes().owners()));
-        if (wanted > outcome.replicas()) {
-          lacking.add(new Request.Confirm.Acknowledged(it.key(), it.version(), place.replicas()));
-          required = Math.max(required, wanted);
-        }
-      }
-    }
-    if (lacking.isEmpty()) {
-      finish(outcome, context);
-      return;
-    }
-    executed = outcome;
-    context.dropCalls(this);
-    context.open(new Request.Confirm(lacking, required - 1, true, false, leftMillis(context)),
-        new ReplyTarget.Part(this));
-  }
-
-  private void onConfirmed(Outcome outcome, EventContext context) {
-    if (outcome instanceof Outcome.Confirmed confirmed && confirmed.isAll()) {
-      finish(new Outcome.Executed(executed.reply(), executed.versions(), executed.isWhole(), confirmed.others() + 1),
-          context);
-    } else {
-      onTimeout(context);
-    }
-  }
-
   @Override
   public void onTimeout(EventContext context) {
-    finish(executed != null
-        ? new Outcome.Uncertain(
-            "the command is applied on a majority, but level " + terms.level() + " was not reached" + within(context))
-        : onlyReads
-            ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
-            : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),
+    finish(onlyReads
+        ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
+        : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),
         context);
   }
 

@@ -13,43 +13,49 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.collection.ValueType;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 
 /**
  * Makes the live replicas of a key equal, after a vote has found them different. They compare their fingerprints, and
- * merge the records of the key. If their elements differ too, they compare a checksum of each page, and only the pages
- * that differ are sent.
+ * merge the records of the key. If their elements differ too, each range of places gets a {@link RangeRepair}. Many of
+ * these run at once, because requests wait for the end.
  */
 final class RepairCoordination extends Coordination {
-  private static final int PAGE = 500;
 
-  /** A replica that is silent for so long is left out. */
+  /** A replica that is silent for so long is left out, if two others answer. */
   private static final long SILENT_MILLIS = 250;
+  private static final int MOST_RANGES = 512;
+  private static final long MOST_BYTES = 16 << 20;
 
-  private enum Phase {
-    LOOKING,
-    MERGING,
-    COMPARING,
-    FETCHING
-  }
+  final Key key;
+  final long mostMillis;
 
-  private final Key key;
+  /** The replicas that take part, with the time of their last answer. */
+  private final Map<NodeId, Long> heard = new LinkedHashMap<>();
   private final Executor executor;
-  private final List<NodeId> replicas = new ArrayList<>();
-  private final Map<NodeId, StoreAnswer> answers = new LinkedHashMap<>();
-  private Phase phase = Phase.LOOKING;
-  private long askedMillis;
+  private final boolean withUnfit;
+  private final Map<NodeId, StoreAnswer.Seen> seen = new LinkedHashMap<>();
+  private final Set<NodeId> awaited = new LinkedHashSet<>();
+  private final Deque<RangeRepair> waiting = new ArrayDeque<>();
+  private final Set<RangeRepair> running = new LinkedHashSet<>();
+  private long runningBytes;
+  private boolean hasMerged;
+  private long rootBytes;
 
-  /** The next page of elements; null if they are equal. */
-  private Selected.Page page;
-
-  RepairCoordination(Key key, Executor executor, long timeoutMillis) {
+  /** @param withUnfit whether the fit replicas alone have proved to be too few */
+  RepairCoordination(Key key, boolean withUnfit, Executor executor, long timeoutMillis) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.key = key;
+    this.withUnfit = withUnfit;
+    this.mostMillis = timeoutMillis;
     this.executor = executor;
   }
 
@@ -59,125 +65,128 @@ final class RepairCoordination extends Coordination {
     return 0;
   }
 
+  /** An unfit replica may be far behind. It takes part only if no majority is left without it. */
   @Override
   public void start(EventContext context) {
-    executor.place(key, context).nodes().nodes().stream()
-        .filter(node -> context.isLive(node) && executor.routes().silentMillis(node, context.now()) < SILENT_MILLIS)
-        .forEach(replicas::add);
-    askAll(Phase.LOOKING, new StoreStep.Look(key, Selected.NONE), context);
+    var place = executor.place(key, context);
+    Predicate<NodeId> answers = node -> context.isLive(node)
+        && executor.routes().silentMillis(node, context.now()) < SILENT_MILLIS;
+    var preferred = answers.and(node -> withUnfit || node.equals(context.self()) || context.fitness(node).keepsUp());
+    place.nodes().nodes().stream().filter(place.hasMajority(preferred) ? preferred : context::isLive)
+        .forEach(node -> heard.put(node, context.now().steadyMillis()));
+    askAll(new StoreStep.Look(key, Selected.NONE), context);
+    context.lateAfter(this, SILENT_MILLIS);
+    goOn(context);
   }
 
-  private void askAll(Phase next, StoreStep step, EventContext context) {
-    phase = next;
-    answers.clear();
-    askedMillis = context.now().steadyMillis();
-    replicas.forEach(replica -> context.ask(this, replica, step));
-    context.lateAfter(this, SILENT_MILLIS + ByteTime.millis(step.valueBytes()));
-    goOn(context);
+  private void askAll(StoreStep step, EventContext context) {
+    awaited.addAll(heard.keySet());
+    awaited.forEach(replica -> context.ask(this, replica, step));
+  }
+
+  Set<NodeId> replicas() {
+    return heard.keySet();
+  }
+
+  void onHeard(NodeId replica, EventContext context) {
+    heard.replace(replica, context.now().steadyMillis());
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
-      askedMillis = context.now().steadyMillis();
-      context.ask(this, replica, new StoreStep.Look(key, Selected.NONE));
-    } else if (answer.content() instanceof StoreAnswer.Failed) {
-      onFailure(replica, Failure.LOST, context);
-    } else {
-      answers.put(replica, answer.content());
+    onHeard(replica, context);
+    if (!awaited.contains(replica)) {
+      return;
+    }
+    if (answer.content() instanceof StoreAnswer.Seen it) {
+      seen.put(replica, it);
+      awaited.remove(replica);
       goOn(context);
+    } else if (answer instanceof StoreAnswer.Merged
+        || (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING)) {
+      context.ask(this, replica, new StoreStep.Look(key, Selected.NONE));
+    } else {
+      onFailure(replica, Failure.LOST, context);
     }
   }
 
+  /** The replica is left out from now on. */
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    replicas.remove(replica);
-    goOn(context);
+    heard.remove(replica);
+    seen.remove(replica);
+    if (heard.size() < 2) {
+      onTimeout(context);
+    } else if (awaited.remove(replica)) {
+      goOn(context);
+    } else {
+      List.copyOf(running).forEach(range -> range.without(replica, context));
+    }
   }
 
+  /** One of the last two replicas gets the time of a request. Then the next vote begins another repair. */
   @Override
   public void onLate(EventContext context) {
-    if (answers.size() >= 2 && context.now().steadyMillis() - askedMillis >= SILENT_MILLIS) {
-      context.dropCalls(this);
-      replicas.retainAll(answers.keySet());
-      goOn(context);
-    }
+    long patienceMillis = (heard.size() > 2 ? SILENT_MILLIS : context.config().timeoutMillis() / 2)
+        + ByteTime.millis(rootBytes + runningBytes);
+    context.lateAfter(this, SILENT_MILLIS / 4);
+    heard.entrySet().stream().filter(it -> context.now().steadyMillis() - it.getValue() >= patienceMillis)
+        .map(Map.Entry::getKey)
+        .filter(node -> awaited.contains(node) || running.stream().anyMatch(range -> range.awaits(node))).findFirst()
+        .ifPresent(silent -> {
+          heard.replaceAll((node, millis) -> context.now().steadyMillis());
+          onFailure(silent, Failure.LOST, context);
+        });
   }
 
   private void goOn(EventContext context) {
-    if (openCalls() > 0) {
+    if (!awaited.isEmpty()) {
       return;
     }
-    if (replicas.size() < 2) {
-      onTimeout(context);
-      return;
-    }
-    switch (phase) {
-      case LOOKING -> onLooked(context);
-      case MERGING -> compare(context);
-      case COMPARING -> onCompared(context);
-      case FETCHING -> onFetched(context);
-    }
-  }
-
-  private void onLooked(EventContext context) {
-    var all = answered(StoreAnswer.Seen.class);
-    if (all.stream().mapToLong(seen -> seen.summary().fingerprint(key, seen.record())).distinct().count() < 2) {
-      onTimeout(context);
-      return;
-    }
-    context.announce(Effect.Event.STRONG_REJOIN);
-    var merged = all.stream().map(StoreAnswer.Seen::record).reduce(StoredRecord.EMPTY, StoredRecord::merge);
-    var type = Summary.typeOf(merged);
-    boolean areEqual = all.stream().allMatch(seen -> Summary.typeOf(seen.record()) == type
-        && seen.summary().checksum() == all.getFirst().summary().checksum());
-    page = type == ValueType.STRING || areEqual ? null : new Selected.Page(type, 0, PAGE);
-    askAll(Phase.MERGING, new StoreStep.Merge(key, merged), context);
-  }
-
-  private void compare(EventContext context) {
-    if (page == null) {
-      onTimeout(context);
+    var merged = seen.values().stream().map(StoreAnswer.Seen::record).reduce(StoredRecord.EMPTY, StoredRecord::merge);
+    if (!hasMerged && differ(it -> it.summary().fingerprint(key, it.record()))) {
+      hasMerged = true;
+      rootBytes = merged.valueBytes();
+      context.announce(Effect.Event.STRONG_REJOIN);
+      askAll(new StoreStep.Merge(key, merged), context);
+    } else if (differ(it -> it.summary().checksum()) && Summary.typeOf(merged) != ValueType.STRING) {
+      long most = seen.values().stream().mapToLong(it -> it.summary().count()).max().orElseThrow();
+      begin(List.of(RangeRepair.ofAll(this, Summary.typeOf(merged), most, context)), context);
     } else {
-      askAll(Phase.COMPARING, new StoreStep.FetchPage(key, page, 0), context);
+      onTimeout(context);
     }
   }
 
-  /** A replica sends an empty page as it is, and any other as its checksum. */
-  private void onCompared(EventContext context) {
-    var sums = answered(StoreAnswer.HeldPageSum.class);
-    var empty = answered(StoreAnswer.HeldPage.class);
-    int lastPlace = IntStream.concat(sums.stream().mapToInt(StoreAnswer.HeldPageSum::lastPlace),
-        empty.stream().mapToInt(StoreAnswer.HeldPage::lastPlace)).min().orElse(Key.LAST_PLACE);
-    if (sums.isEmpty() || empty.isEmpty() && sums.stream().allMatch(it -> it.sum() == sums.getFirst().sum())) {
-      passPage(lastPlace);
-      compare(context);
-    } else {
-      askAll(Phase.FETCHING, new StoreStep.FetchPage(key, page), context);
+  private boolean differ(ToLongFunction<StoreAnswer.Seen> figure) {
+    return seen.values().stream().mapToLong(figure).distinct().count() > 1;
+  }
+
+  /** @param next its parts that still differ, or that it has not reached */
+  void onEnded(RangeRepair range, List<RangeRepair> next, EventContext context) {
+    running.remove(range);
+    runningBytes -= range.bytes();
+    begin(next, context);
+  }
+
+  /** The narrowest ranges go first, so that few wait. */
+  private void begin(List<RangeRepair> next, EventContext context) {
+    next.reversed().forEach(waiting::addFirst);
+    while (!waiting.isEmpty() && running.size() < MOST_RANGES && runningBytes < MOST_BYTES
+        && (running.isEmpty() || !context.isCrowded())) {
+      var range = waiting.poll();
+      running.add(range);
+      runningBytes += range.bytes();
+      context.open(range);
     }
-  }
-
-  private void onFetched(EventContext context) {
-    var pages = answered(StoreAnswer.HeldPage.class);
-    int lastPlace = pages.stream().mapToInt(StoreAnswer.HeldPage::lastPlace).min().orElse(Key.LAST_PLACE);
-    var merged = pages.stream().map(StoreAnswer.HeldPage::record).reduce(StoredRecord.EMPTY, StoredRecord::merge);
-    var differing = Selected.upTo(lastPlace, merged.elements()).stream()
-        .filter(it -> pages.stream().anyMatch(held -> !held.record().element(it.id()).equals(it.record()))).toList();
-    passPage(lastPlace);
-    askAll(Phase.MERGING, new StoreStep.Merge(key, merged.withElements(differing)), context);
-  }
-
-  private void passPage(int lastPlace) {
-    page = lastPlace == Key.LAST_PLACE ? null : new Selected.Page(page.type(), lastPlace + 1, PAGE);
-  }
-
-  private <A> List<A> answered(Class<A> kind) {
-    return answers.values().stream().filter(kind::isInstance).map(kind::cast).toList();
+    if (running.isEmpty()) {
+      onTimeout(context);
+    }
   }
 
   @Override
   public void onTimeout(EventContext context) {
+    running.forEach(context::end);
     context.end(this);
-    executor.onRepaired(key);
+    executor.retries.onRepaired(key);
   }
 }

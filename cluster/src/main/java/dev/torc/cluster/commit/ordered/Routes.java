@@ -1,11 +1,14 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.time.Probation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -17,6 +20,12 @@ import java.util.TreeMap;
 
 /** What a node has learned about where requests go. None of it matters for safety. */
 public final class Routes {
+  public static final Outcome DECLINED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "the executor is unfit, and another replica is not" + Executor.NOTHING_APPLIED);
+
+  /** An executor whose ledger has answered nothing for so long is passed over. */
+  static final long SILENT_MILLIS = 200;
+
   private static final int MOST_NOTES = 16_384;
   private static final long NOTE_MILLIS = 60_000;
 
@@ -32,6 +41,9 @@ public final class Routes {
 
   /** Since when a node owes an answer and has sent none. */
   private final Map<NodeId, Long> silentSince = new TreeMap<>();
+
+  /** Of the executors that have left a request without an answer. */
+  private final Map<NodeId, Probation> failed = new TreeMap<>();
 
   /** The request that began last; null after its end. */
   private Coordination latest;
@@ -50,6 +62,38 @@ public final class Routes {
     long ofSet = sum;
     owners.sort(Comparator.comparingLong(owner -> SplitMix64.mix(ofSet ^ owner.value())));
     return owners;
+  }
+
+  /**
+   * The first of the fittest owners of the anchor that answer. Any node can execute, so this one is the last choice.
+   */
+  NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
+    var best = context.self();
+    int least = Integer.MAX_VALUE;
+    for (var node : executors(context.ring().preferenceList(anchor))) {
+      int reluctance = context.fitness(node).reluctance(anchor);
+      if (reluctance < least && context.isLive(node) && !passedOver.contains(node)
+          && (node.equals(context.self()) || answers(node, context.now()))) {
+        best = node;
+        least = reluctance;
+      }
+    }
+    return best;
+  }
+
+  private boolean answers(NodeId node, Moment now) {
+    return silentMillis(node, now) < SILENT_MILLIS && !(failed.get(node) instanceof Probation it && it.lasts(now));
+  }
+
+  /** Whether a live owner of the anchor is fitter to execute than this node. */
+  public static boolean hasFitter(int anchor, EventContext context) {
+    int own = context.fitness(context.self()).reluctance(anchor);
+    return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
+        .anyMatch(node -> context.isLive(node) && context.fitness(node).reluctance(anchor) < own);
+  }
+
+  void onFailed(NodeId executor, Moment now) {
+    failed.computeIfAbsent(executor, first -> new Probation(SILENT_MILLIS)).onFault(now);
   }
 
   void onBegun(Coordination request, Moment now) {

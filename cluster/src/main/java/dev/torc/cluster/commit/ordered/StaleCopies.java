@@ -30,7 +30,7 @@ record StaleCopies(Set<Key> keys, long failsUntilMillis, boolean hasDiffered) {
         hasDiffered && now.steadyMillis() < failsUntilMillis);
   }
 
-  /** @param own the keys for which this store has voted yes, and others have not */
+  /** @param own the keys in which other replicas have differed from what this store holds */
   StaleCopies afterDifference(List<Key> own) {
     var more = new LinkedHashSet<>(keys);
     more.addAll(own);

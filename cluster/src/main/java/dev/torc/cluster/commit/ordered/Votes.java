@@ -1,14 +1,16 @@
 package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.batch.Conflict;
-import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.StoreAnswer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /** The answers of replicas to a batch or a check. */
@@ -19,7 +21,10 @@ final class Votes {
   private final List<NodeId> no = new ArrayList<>(0);
   private final List<NodeId> fullDisks = new ArrayList<>(0);
   final List<Conflict> conflicts = new ArrayList<>(0);
-  final List<KeptReply> done = new ArrayList<>(0);
+  final Map<NodeId, BatchAnswer.Done> done = new TreeMap<>();
+
+  /** The replicas that hold another state than the executor has read. */
+  final List<NodeId> differing = new ArrayList<>(0);
   long fenceMillis;
 
   /** Why a replica has not voted, if that was not for a key. */
@@ -40,8 +45,11 @@ final class Votes {
     }
     (answer instanceof BatchAnswer.Yes || answer instanceof BatchAnswer.Accepted ? yes : no).add(node);
     switch (answer.content()) {
-      case BatchAnswer.Conflicting it -> conflicts.addAll(it.conflicts());
-      case BatchAnswer.Done it -> done.addAll(it.replies());
+      case BatchAnswer.Conflicting it -> {
+        conflicts.addAll(it.conflicts());
+        differing.addAll(it.conflicts().stream().anyMatch(Conflict::differs) ? List.of(node) : List.of());
+      }
+      case BatchAnswer.Done it -> done.put(node, it);
       case BatchAnswer.Fenced it -> fenceMillis = Math.max(fenceMillis, it.stampMillis());
       case StoreAnswer.Failed it -> {
         failure = failure.filter(StoreAnswer.Failed::isOfDisk).or(() -> Optional.of(it));
@@ -50,6 +58,26 @@ final class Votes {
       default -> {
       }
     }
+  }
+
+  /** The replica has got the writes with the outcome. */
+  void onConfirmed(NodeId node) {
+    yes.add(node);
+  }
+
+  /** Why a batch with these votes was aborted. */
+  Effect.Event cause() {
+    if (!done.isEmpty()) {
+      return Effect.Event.BATCH_ABORTED_DUPLICATE;
+    }
+    if (lacksDisks()) {
+      return Effect.Event.BATCH_ABORTED_DISK;
+    }
+    return conflicts.isEmpty()
+        ? Effect.Event.BATCH_ABORTED_UNANSWERED
+        : conflicts.stream().allMatch(Conflict::differs)
+            ? Effect.Event.BATCH_ABORTED_DIFFERING
+            : Effect.Event.BATCH_ABORTED_LOCKED;
   }
 
   boolean isYes(NodeId node) {

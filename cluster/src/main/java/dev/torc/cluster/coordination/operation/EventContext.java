@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination.operation;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -33,8 +34,17 @@ public interface EventContext {
   /** Whether the node, or this node itself, is asked after the others because it is slow. */
   boolean isSlow(NodeId node);
 
-  /** Whether the node, or this node itself, is asked after the others because it is catching up or has just come up. */
+  /**
+   * Whether the node, or this node itself, is asked after the others because it is catching up, unfit or has just come
+   * up.
+   */
   boolean isBehind(NodeId node);
+
+  /** What the node, or this node itself, has last reported. */
+  Fitness fitness(NodeId node);
+
+  /** For how long the node has sent nothing while it owes the answer to a step. */
+  long silentMillis(NodeId node);
 
   /** Whether this node's own store may lack records of the slot. */
   boolean isCatchingUp(int slot);

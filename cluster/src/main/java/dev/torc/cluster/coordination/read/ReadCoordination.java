@@ -596,7 +596,9 @@ public final class ReadCoordination extends Coordination {
     if (shown.siblings().size() > 1) {
       context.announce(Event.SIBLINGS);
     }
-    int holders = sources.fallbacks() > 0 ? replicasAmong(upToDate) : answers.successes();
+    int holders = sources.fallbacks() == 0
+        ? answers.successes()
+        : replicasAmong(answers) == 0 ? 0 : replicasAmong(upToDate);
     context.reply(this, new Outcome.Found(shown, holders, staleMillis(context), lastPlace, surveys()));
     if (upToDate.nodes() < Long.bitCount(sources.where(Source::hasAnswered))) {
       context.announce(Event.REPAIRED_BEHIND);

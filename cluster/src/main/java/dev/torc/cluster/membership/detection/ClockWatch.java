@@ -2,9 +2,11 @@ package dev.torc.cluster.membership.detection;
 
 import dev.torc.cluster.message.MemberDigest;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -24,6 +26,9 @@ import java.util.stream.Stream;
  * <p>
  * A difference counts for a few rounds. During a pause ({@link OwnPauses}) the earlier differences stand. Without them
  * a wrong clock would count as right.
+ *
+ * <p>
+ * The same samples give the {@link ConfirmedTime}. Only monitors count for it, and a silent one counts as disagreeing.
  */
 public final class ClockWatch {
   private static final int FEWEST_PEERS = 2;
@@ -40,6 +45,10 @@ public final class ClockWatch {
   private final ArrayDeque<Sent> sent = new ArrayDeque<>();
   private long round;
   private boolean trusted = true;
+
+  /** Each peer's time of day minus this node's steady time. A jump of this node's clock does not change it. */
+  private final TreeMap<NodeId, Long> offsetMillis = new TreeMap<>();
+  private ConfirmedTime confirmed = ConfirmedTime.NONE;
 
   private record Sent(MemberDigest digest, Moment at) {}
 
@@ -62,12 +71,18 @@ public final class ClockWatch {
     }
   }
 
-  /** Takes the time of day at which a peer sent a message of unknown age, and the time at which it arrived here. */
-  public void observe(NodeId peer, long theirWallMillis, long wallMillis, long awakeMillis) {
+  /**
+   * Takes the time of day at which a peer sent a message of unknown age, and the time at which it arrived here. Returns
+   * whether the message counts.
+   */
+  public boolean observe(NodeId peer, long theirWallMillis, long wallMillis, long awakeMillis) {
     long ahead = theirWallMillis - wallMillis;
-    if (isFarAhead(theirWallMillis, wallMillis) || ahead >= -maxSkewMillis && pauses.hasCaughtUp(awakeMillis)) {
+    boolean counts = isFarAhead(theirWallMillis, wallMillis)
+        || (ahead >= -maxSkewMillis && pauses.hasCaughtUp(awakeMillis));
+    if (counts) {
       keep(peer, ahead);
     }
+    return counts;
   }
 
   /** The same for a message with these digests, which may prove that it is recent. */
@@ -75,9 +90,48 @@ public final class ClockWatch {
     long ahead = theirWallMillis - now.wallMillis();
     if (ahead < -maxSkewMillis && digests.stream().anyMatch(digest -> mostAgeMillis(digest, now) < -(ahead / 2))) {
       keep(peer, ahead);
-    } else {
-      observe(peer, theirWallMillis, now.wallMillis(), awakeMillis);
+    } else if (!observe(peer, theirWallMillis, now.wallMillis(), awakeMillis)) {
+      return;
     }
+    if (pauses.hasCaughtUp(awakeMillis)) {
+      offsetMillis.put(peer, theirWallMillis - now.steadyMillis());
+    }
+  }
+
+  /**
+   * Returns the confirmed time. It is the machine's if a majority of this node and its monitors agrees with that.
+   * Otherwise it is one on which a majority of monitors agrees. Without a majority it stays as it is.
+   */
+  public ConfirmedTime confirm(List<NodeId> monitors, Moment now) {
+    long own = now.wallMillis() - now.steadyMillis();
+    var offsets = monitors.stream().map(offsetMillis::get).filter(Objects::nonNull).sorted().toList();
+    int majority = (monitors.size() + 1) / 2 + 1;
+    if (monitors.isEmpty()) {
+      confirmed = ConfirmedTime.ALONE;
+    } else if (confirmed.equals(ConfirmedTime.ALONE)) {
+      confirmed = new ConfirmedTime.Agreed(own);
+    } else if (1 + agreeing(own, offsets) >= majority) {
+      confirmed = followsMachine(now) ? confirmed : new ConfirmedTime.Agreed(own);
+    } else if (offsets.size() >= majority) {
+      long median = offsets.get(offsets.size() / 2);
+      boolean stands = confirmed instanceof ConfirmedTime.Agreed it
+          && Math.abs(it.offsetMillis() - median) <= maxSkewMillis / 2;
+      confirmed = stands || agreeing(median, offsets) < majority ? confirmed : new ConfirmedTime.Agreed(median);
+    }
+    return confirmed;
+  }
+
+  private long agreeing(long offset, List<Long> offsets) {
+    return offsets.stream().filter(other -> Math.abs(other - offset) <= maxSkewMillis).count();
+  }
+
+  private boolean followsMachine(Moment now) {
+    return confirmed.at(now.steadyMillis(), now.wallMillis()).equals(now);
+  }
+
+  /** Whether the monitors must be asked for their time. In a large cluster they send no heartbeats to this node. */
+  public boolean needsSamples(Moment now) {
+    return !trusted || !followsMachine(now);
   }
 
   /** Whether the sender of a message needs an echo of its heartbeat, to compare the clocks. */
@@ -104,6 +158,7 @@ public final class ClockWatch {
   public Optional<Judgement> review(Predicate<NodeId> isAlive) {
     observedInRound.entrySet().removeIf(seen -> round - seen.getValue() > ROUNDS || !isAlive.test(seen.getKey()));
     aheadMillis.keySet().retainAll(observedInRound.keySet());
+    offsetMillis.keySet().retainAll(observedInRound.keySet());
     long median = medianMillis(aheadMillis.values().stream());
     boolean near = Math.abs(median) <= maxSkewMillis;
     if (near == trusted) {

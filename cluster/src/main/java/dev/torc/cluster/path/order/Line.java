@@ -43,11 +43,13 @@ public final class Line extends CommandScope {
   private static final int MOST_VOTERS = 16;
 
   /** @param onEmpty drops the line of a connection */
-  record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, BiConsumer<Caller, Line> onEmpty) {}
+  record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, Admission admission,
+      BiConsumer<Caller, Line> onEmpty) {}
 
   private final Caller connection;
   private final Sender sender;
   private final Deque<Place> places = new ArrayDeque<>(2);
+  private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
   /** Null until commands have arrived during two requests in a row. Then the client has several callers. */
   private Gathering gathering;
@@ -177,10 +179,12 @@ public final class Line extends CommandScope {
       return;
     }
     if (places.isEmpty()) {
+      sender.admission.release(schedule, false);
       sender.onEmpty.accept(connection, this);
     } else if (connection.isOutputFull()) {
       connection.afterOutput(this::schedule);
-    } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())) {
+    } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())
+        && sender.admission.admits(schedule)) {
       send(next());
     }
   }
@@ -252,6 +256,7 @@ public final class Line extends CommandScope {
   // ---- outcomes
 
   private void onOutcome(List<Place> sent, Outcome outcome) {
+    sender.admission.release(schedule, outcome instanceof Outcome.Executed);
     if (outcome instanceof Outcome.Executed executed) {
       gather(places.size() > sent.size());
       onResults(sent, ProgramResult.decode(executed.reply()));

@@ -14,7 +14,7 @@ public final class Lines {
   private final Line.Sender sender;
 
   public Lines(KeyRequests requests, BlockedClients.Shared blocked) {
-    this.sender = new Line.Sender(requests, requests.loop(), blocked, lines::remove);
+    this.sender = new Line.Sender(requests, requests.loop(), blocked, new Admission(requests.loop()), lines::remove);
   }
 
   /**

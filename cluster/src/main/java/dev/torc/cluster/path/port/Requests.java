@@ -1,5 +1,6 @@
 package dev.torc.cluster.path.port;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -23,4 +24,7 @@ public interface Requests {
 
   /** Whether this node counts a majority of the key's replicas as up. */
   boolean reachesMajority(Key key);
+
+  /** Counts an event for operators. */
+  void announce(Effect.Event event);
 }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.path.request;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
@@ -115,6 +116,10 @@ public final class KeyRequests {
 
   public List<NodeId> replicasOf(Key key) {
     return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
+  }
+
+  public void onMergedWithoutMajority() {
+    shell.announce(Effect.Event.MERGED_WITHOUT_MAJORITY);
   }
 
   public boolean reachesMajority(Key key) {
@@ -290,7 +295,8 @@ public final class KeyRequests {
     keys.forEach(key -> places.putIfAbsent(key, places.size()));
     var facts = new Facts<T>(places.size(), fact, reply,
         distinct -> then.accept(keys.stream().map(key -> distinct.get(places.get(key))).toList()));
-    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by, facts::onOutcome, () -> {});
+    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by,
+        (outcome, place) -> facts.onOutcome(ValueReplies.certain(outcome, Selected.NONE), place), () -> {});
   }
 
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,

@@ -2,6 +2,7 @@ package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.path.port.Loop;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.collection.ValueType;
@@ -38,5 +39,18 @@ public final class ValueReplies {
     return outcome instanceof Outcome.NotIncremented refused
         ? RespValue.error(refused.error())
         : RespValue.integer(((Outcome.Incremented) outcome).number());
+  }
+
+  /**
+   * The outcome of a read, or an error if it would answer nil without any replica. Fallbacks hold only recent writes,
+   * so they cannot show that a key or an element is absent.
+   */
+  public static Outcome certain(Outcome outcome, Selected selected) {
+    return outcome instanceof Outcome.Found found && found.replicas() == 0 && selected instanceof Selected.Ids some
+        && (found.record().siblings().isEmpty()
+            || some.ids().stream().anyMatch(id -> found.record().element(id).isEmpty()))
+                ? new Outcome.Refused(Outcome.Reason.READ_LEVEL,
+                    "no replica of the key has answered, and its fallbacks hold no write of it")
+                : outcome;
   }
 }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire.gossip;
 
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.GossipMessage.Ack;
@@ -259,6 +260,9 @@ public final class GossipCodec {
       out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())
           .varint(access.certificateEndSeconds()).bool(access.isCutOff());
     }
+    if (out.format() >= 4) {
+      out.varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
+    }
   }
 
   private static MemberAccess access(ByteReader in) {
@@ -287,11 +291,13 @@ public final class GossipCodec {
     var room = in.format() >= 2
         ? new NodeLoad.Room(in.varint(), in.intVarint(), in.intVarint())
         : NodeLoad.Room.UNKNOWN;
-    var load = new NodeLoad(keys, diskBytes, startedAtMillis, room);
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
+    var access = access(in);
+    var load = new NodeLoad(keys, diskBytes, startedAtMillis, room,
+        in.format() >= 4 ? new Fitness(in.intVarint(), in.u8()) : Fitness.FIT);
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,
         peerPort, zone, dataCenter, weight,
-        state, founders, position, load, form, ports, service, access(in));
+        state, founders, position, load, form, ports, service, access);
   }
 
   private static ByteWriter write(ByteWriter out, MemberDigest digest) {

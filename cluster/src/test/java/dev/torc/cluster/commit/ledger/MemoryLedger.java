@@ -32,6 +32,7 @@ final class MemoryLedger implements LedgerStore {
   int wholeSlot = -1;
   private final Map<Bytes, Bytes> rows = new TreeMap<>();
   private Map<Bytes, Bytes> synced = new TreeMap<>();
+  public long budgetBytes = Long.MAX_VALUE;
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
 
   /** All answers that the step causes, also those to steps that have waited. */
@@ -87,6 +88,11 @@ final class MemoryLedger implements LedgerStore {
   @Override
   public Ring ring() {
     return RING;
+  }
+
+  @Override
+  public long budgetBytes() {
+    return budgetBytes;
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.CommandPath;
@@ -19,6 +20,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.protocol.command.Command;
@@ -212,5 +214,14 @@ public class Mutant {
   /** The settings of the reaper. */
   public ReapingConfig reaping(ReapingConfig config) {
     return config;
+  }
+
+  /** What a node tells its coordinators and its peers of its fitness. */
+  public Fitness reported(Fitness judged) {
+    return judged;
+  }
+
+  public ConfirmedTime time(ConfirmedTime confirmed) {
+    return confirmed;
   }
 }

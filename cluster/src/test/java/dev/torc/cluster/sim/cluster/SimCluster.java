@@ -48,6 +48,7 @@ public final class SimCluster {
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
   private boolean compares;
 
+  private boolean gossips;
   private boolean isWell;
   private boolean delaysOutcomes;
   private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
@@ -262,6 +263,15 @@ public final class SimCluster {
   }
 
   boolean isOutcomeLate() { return delaysOutcomes && kernel.now() < config.activeMillis() && kernel.happens(0.5); }
+
+  /** Nodes that start from now on judge their fitness, and use a confirmed time. */
+  public void gossip() {
+    gossips = true;
+  }
+
+  public boolean gossips() {
+    return gossips;
+  }
 
   /** Starts anti-entropy at all nodes. */
   public void compare() {

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
@@ -38,6 +39,8 @@ import java.util.stream.Stream;
 public final class SimDisk {
 
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
+
+  private static final long SLOW_MILLIS = 50;
 
   private final SimCluster cluster;
   private final SimNode node;
@@ -350,7 +353,7 @@ public final class SimDisk {
   StoreAnswer performNow(StoreStep step) {
     stepsFrom.add(unsynced.size());
     boolean reads = step instanceof StoreStep.Fetch || step instanceof StoreStep.Look
-        || step instanceof HintStep.FetchKept;
+        || step instanceof StoreStep.SumElements || step instanceof HintStep.FetchKept;
     if (reads ? failsToRead() : failsToWrite()) {
       return cluster.mutant().failed(step);
     }
@@ -451,6 +454,11 @@ public final class SimDisk {
           drop, before.getFirst().record());
     }
     return answer;
+  }
+
+  Fitness fitness() {
+    return Fitness.FIT.with(Fitness.Trouble.DISK_FAILING, isFull || failing).with(Fitness.Trouble.DISK_SLOW,
+        fixedMillis > SLOW_MILLIS);
   }
 
   boolean failsToRead() {

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
@@ -41,6 +42,10 @@ public final class SimLedger implements LedgerStore, LedgerState {
     this.cluster = cluster;
     this.node = node;
     this.disk = disk;
+  }
+
+  public LedgerFigures figures() {
+    return ledger.figures();
   }
 
   KeyLocks locks() {
@@ -160,6 +165,11 @@ public final class SimLedger implements LedgerStore, LedgerState {
   @Override
   public Ring ring() {
     return node.ring();
+  }
+
+  @Override
+  public long budgetBytes() {
+    return Long.MAX_VALUE;
   }
 
   @Override

@@ -7,6 +7,7 @@ import dev.torc.cluster.wire.PeerCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.ToLongFunction;
 
 /**
  * The network between the nodes. It loses, duplicates and delays messages. Some arrive so late that the process which
@@ -27,12 +28,17 @@ public final class SimNetwork {
   /** A message that a clogged link holds back. */
   private record Held(Envelope envelope, int to) {}
 
+  /** The delay of a message that is lost. */
+  public static final long LOST = -1;
+
   private final SimCluster cluster;
   private final int[][] cuts;
   private final int[][] clogs;
   private final List<Held> held = new ArrayList<>();
   private double loss;
   private double tail;
+  private ToLongFunction<Envelope> hiddenMillis = envelope -> 0;
+  private int withoutDatagrams = -1;
 
   SimNetwork(SimCluster cluster, SimConfig config) {
     this.cluster = cluster;
@@ -42,7 +48,7 @@ public final class SimNetwork {
     this.tail = config.tail();
   }
 
-  static List<PeerMessage.Single> parts(PeerMessage message) {
+  public static List<PeerMessage.Single> parts(PeerMessage message) {
     return switch (message) {
       case PeerMessage.Single single -> List.of(single);
       case PeerMessage.Together together -> together.parts();
@@ -51,13 +57,23 @@ public final class SimNetwork {
   }
 
   /** Whether the message is a request. All parts of a message are requests, or all are answers. */
-  static boolean isAsk(PeerMessage message) {
+  public static boolean isAsk(PeerMessage message) {
     return parts(message).getFirst() instanceof PeerMessage.Ask;
   }
 
-  /** Whether no message passes from one node to the other now. */
+  /** Whether no gossip passes from one node to the other now. */
   boolean isSilent(int from, int to) {
-    return cuts[from][to] > 0 || clogs[from][to] > 0;
+    return cuts[from][to] > 0 || clogs[from][to] > 0 || from == withoutDatagrams || to == withoutDatagrams;
+  }
+
+  /** The node's gossip is lost, and its connections work. */
+  public void dropDatagrams(int node) {
+    withoutDatagrams = node;
+  }
+
+  /** Delays messages further, while gossip passes. So no node counts as down for it. */
+  public void disturbConnections(ToLongFunction<Envelope> millis) {
+    hiddenMillis = millis;
   }
 
   public void cut(int from, int to) {
@@ -103,8 +119,9 @@ public final class SimNetwork {
     boolean mayDouble = parts(message).stream().noneMatch(part -> part instanceof PeerMessage.Forward);
     int copies = kernel.happens(loss) ? 0 : mayDouble && kernel.happens(cluster.config().doubled()) ? 2 : 1;
     for (int i = 0; i < copies; i++) {
-      if (cuts[from.index()][to] == 0) {
-        kernel.after(delay(), () -> arrive(envelope, to));
+      long moreMillis = hiddenMillis.applyAsLong(envelope);
+      if (cuts[from.index()][to] == 0 && moreMillis != LOST) {
+        kernel.after(delay() + moreMillis, () -> arrive(envelope, to));
       }
     }
   }

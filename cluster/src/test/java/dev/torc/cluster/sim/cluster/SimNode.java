@@ -32,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A machine with its own clock and disk. While it is up, it runs one process: the real coordinator, surrounded by
@@ -69,6 +70,9 @@ public final class SimNode {
   private SimLoops loops;
   private SimWaiters waiters;
   private Upkeep upkeep;
+
+  /** Null unless the run checks liveness. */
+  private SimGossip gossip;
   private final SimTopology topology;
 
   SimNode(SimCluster cluster, int index, NodeId id) {
@@ -127,6 +131,11 @@ public final class SimNode {
   }
 
   public Moment moment() {
+    var machine = machine();
+    return gossip == null ? machine : gossip.time().at(machine.steadyMillis(), machine.wallMillis());
+  }
+
+  Moment machine() {
     long now = cluster.kernel().now();
     return new Moment(steadyBase + now, NOON + now + offsetMillis);
   }
@@ -186,6 +195,7 @@ public final class SimNode {
     up = true;
     isJoining = false;
     startedAt = cluster.kernel().now();
+    gossip = cluster.gossips() ? new SimGossip(this) : null;
     ring = cluster.moves() ? cluster.ringOf(topology.start()) : cluster.ring();
     note();
     long floor = ceiling;
@@ -197,7 +207,8 @@ public final class SimNode {
         cluster.kernel().stream("loops", starts * 100 + index));
     waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
-        SimTasks.of(cluster, disk, ceiling, topology::onProgress));
+        Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress).stream(),
+            Stream.ofNullable(gossip).map(SimGossip::awaitedHints)).toList());
     disk.store().trees().setComplete(cluster.compares());
     perform(loops.first(), upkeep.onRing(ring, moment()));
     cluster.links().forget(index);
@@ -327,6 +338,9 @@ public final class SimNode {
 
   public void tick() {
     if (isAwake()) {
+      if (gossip != null) {
+        gossip.onTick(machine());
+      }
       turnAll(coordinator -> coordinator.onTick(moment()));
       turn(() -> upkeep.onTick(moment()));
       disk.ledger().performWaiting();

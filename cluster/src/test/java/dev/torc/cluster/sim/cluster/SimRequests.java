@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -65,6 +66,11 @@ public final class SimRequests implements Requests, ReadSizes {
   @Override
   public boolean reachesMajority(Key key) {
     return node.coordinator().reachesMajority(key, node.moment());
+  }
+
+  @Override
+  public void announce(Effect.Event event) {
+    node.cluster().count(event);
   }
 
   @Override

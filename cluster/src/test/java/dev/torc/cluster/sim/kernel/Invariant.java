@@ -94,6 +94,8 @@ public enum Invariant {
   REPLICAS_AGREE,
   /** The numbers of open operations and queued steps of a node have a limit, however many clients it has. */
   QUEUES_ARE_BOUNDED,
+  /** No node ends an acknowledged value before its expiry, whatever one clock says. */
+  NOTHING_ENDS_EARLY,
   /** At the end, no operation and no call is open. */
   NOTHING_STAYS_OPEN,
   /** The core never throws an exception. */

@@ -175,11 +175,11 @@ public final class CommandWorkload implements JudgedWorkload {
     send(client, node, Level.QUORUM, Level.QUORUM, List.of(commands.filled("SET " + key + " $v")), then);
   }
 
-  /** One more client. It sends ordered commands through this node, and none of them may fail. */
+  /** One more client. It sends commands through this node, and none of them may fail. */
   public void succeedUntil(long endMillis, int node) {
     var lines = lines(random.nextInt(1, 4)).stream().distinct().toList();
     var judged = judge.connection(node, false);
-    cluster.clients().connect(node).at(Level.STRONG).observedBy(judged).send(lines, replies -> {
+    cluster.clients().connect(node).at(level(true), Level.STRONG).observedBy(judged).send(lines, replies -> {
       judged.onReplies(lines, replies);
       cluster.violations().check(replies.stream().allMatch(SimReply::isResult), Invariant.RECOVERS,
           () -> lines + " get " + replies);

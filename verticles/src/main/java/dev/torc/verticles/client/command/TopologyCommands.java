@@ -1,5 +1,6 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.fitness.StopCheck;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
@@ -9,6 +10,7 @@ import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.reply.TopologyText;
+import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.loop.Scopes;
@@ -16,6 +18,7 @@ import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** KV.TOPOLOGY. A change is answered when the council has agreed on it. The slots move afterwards. */
@@ -23,9 +26,11 @@ public final class TopologyCommands {
   private final SharedView shared;
   private final Context context;
   private final long bytesPerSecond;
+  private final Predicate<NodeId> isConnected;
 
   /** @param bytesPerSecond how much a node copies at most, as configured */
-  public TopologyCommands(SharedView shared, Context context, long bytesPerSecond) {
+  public TopologyCommands(SharedView shared, Context context, long bytesPerSecond, Predicate<NodeId> isConnected) {
+    this.isConnected = isConnected;
     this.shared = shared;
     this.context = context;
     this.bytesPerSecond = bytesPerSecond;
@@ -53,11 +58,31 @@ public final class TopologyCommands {
       return;
     }
     var nodes = names.stream().map(name -> find(name).orElseThrow()).toList();
-    if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
+    if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
+      reply.accept(canStop(nodes, shared.current()));
+    } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
       shared.recover(nodes, context, Scopes.nextStep(result -> reply.accept(reply(result, ""))));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
     }
+  }
+
+  private RespValue canStop(List<NodeId> nodes, ClusterView view) {
+    var counting = view.members().stream().filter(it -> isUp(it.id(), view) && StopCheck.counts(view.fitness(it)))
+        .map(Member::id).collect(Collectors.toSet());
+    return StopCheck.harm(view.ring(), view.replicaCounts(), nodes, counting::contains)
+        .<RespValue>map(harm -> ErrorCode.TRYAGAIN.error(harm.slots()
+            + " of 16384 slots would have no majority of their replicas"
+            + harm.lacking().stream()
+                .map(node -> "; " + view.name(node) + " " + view.member(node).filter(it -> isUp(node, view))
+                    .flatMap(it -> view.fitness(it).complaint()).orElse("is not up"))
+                .collect(Collectors.joining())))
+        .orElse(RespValue.OK);
+  }
+
+  /** A broken connection shows a dead process some seconds before gossip does. */
+  private boolean isUp(NodeId node, ClusterView view) {
+    return isConnected.test(node) && view.standing(node) == ClusterView.Standing.UP;
   }
 
   /** @param remedy follows the reason of a refusal */
@@ -110,7 +135,7 @@ public final class TopologyCommands {
       case CANCEL -> OperatorChange.Restore.cancelling(topology.member(node).orElseThrow());
       case WEIGHT -> new OperatorChange.Weigh(node, (int) command.number());
       case PACE -> new OperatorChange.Limit(command.number());
-      case SHOW, REPLICAS, RECOVER -> throw new IllegalArgumentException("no change");
+      case SHOW, REPLICAS, RECOVER, CANSTOP -> throw new IllegalArgumentException("no change");
     };
   }
 

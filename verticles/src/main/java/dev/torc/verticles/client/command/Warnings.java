@@ -38,6 +38,20 @@ public final class Warnings {
     return warnings;
   }
 
+  /** What passes by itself: unfit nodes, and commands that merge. */
+  public static List<String> ofTheMoment(NodeState node) {
+    var view = node.view();
+    var warnings = new ArrayList<String>();
+    view.ringMembers().stream().filter(member -> view.isFormed() && view.isAlive(member.id()))
+        .forEach(member -> view.fitness(member).complaint().ifPresent(it -> warnings.add(member.name() + " " + it)));
+    if (node.events().hasMergedLately()) {
+      warnings
+          .add("commands at level sloppy have merged at " + view.self().name() + " within the last minute, because most"
+              + " replicas of their keys could not be reached; they were not atomic");
+    }
+    return warnings;
+  }
+
   private static String awaited(List<Member> members) {
     var names = String.join(", ", members.stream().map(Member::name).sorted().toList());
     return members.isEmpty()

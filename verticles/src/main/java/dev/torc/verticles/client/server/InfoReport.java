@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * INFO: the figures of this node. Sections and names are those of Redis where clients read them. Torc adds its own
@@ -319,13 +320,8 @@ public final class InfoReport {
     for (var advice : view.advice()) {
       line(text, "advice" + advised++, advice.text());
     }
-    int warned = 0;
-    for (var warning : Warnings.of(node)) {
-      line(text, "warning" + warned++, warning);
-    }
-    for (var trouble : node.shared().councilTrouble().stream().toList()) {
-      line(text, "warning" + warned++, trouble);
-    }
+    warnings(text);
+    line(text, "fitness", view.fitness(view.self()).complaint().orElse("is fit").substring("is ".length()));
     line(text, "cluster_key", keyState(view));
     line(text, "replicas", view.isFormed() ? view.ring().replicas() : config.cluster().replicas());
     line(text, "read_level", config.cluster().readLevel());
@@ -342,6 +338,14 @@ public final class InfoReport {
     int number = 0;
     for (var member : view.ringMembers()) {
       line(text, "node" + number++, describe(member, partners, view));
+    }
+  }
+
+  private void warnings(StringBuilder text) {
+    var all = Stream.of(Warnings.of(node), node.shared().councilTrouble().stream().toList(), Warnings.ofTheMoment(node))
+        .flatMap(List::stream).toList();
+    for (int i = 0; i < all.size(); i++) {
+      line(text, "warning" + i, all.get(i));
     }
   }
 

@@ -1,0 +1,82 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Sibling;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/** Which batches a disk takes. One that is nearly full takes those that free more than they store. */
+final class DiskRoom {
+
+  /** What a record takes apart from its name and its value. */
+  private static final int RECORD_BYTES = 32;
+
+  /** So many elements show the size of those that a deletion of the whole key removes. */
+  private static final int SAMPLE = 16;
+
+  private final LedgerStore store;
+
+  DiskRoom(LedgerStore store) {
+    this.store = store;
+  }
+
+  Optional<StoreAnswer> refusal(List<KeyPart> parts) {
+    return store.refusal(true).flatMap(why -> frees(parts) ? store.refusal(false) : Optional.of(why))
+        .map(why -> new StoreAnswer.Failed(StoreAnswer.Cause.DISK, why));
+  }
+
+  private boolean frees(List<KeyPart> parts) {
+    return parts.stream().noneMatch(KeyPart::addsValues)
+        || parts.stream().filter(KeyPart::isWritten).mapToLong(this::growthBytes).sum() < 0;
+  }
+
+  /** An estimate. It is negative if the writes free space. */
+  private long growthBytes(KeyPart part) {
+    var writes = part.writes();
+    if (!(look(part,
+        new Selected.Ids(writes.elements().stream().map(Element::id).toList())) instanceof StoreAnswer.Seen seen)) {
+      return part.bytes();
+    }
+    var before = seen.record();
+    var after = before.merge(writes);
+    long growth = growthBytes(part.key().bytes(), before, after);
+    for (var element : after.elements()) {
+      growth += growthBytes(element.id(), before.element(element.id()), element.record());
+    }
+    if (seen.summary().count() > 0 && !after.deleted(0).equals(before.deleted(0))
+        && look(part, new Selected.Page(Summary.typeOf(before), 0, SAMPLE)) instanceof StoreAnswer.Seen page) {
+      var sample = page.record().elements();
+      long removed = sample.stream().filter(it -> it.live(after.deleted(0), 0).isEmpty())
+          .mapToLong(it -> bytes(it.id(), it.record())).sum();
+      // A short trim of a stream may miss the sample.
+      growth -= Math.max(RECORD_BYTES, removed * seen.summary().count() / Math.max(1, sample.size()));
+    }
+    return growth;
+  }
+
+  /** An earlier expiry frees the space sooner. */
+  private static long growthBytes(Bytes name, StoredRecord before, StoredRecord after) {
+    return bytes(name, after) - bytes(name, before) - (expiry(after) < expiry(before) ? 1 : 0);
+  }
+
+  private static long expiry(StoredRecord record) {
+    return Summary.expiry(record, VersionVector.EMPTY);
+  }
+
+  private static long bytes(Bytes name, StoredRecord record) {
+    return record.siblings().stream().map(Sibling::content).filter(it -> !it.isTombstone())
+        .mapToLong(it -> RECORD_BYTES + name.size() + it.value().size()).sum();
+  }
+
+  private StoreAnswer look(KeyPart part, Selected selected) {
+    return store.perform(List.of(new StoreStep.Look(part.key(), selected))).getFirst().content();
+  }
+}

@@ -1,0 +1,57 @@
+package dev.torc.cluster.fitness;
+
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.time.Probation;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Turns the troubles that a node has at each moment into its fitness. The node is unfit at once, and fit again after a
+ * {@link Probation}. It then takes its anchors back quarter by quarter, because its code and its caches are cold.
+ */
+public final class FitnessJudge {
+
+  static final long STABLE_MILLIS = 2_000;
+  static final long QUARTER_MILLIS = 2_000;
+
+  /** Of the troubles that may flap. The others end when a piece of work is complete. */
+  private final Map<Trouble, Probation> probations = new EnumMap<>(Trouble.class);
+  private final boolean isFounder;
+  private boolean hasStarted;
+  private long troubledAtMillis = Long.MIN_VALUE / 2;
+
+  /** @param isFounder whether the node begins a new cluster. Then it has missed nothing, and no peer is warmer */
+  public FitnessJudge(boolean isFounder) {
+    this.isFounder = isFounder;
+    Stream.of(Trouble.DISK_FULL, Trouble.DISK_FAILING, Trouble.DISK_SLOW, Trouble.PAUSING, Trouble.CLOCK,
+        Trouble.CUT_OFF).forEach(trouble -> probations.put(trouble, new Probation(STABLE_MILLIS)));
+  }
+
+  /**
+   * Called several times a second.
+   *
+   * @param lacksSources whether catching up waits for other nodes. Their start may in turn wait for this node
+   */
+  public Fitness judge(Fitness present, boolean lacksSources, Moment now) {
+    boolean isBehind = present.has(Trouble.STARTING) || present.has(Trouble.AWAITING_HINTS);
+    hasStarted |= !isBehind && !present.has(Trouble.CATCHING_UP);
+    var fitness = hasStarted
+        ? present
+        : isFounder ? Fitness.FIT : present.with(Trouble.STARTING, isBehind || !lacksSources);
+    for (var it : probations.entrySet()) {
+      if (present.has(it.getKey())) {
+        it.getValue().onFault(now);
+      }
+      fitness = fitness.with(it.getKey(), it.getValue().lasts(now));
+    }
+    if (!fitness.isFitTo(Fitness.Duty.EXECUTE)) {
+      troubledAtMillis = now.steadyMillis();
+      return fitness;
+    }
+    return new Fitness(0,
+        (int) Math.min(Fitness.ALL_QUARTERS, (now.steadyMillis() - troubledAtMillis) / QUARTER_MILLIS));
+  }
+}

@@ -1,0 +1,85 @@
+package dev.torc.cluster.sim.cluster;
+
+import dev.torc.cluster.fitness.AwaitedHints;
+import dev.torc.cluster.fitness.FitnessJudge;
+import dev.torc.cluster.fitness.PauseShare;
+import dev.torc.cluster.membership.detection.ClockWatch;
+import dev.torc.cluster.membership.detection.OwnPauses;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.message.MemberDigest;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.time.ConfirmedTime;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.upkeep.BackgroundTask;
+import java.util.List;
+
+/**
+ * What gossip gives one process: its confirmed time, and the fitness of all nodes. The real judges decide, and their
+ * results reach each peer that datagrams reach. Only runs that check liveness use it. All others follow the machines'
+ * clocks and get random reports, because safety must depend on neither.
+ */
+final class SimGossip {
+
+  private static final long BEAT_MILLIS = 200;
+  private static final int BEATS_OF_A_ROUND = 5;
+
+  private final SimNode node;
+  private final FitnessJudge judge = new FitnessJudge(false);
+  private final PauseShare pauses = new PauseShare();
+  private final ClockWatch clocks = new ClockWatch((int) SimConfig.SKEW_MILLIS, new OwnPauses());
+  private ConfirmedTime time = ConfirmedTime.NONE;
+  private AwaitedHints.State hints = AwaitedHints.State.NONE;
+  private Fitness fitness = Fitness.of(Trouble.STARTING);
+  private boolean trustsClock = true;
+  private long tickedMillis;
+  private long beatMillis;
+  private long beats;
+
+  SimGossip(SimNode node) {
+    this.node = node;
+    this.tickedMillis = node.cluster().kernel().now();
+  }
+
+  ConfirmedTime time() {
+    return node.cluster().mutant().time(time);
+  }
+
+  BackgroundTask awaitedHints() {
+    return new AwaitedHints(() -> !node.disk().fitness().keepsUp(), state -> hints = state);
+  }
+
+  void onTick(Moment machine) {
+    var cluster = node.cluster();
+    long now = cluster.kernel().now();
+    boolean isPausing = pauses.onSlept(now - tickedMillis);
+    tickedMillis = now;
+    var before = fitness;
+    fitness = cluster.mutant().reported(judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
+        .with(Trouble.CLOCK, !trustsClock).with(Trouble.CATCHING_UP, node.disk().store().isCatchingUp())
+        .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING), false, machine));
+    if (now >= beatMillis || !fitness.equals(before)) {
+      beatMillis = now + BEAT_MILLIS;
+      compareClocks(machine);
+      cluster.nodes().stream().filter(peer -> peer.isUp() && (peer.equals(node) || reaches(node, peer)))
+          .forEach(peer -> peer.coordinators().forEach(coordinator -> coordinator.onFitness(node.id(), fitness)));
+    }
+  }
+
+  private void compareClocks(Moment machine) {
+    var own = new MemberDigest(node.id(), 1, 0, beats / BEATS_OF_A_ROUND);
+    if (beats++ % BEATS_OF_A_ROUND == 0) {
+      clocks.onRound(own, machine);
+    }
+    var monitors = node.cluster().nodes().stream().filter(peer -> !peer.equals(node)).toList();
+    monitors.stream().filter(peer -> peer.isAwake() && reaches(peer, node))
+        .forEach(peer -> clocks.observe(peer.id(), peer.machine().wallMillis(), List.of(own), machine,
+            machine.steadyMillis()));
+    clocks.review(peer -> true).ifPresent(judgement -> trustsClock = judgement.isTrusted());
+    time = clocks.confirm(monitors.stream().map(SimNode::id).toList(), machine);
+  }
+
+  private static boolean reaches(SimNode from, SimNode to) {
+    return !from.cluster().network().isSilent(from.index(), to.index());
+  }
+}

@@ -1,0 +1,68 @@
+package dev.torc.verticles;
+
+import dev.torc.cluster.fitness.AwaitedHints;
+import dev.torc.cluster.fitness.FitnessJudge;
+import dev.torc.cluster.fitness.PauseShare;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.time.Moment;
+import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.time.SystemClock;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the present troubles of this node for its {@link FitnessJudge}. */
+final class OwnFitness implements AutoCloseable {
+
+  private static final Logger LOG = LoggerFactory.getLogger(OwnFitness.class);
+
+  private final NodeState node;
+  private final FitnessJudge judge;
+  private final Thread sleeper;
+  private volatile boolean isPausing;
+  private boolean hasAskedForHints;
+  private Optional<String> logged = Optional.empty();
+
+  OwnFitness(NodeState node, boolean isFounder) {
+    this.node = node;
+    this.judge = new FitnessJudge(isFounder);
+    this.sleeper = Thread.ofPlatform().daemon().name("torc-pauses").start(this::measurePauses);
+  }
+
+  /** Called at each tick of gossip. */
+  Fitness judge(Moment now) {
+    var view = node.view();
+    var hints = node.upkeep().awaitedHints();
+    var catchUp = node.upkeep().catchUp();
+    boolean isOpen = view.isFormed() && view.self().service() != Member.Service.STARTING;
+    hasAskedForHints |= isOpen && hints != AwaitedHints.State.UNKNOWN && node.upkeep().knowsCatchUp();
+    var fitness = judge.judge(node.engine().fitness().with(Trouble.PAUSING, isPausing && isOpen)
+        .with(Trouble.CLOCK, !view.trustsClock()).with(Trouble.CUT_OFF, view.self().access().isCutOff())
+        .with(Trouble.CATCHING_UP, catchUp.pending() > 0)
+        .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING).with(Trouble.STARTING, !hasAskedForHints),
+        catchUp.isWaiting(), now);
+    if (!fitness.complaint().equals(logged)) {
+      logged = fitness.complaint();
+      LOG.info("this node {}", logged.orElse("is fit"));
+    }
+    return fitness;
+  }
+
+  private void measurePauses() {
+    var share = new PauseShare();
+    for (long lastNanos = SystemClock.nanos(); !Thread.interrupted();) {
+      LockSupport.parkNanos(PauseShare.SLEEP_MILLIS * 1_000_000);
+      long nanos = SystemClock.nanos();
+      isPausing = share.onSlept((nanos - lastNanos) / 1_000_000);
+      lastNanos = nanos;
+    }
+  }
+
+  @Override
+  public void close() {
+    sleeper.interrupt();
+  }
+}
