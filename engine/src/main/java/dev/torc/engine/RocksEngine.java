@@ -278,7 +278,7 @@ public final class RocksEngine implements AutoCloseable {
 
   /** As {@link #liveKeys()}, in these slots only. */
   public OptionalLong liveKeys(List<SlotRange> slots) {
-    return number(database.slots().counts().sum(slots));
+    return number(database.slots().keysOfClients(slots));
   }
 
   /** As {@link #liveKeys()}, in one database and in these slots only. */

@@ -35,13 +35,17 @@ public record Precautions(Predicate<NodeId> isUp, Function<NodeId, String> name)
         .or(() -> change instanceof OperatorChange.Join ? Optional.empty() : withoutMajority(next.get()));
   }
 
-  private Optional<String> declaredDead(OperatorChange change, Topology present) {
-    var dead = switch (change) {
+  /** The node that the change declares dead. */
+  public static Optional<NodeId> deadNode(OperatorChange change) {
+    return switch (change) {
       case OperatorChange.Stand stand when stand.standing() == Standing.DEAD -> Optional.of(stand.id());
       case OperatorChange.Join join -> join.replaced();
       default -> Optional.<NodeId>empty();
     };
-    return dead.filter(id -> isUp.test(id) && present.hasMember(id))
+  }
+
+  private Optional<String> declaredDead(OperatorChange change, Topology present) {
+    return deadNode(change).filter(id -> isUp.test(id) && present.hasMember(id))
         .map(id -> name.apply(id) + " is up. It can leave, and its data stays complete meanwhile");
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.engine.slot;
 
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
@@ -32,6 +33,15 @@ public final class SlotKnowledge {
 
   public DatabaseCounts databases() {
     return databases;
+  }
+
+  /** As {@link #keys}, in all databases that clients see. Elements and scripts are records of other databases. */
+  public long keysOfClients(List<SlotRange> ranges) {
+    long sum = keys(0, ranges);
+    for (int database = 1; database < Key.DATABASES && sum != SlotCounts.UNCOUNTED; database++) {
+      sum += databases.sum(database, ranges).keys();
+    }
+    return sum;
   }
 
   /** The keys of a database in these slots; {@link SlotCounts#UNCOUNTED} if one of them is not counted yet. */

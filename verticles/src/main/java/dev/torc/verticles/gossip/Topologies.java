@@ -24,6 +24,7 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.time.SystemClock;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,6 +40,8 @@ import org.slf4j.LoggerFactory;
 public final class Topologies {
   private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
   private static final long CHANGE_MILLIS = 10_000;
+  /** By this time, the failure detector has noticed that a node has stopped. */
+  private static final long DETECTION_MILLIS = 4_500;
   private static final long BY_ITSELF = 0;
 
   private final Gossiper gossiper;
@@ -51,6 +54,7 @@ public final class Topologies {
   private final ConfiguredChanges configured;
   private final LatestUsers latestUsers;
   private final TreeMap<Long, Consumer<TopologyRequest.Result>> waiting = new TreeMap<>();
+  private final List<Postponed> postponed = new ArrayList<>();
   private Agreement agreement;
   private Rebalancer rebalancer;
   private RollCall rollCall;
@@ -59,6 +63,8 @@ public final class Topologies {
   private long nextId = 1;
   /** A topology that was chosen, but could not be written yet. */
   private Optional<Topology> unsaved = Optional.empty();
+
+  private record Postponed(List<NodeId> dead, long endMillis, Runnable step) {}
 
   /**
    * What the last run of this node kept.
@@ -98,6 +104,7 @@ public final class Topologies {
 
   void onTick(Moment now) {
     latestUsers.onTick(saved.topology().isEmpty(), now);
+    resumePostponed(now);
     if (agreement == null) {
       begin(now);
       return;
@@ -196,8 +203,25 @@ public final class Topologies {
   /** Makes a change. The result comes when a majority of the council has agreed, or not in time. */
   void request(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
     if (agreement == null || !configured.holds(request, result, SystemClock.now().steadyMillis() + CHANGE_MILLIS)) {
-      propose(request, result);
+      afterDetection(request.isForced() ? List.of() : Precautions.deadNode(request.change()).stream().toList(),
+          () -> propose(request, result));
     }
+  }
+
+  /** A node that has just stopped still counts as up. So a step that declares it dead waits for the detector. */
+  private void afterDetection(List<NodeId> dead, Runnable step) {
+    if (dead.contains(gossiper.self().id()) || dead.stream().noneMatch(gossiper::alive)) {
+      step.run();
+    } else {
+      postponed.add(new Postponed(dead, SystemClock.now().steadyMillis() + DETECTION_MILLIS, step));
+    }
+  }
+
+  private void resumePostponed(Moment now) {
+    var due = postponed.stream()
+        .filter(it -> now.steadyMillis() >= it.endMillis || it.dead.stream().noneMatch(gossiper::alive)).toList();
+    postponed.removeAll(due);
+    due.forEach(it -> it.step.run());
   }
 
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {
@@ -237,6 +261,10 @@ public final class Topologies {
 
   /** Decides alone if the council cannot. The operator says that the lost nodes will not return. */
   void recover(List<NodeId> lost, Consumer<TopologyRequest.Result> result) {
+    afterDetection(lost, () -> recoverNow(lost, result));
+  }
+
+  private void recoverNow(List<NodeId> lost, Consumer<TopologyRequest.Result> result) {
     var alive = lost.stream().filter(gossiper::alive).findFirst();
     if (agreement == null || alive.isPresent()) {
       result.accept(new TopologyRequest.Result.Refused(alive.map(this::name)

@@ -151,6 +151,13 @@ public final class PeerServer {
 
     private void greet(byte[] message) {
       var greeting = welcome(message);
+      if (links.isStranger(greeting.node())) {
+        // A node that has left connects until it learns that. A new one may connect before this node knows it.
+        LOG.debug("refused the node {}, which is no member", greeting.node());
+        hasAsked = true;
+        frames.send(REFUSAL);
+        return;
+      }
       var answer = hello.atMost(greeting.format());
       format = answer.format();
       origin = links.opened(greeting.node(), format, frames, this::demandKey);
@@ -197,7 +204,7 @@ public final class PeerServer {
     private PeerHello welcome(byte[] message) {
       try {
         var greeting = PeerHello.decode(message);
-        if (greeting.cluster().equals(hello.cluster()) && !links.isStranger(greeting.node())) {
+        if (greeting.cluster().equals(hello.cluster())) {
           return greeting;
         }
       } catch (MalformedException other) {
