@@ -61,6 +61,7 @@ final class Model {
       case RespValue.Nil nil -> List.of("nil");
       case RespValue.Array array -> array.items().stream().flatMap(item -> words(item).stream()).toList();
       case RespValue.SetReply set -> words(RespValue.array(set.items()));
+      case RespValue.MapReply map -> words(RespValue.array(map.keysAndValues()));
       case RespValue.Keyed keyed -> words(RespValue.array(keyed.keysAndValues()));
       default -> List.of(reply.toString());
     };

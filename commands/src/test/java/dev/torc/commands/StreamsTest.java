@@ -97,4 +97,27 @@ class StreamsTest {
     model.nowMillis -= 50;
     assertThat(model.ask("XPENDING x g - + 9")).isEqualTo("1-0 d 0 1 1-1 c 0 1");
   }
+
+  @Test
+  void aConsumerThatPollsIsInactiveButNotIdle() {
+    model.execute("XGROUP CREATE x g 0 MKSTREAM");
+    model.execute("XREADGROUP GROUP g c STREAMS x >");
+    assertThat(model.ask("XINFO CONSUMERS x g")).isEqualTo("name c pending 0 idle 0 inactive -1");
+    model.execute("XADD x * f v");
+    model.execute("XREADGROUP GROUP g c STREAMS x >");
+    model.nowMillis += 5_000;
+    model.execute("XREADGROUP GROUP g c STREAMS x >");
+    assertThat(model.ask("XINFO CONSUMERS x g")).isEqualTo("name c pending 1 idle 0 inactive 5000");
+  }
+
+  @Test
+  void aGroupThatHasReadAllHasNoLagAfterATrimming() {
+    model.repeat(10, "XADD x 1-* f v");
+    model.execute("XGROUP CREATE x g 0");
+    model.execute("XREADGROUP GROUP g c COUNT 2 STREAMS x >");
+    model.execute("XTRIM x MAXLEN 3");
+    assertThat(model.ask("XINFO GROUPS x")).endsWith("lag 3");
+    model.execute("XREADGROUP GROUP g c STREAMS x >");
+    assertThat(model.ask("XINFO GROUPS x")).endsWith("lag 0");
+  }
 }

@@ -36,7 +36,7 @@ class RandomComparisonTest {
 
   @BeforeAll
   static void start() {
-    redis = RedisServer.start();
+    redis = RedisServer.startRecent("redis");
   }
 
   @AfterAll

@@ -2,7 +2,6 @@ package dev.torc.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnSharedCluster;
@@ -36,7 +35,6 @@ class ServerToolsTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final String EXPORTER = "prometheus-redis-exporter";
 
-  /** Torc has the four commands that Redis 7.2 adds, so the list also holds if the installed server is 7.0. */
   @Test
   void theManualListsExactlyTheCommandsOfRedisThatAreMissing() throws IOException {
     var manual = Files.readString(Path.of("../docs/compatibility.md"));
@@ -44,18 +42,15 @@ class ServerToolsTest {
         .lines().filter(line -> line.startsWith("| `")).map(line -> line.substring(0, line.indexOf(" | ")));
     var listed = Pattern.compile("`([^`]+)`").matcher(table.collect(Collectors.joining())).results()
         .map(name -> name.group(1).toLowerCase(Locale.ROOT).replace(' ', '|')).toList();
-    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
-      Requirement.check(there.call("INFO", "server").toString().matches("(?s).*redis_version:7\\.[02]\\..*"),
-          "redis-server is neither 7.0 nor 7.2");
-      var missing = new TreeSet<>(List.of("waitaof", "client|setinfo", "client|no-touch", "cluster|myshardid"));
-      missing.addAll(names(there));
+    try (var redis = RedisServer.startRecent("redis"); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+      var missing = new TreeSet<>(names(there));
       names(here).forEach(missing::remove);
       assertThat(listed).containsExactlyInAnyOrderElementsOf(missing);
     }
   }
 
   private static List<String> names(RespSocket server) {
-    return ((List<?>) server.call("COMMAND", "LIST")).stream().map(Object::toString).toList();
+    return ((List<?>) server.call("COMMAND", "LIST")).stream().map(name -> name.toString().toLowerCase(Locale.ROOT)).toList();
   }
 
   @Test

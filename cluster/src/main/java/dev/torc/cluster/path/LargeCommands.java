@@ -131,8 +131,9 @@ final class LargeCommands {
   private static void trimAfter(Call call, StreamCommand.Add add, RespValue id) {
     var trimming = add.trimming();
     boolean isByLength = trimming.minId().equals(StreamId.ZERO);
-    var words = List.of(Bytes.of("XTRIM"), add.key(), Bytes.of(isByLength ? "MAXLEN" : "MINID"),
-        Bytes.of(isByLength ? Long.toString(trimming.maxLength()) : trimming.minId().toString()));
+    var words = new ArrayList<>(List.of(Bytes.of("XTRIM"), add.key(), Bytes.of(isByLength ? "MAXLEN" : "MINID"),
+        Bytes.of(isByLength ? Long.toString(trimming.maxLength()) : trimming.minId().toString())));
+    trimming.references().ifPresent(option -> words.add(Bytes.of(option.name())));
     send(call, new Program.Words(words), next -> {
       if (next.rest().isPresent()) {
         trimAfter(call, add, id);

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** The replies of XINFO. A consumer is seen only when it gets entries or names an id, so it has one time, not two. */
+/** The replies of XINFO. */
 final class Descriptions {
   private final CommandRun run;
   private final Bytes key;
@@ -86,7 +86,7 @@ final class Descriptions {
   }
 
   private static RespValue inFull(OpenGroup group, Layout.Consumer consumer, long count) {
-    return named(consumer.name()).add("seen-time", consumer.seenMillis()).add("active-time", consumer.seenMillis())
+    return named(consumer.name()).add("seen-time", consumer.seenMillis()).add("active-time", consumer.activeMillis())
         .add("pel-count", consumer.pending())
         .add("pending", group.pendingOf(consumer.name(), StreamId.ZERO, StreamId.LAST).limit(count).map(group::counted)
             .map(it -> RespValue.array(Streams.reply(it.id()), RespValue.integer(it.deliveredMillis()),
@@ -105,12 +105,15 @@ final class Descriptions {
 
   RespValue ofConsumers(Bytes name) {
     var group = stream.group(name).orElseThrow(() -> new CommandError(StreamErrors.noGroup(key, name)));
-    return RespValue.array(group.consumers().stream().map(consumer -> {
-      long idleMillis = Math.max(0, run.input().nowMillis() - consumer.seenMillis());
-      return named(consumer.name()).add("pending", consumer.pending()).add("idle", idleMillis)
-          .add("inactive", idleMillis)
-          .reply();
-    }).toList());
+    return RespValue.array(group.consumers().stream()
+        .map(consumer -> named(consumer.name()).add("pending", consumer.pending())
+            .add("idle", millisSince(consumer.seenMillis())).add("inactive", millisSince(consumer.activeMillis()))
+            .reply())
+        .toList());
+  }
+
+  private long millisSince(long millis) {
+    return millis == Layout.Consumer.NEVER ? millis : Math.max(0, run.input().nowMillis() - millis);
   }
 
   private static Fields named(Bytes name) {

@@ -5,7 +5,6 @@ import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamId;
-import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.error.StreamErrors;
 import dev.torc.protocol.resp.RespValue;
@@ -16,7 +15,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The commands on consumer groups. A read that delivers nothing writes nothing. */
+/** The commands on consumer groups. A further attempt of a waiting read writes only if it delivers entries. */
 record Groups(CommandRun run) {
   /** XAUTOCLAIM looks at so many pending entries for each that it may return. */
   private static final int LOOKS_FOR_CLAIMED = 10;
@@ -26,7 +25,7 @@ record Groups(CommandRun run) {
       case StreamCommand.CreateGroup create -> create(create);
       case StreamCommand.SetGroupId set -> {
         var stream = existing(set);
-        named(stream, set).setLastId(set.lastId().orElse(stream.header().lastId()), set.entriesRead());
+        named(stream, set).setLastId(set.lastId().orElse(stream.header().lastId()), Math.min(set.entriesRead(), stream.header().added()));
         stream.emit("xgroup-setid");
         yield RespValue.OK;
       }
@@ -72,7 +71,7 @@ record Groups(CommandRun run) {
       stream.setHeader(Layout.Header.EMPTY);
     }
     var lastId = create.lastId().orElse(stream.header().lastId());
-    stream.put(new Layout.Group(create.group(), lastId, create.entriesRead()).element());
+    stream.put(new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added())).element());
     stream.emit("xgroup-create");
     return RespValue.OK;
   }
@@ -160,23 +159,23 @@ record Groups(CommandRun run) {
   }
 
   private void checkGroup(Bytes name, Bytes group) {
-    var root = run.read(run.key(name));
-    CommandError.unless(!run.hasWaited() || root.filter(it -> it.type() == ValueType.STREAM).isPresent(),
-        StreamErrors.STREAM_GONE);
-    if (new OpenStream(run, run.key(name), root).group(group).isEmpty()) {
-      throw new CommandError(run.hasWaited() ? StreamErrors.GROUP_GONE : StreamErrors.noGroupToRead(name, group));
+    if (OpenStream.view(run, name).group(group).isEmpty()) {
+      throw new CommandError(StreamErrors.noGroupToRead(name, group));
     }
   }
 
   /** Each entry becomes an element, so one reply has no more than one request may write. */
   private List<RespValue> deliver(OpenStream stream, OpenGroup group, StreamCommand.Reader reader, long count) {
     var entries = stream.entriesAfter(group.state().lastId(), Math.min(count, run.limits().maxElements()));
+    if (!entries.isEmpty() || !run.hasWaited()) {
+      group.onSeen(reader.consumer());
+    }
     if (entries.isEmpty()) {
       return List.of();
     }
-    group.onSeen(reader.consumer());
     group.advance(entries);
     if (!reader.acknowledges()) {
+      group.onActive(reader.consumer());
       var old = new TreeMap<StreamId, Layout.Pending>();
       group.pending(entries.getFirst().id(), entries.getLast().id(), false)
           .forEach(it -> old.put(it.id(), group.counted(it)));
@@ -225,6 +224,7 @@ record Groups(CommandRun run) {
     long nowMillis = run.input().nowMillis();
     long named = claim.isRelative() ? nowMillis - claim.deliveredMillis() : claim.deliveredMillis();
     var taken = new ArrayList<RespValue>();
+    group.onSeen(claim.claimant().consumer());
     for (int i = 0; i < replies.size(); i++) {
       var id = claim.ids().get(i);
       var old = group.pending(id);
@@ -232,7 +232,7 @@ record Groups(CommandRun run) {
         old.ifPresent(group::release);
       } else if (old.map(it -> isIdle(it, claim.claimant())).orElse(claim.forces())) {
         long deliveries = old.map(Layout.Pending::deliveries).orElse(1L) + (claim.claimant().onlyIds() ? 0 : 1);
-        group.onSeen(claim.claimant().consumer());
+        group.onActive(claim.claimant().consumer());
         group.assign(old, new Layout.Pending(id, claim.claimant().consumer(),
             named < 0 || named > nowMillis ? nowMillis : named,
             claim.deliveries() < 0 ? deliveries : claim.deliveries()));
@@ -272,9 +272,10 @@ record Groups(CommandRun run) {
       }
     }
     var nextId = pending.hasNext() ? pending.next().id() : StreamId.ZERO;
+    group.onSeen(claimant.consumer());
     deleted.forEach(group::release);
     for (var old : taken.keySet()) {
-      group.onSeen(claimant.consumer());
+      group.onActive(claimant.consumer());
       group.assign(Optional.of(old), new Layout.Pending(old.id(), claimant.consumer(), run.input().nowMillis(),
           old.deliveries() + (claimant.onlyIds() ? 0 : 1)));
     }

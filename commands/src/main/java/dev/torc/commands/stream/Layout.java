@@ -80,16 +80,22 @@ final class Layout {
     }
   }
 
-  /** @param pending the number of its pending entries */
-  record Consumer(Bytes name, long seenMillis, long pending) {
+  /**
+   * @param pending the number of its pending entries
+   * @param activeMillis when it last got entries. From format 4 on. Format 3 skips these bytes, and writes none
+   */
+  record Consumer(Bytes name, long seenMillis, long pending, long activeMillis) {
+    static final long NEVER = -1;
+
     static Consumer of(Bytes group, KeyElement element) {
       var in = new Reader(element);
-      return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), in.number(),
-          in.number());
+      long seenMillis = in.number();
+      return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), seenMillis,
+          in.number(), in.hasMore() ? in.number() : seenMillis);
     }
 
     KeyElement element(Bytes group) {
-      return item(consumer(group, name), BigEndian.of(seenMillis), BigEndian.of(pending));
+      return item(consumer(group, name), BigEndian.of(seenMillis), BigEndian.of(pending), BigEndian.of(activeMillis));
     }
   }
 

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * Each consumer counts its pending entries.
  */
 final class OpenGroup {
+  /** A consumer that polls more often does not write its time at each poll. */
+  private static final long SEEN_STEP_MILLIS = 100;
+
   private final CommandRun run;
   private final OpenStream stream;
   private Layout.Group state;
@@ -41,20 +44,25 @@ final class OpenGroup {
   /** The group delivers these entries, which follow its last id. */
   void advance(List<StreamEntry> entries) {
     long read = state.entriesRead();
+    var last = state.lastId();
     for (var entry : entries) {
-      if (read != StreamCommand.UNKNOWN && !stream.hasGapsFrom(entry.id())) {
+      if (read != StreamCommand.UNKNOWN && !stream.firstId().isAfter(last) && !stream.hasGapsFrom(last)) {
         read++;
       } else if (stream.header().added() > 0) {
         read = stream.addedUpTo(entry.id());
       }
+      last = entry.id();
     }
-    setLastId(entries.getLast().id(), read);
+    setLastId(last, read);
   }
 
   /** How many entries the group has not delivered; empty if deletions make that unknown. */
   OptionalLong lag() {
+    if (stream.header().length() == 0 || (stream.firstId().isAfter(state.lastId()) && !stream.hasGaps())) {
+      return OptionalLong.of(stream.header().length());
+    }
     long added = stream.header().added();
-    long read = added > 0 && state.entriesRead() != StreamCommand.UNKNOWN && !stream.hasGapsFrom(state.lastId())
+    long read = state.entriesRead() != StreamCommand.UNKNOWN && !stream.hasGapsFrom(state.lastId())
         ? state.entriesRead()
         : stream.addedUpTo(state.lastId());
     return read == StreamCommand.UNKNOWN ? OptionalLong.empty() : OptionalLong.of(added - read);
@@ -74,17 +82,27 @@ final class OpenGroup {
         .map(found -> Layout.Consumer.of(state.name(), run.counted(found))).toList();
   }
 
-  /** The consumer is active now. It is created if it does not exist. */
+  /** The consumer asks for entries. It is created if it does not exist. */
   void onSeen(Bytes name) {
+    long nowMillis = run.input().nowMillis();
     var old = consumer(name);
     if (old.isEmpty()) {
       stream.emit("xgroup-createconsumer");
+      changed.put(name, new Layout.Consumer(name, nowMillis, 0, Layout.Consumer.NEVER));
+    } else if (nowMillis - old.get().seenMillis() >= SEEN_STEP_MILLIS) {
+      changed.put(name, new Layout.Consumer(name, nowMillis, old.get().pending(), old.get().activeMillis()));
     }
-    changed.put(name, new Layout.Consumer(name, run.input().nowMillis(), old.map(Layout.Consumer::pending).orElse(0L)));
+  }
+
+  /** The consumer gets entries that become pending. */
+  void onActive(Bytes name) {
+    long nowMillis = run.input().nowMillis();
+    changed.put(name, new Layout.Consumer(name, nowMillis, consumer(name).orElseThrow().pending(), nowMillis));
   }
 
   private void count(Bytes name, int more) {
-    consumer(name).ifPresent(it -> changed.put(name, new Layout.Consumer(name, it.seenMillis(), it.pending() + more)));
+    consumer(name).ifPresent(
+        it -> changed.put(name, new Layout.Consumer(name, it.seenMillis(), it.pending() + more, it.activeMillis())));
   }
 
   /** Writes each changed consumer once. */

@@ -178,7 +178,11 @@ final class OpenStream {
     if (count < excess && !trimming.isApproximate()) {
       run.leave(new Rest(count, Optional.empty()));
     }
-    setHeader(header.removing(count, StreamId.ZERO));
+    return onTrimmed(count);
+  }
+
+  int onTrimmed(int count) {
+    setHeader(header().removing(count, StreamId.ZERO));
     firstId = null;
     emit("xtrim");
     return count;
@@ -212,24 +216,24 @@ final class OpenStream {
 
   /** Whether an entry with this id or a later one may have been deleted, and not by trimming. */
   boolean hasGapsFrom(StreamId id) {
-    return hasGaps() && !id.isAfter(header.maxDeletedId());
+    return header().length() > 0 && !header.maxDeletedId().equals(StreamId.ZERO) && !id.isAfter(header.maxDeletedId());
   }
 
-  private boolean hasGaps() {
+  boolean hasGaps() {
     return header().length() > 0 && !header.maxDeletedId().equals(StreamId.ZERO)
         && !firstId().isAfter(header.maxDeletedId());
   }
 
   /** How many of all entries ever added are not after this id. That is only known at the ends of the stream. */
   long addedUpTo(StreamId id) {
-    if (header().added() == 0 || id.equals(header.lastId())) {
+    if (header().added() == 0 || (header.length() == 0 && !id.isAfter(header.lastId()))) {
       return header.added();
-    } else if (id.isAfter(header.lastId()) || hasGaps()) {
+    } else if (!id.equals(StreamId.ZERO) && header.maxDeletedId().isAfter(id)) {
       return StreamCommand.UNKNOWN;
-    } else if (header.length() == 0) {
+    } else if (id.equals(header.lastId())) {
       return header.added();
     }
-    return id.isAfter(firstId())
+    return hasGaps() || id.isAfter(firstId())
         ? StreamCommand.UNKNOWN
         : header.added() - header.length() + (id.equals(firstId) ? 1 : 0);
   }

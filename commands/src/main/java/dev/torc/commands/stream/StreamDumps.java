@@ -44,7 +44,7 @@ public final class StreamDumps {
             new Layout.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()).element(group.name()));
       }
       group.consumers().forEach(it -> elements
-          .add(new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L))
+          .add(new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L), it.seenMillis())
               .element(group.name())));
     }
     elements.add(new Layout.Header(dumped.entries().size(), dumped.lastId(), dumped.maxDeletedId(), dumped.added(),

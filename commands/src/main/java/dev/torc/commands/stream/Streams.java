@@ -2,8 +2,10 @@ package dev.torc.commands.stream;
 
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
+import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.StreamId;
+import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.error.Errors;
@@ -17,8 +19,9 @@ public record Streams(CommandRun run) {
   public RespValue execute(StreamCommand command) {
     return switch (command) {
       case StreamCommand.Add add -> add(add);
-      case StreamCommand.Trim trim -> RespValue.integer(OpenStream.open(run, trim.key()).trim(trim.trimming()));
+      case StreamCommand.Trim trim -> RespValue.integer(trim(OpenStream.open(run, trim.key()), trim.trimming()));
       case StreamCommand.Del del -> delete(del);
+      case StreamCommand.DelEach del -> new Removals(run, OpenStream.open(run, del.key()), del.references()).delete(del);
       case StreamCommand.SetId set -> setId(set);
       case StreamCommand.Len length -> RespValue.integer(OpenStream.view(run, length.key()).header().length());
       case StreamCommand.Range range -> {
@@ -65,8 +68,12 @@ public record Streams(CommandRun run) {
     var id = nextId(add, stream.header().lastId());
     stream.add(new StreamEntry(id, add.fields()));
     stream.emit("xadd");
-    stream.trim(add.trimming());
+    trim(stream, add.trimming());
     return reply(id);
+  }
+
+  private int trim(OpenStream stream, Trimming trimming) {
+    return new Removals(run, stream, trimming.references().orElse(References.KEEPREF)).trim(trimming);
   }
 
   /** If the clock is behind the last id, that id counts on. So ids rise whichever node executes the command. */
@@ -97,6 +104,7 @@ public record Streams(CommandRun run) {
     var stream = OpenStream.open(run, set.key());
     CommandError.unless(stream.exists(), Errors.NO_SUCH_KEY);
     var old = stream.header();
+    CommandError.unless(!old.maxDeletedId().isAfter(set.lastId()), StreamErrors.BELOW_LAST_DELETED);
     CommandError.unless(old.length() == 0 || !stream.idAt(old.length() - 1).isAfter(set.lastId()),
         StreamErrors.BELOW_TOP);
     CommandError.unless(set.added().orElse(old.length()) >= old.length(), StreamErrors.FEW_ADDED);

@@ -61,7 +61,8 @@ public record Strings(CommandRun run) {
     var keys = new AnyKeys(run);
     return switch (command) {
       case StrongCommand.SetIf set -> setIf(set);
-      case StrongCommand.MSetNx set -> setAllIfAbsent(set.entries());
+      case StrongCommand.MSetNx set -> setAllIf(set.entries(), Condition.NX, Expiry.NONE);
+      case StrongCommand.MSetEx set -> setAllIf(set.entries(), set.condition(), set.expiry());
       case StrongCommand.GetEx get -> readAndExpire(get);
       case StrongCommand.Remove remove -> remove(remove);
       case StrongCommand.Add add -> add(add);
@@ -126,11 +127,11 @@ public record Strings(CommandRun run) {
     return RespValue.OK;
   }
 
-  private RespValue setAllIfAbsent(List<DataCommand.Entry> entries) {
-    if (entries.stream().anyMatch(entry -> run.find(run.key(entry.key())).isPresent())) {
+  private RespValue setAllIf(List<DataCommand.Entry> entries, Condition condition, Expiry expiry) {
+    if (!entries.stream().allMatch(entry -> condition.holds(run.find(run.key(entry.key())).map(Root::value)))) {
       return RespValue.ZERO;
     }
-    setAll(entries);
+    entries.forEach(entry -> set(entry.key(), entry.value(), expiry));
     return RespValue.ONE;
   }
 

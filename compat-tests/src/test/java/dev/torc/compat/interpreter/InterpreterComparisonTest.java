@@ -18,7 +18,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,8 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The interpreter gives the replies and the events of the redis-server on the PATH. Commands that this server lacks are
- * left out. {@code -Dinterpreter.commands=N} sets the number of random commands for each seed.
+ * The interpreter gives the replies and the events of Redis 8. {@code -Dinterpreter.commands=N} sets the number of random commands for each seed.
  */
 @Tag("system")
 class InterpreterComparisonTest {
@@ -51,7 +49,7 @@ class InterpreterComparisonTest {
   private static final Set<String> MISSES_VARY = Set.of("SORT", "XREAD", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM",
       "XINFO", "GEORADIUS", "GEORADIUS_RO", "GEORADIUSBYMEMBER", "GEOSEARCH", "GEOSEARCHSTORE", "PFCOUNT", "PFMERGE");
   private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
-      "idle", "inactive");
+      "idle", "inactive", "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates", "nacked-count");
 
   private final MemoryKeyspace keyspace = new MemoryKeyspace();
   private final Random random = new Random(0);
@@ -68,7 +66,7 @@ class InterpreterComparisonTest {
           events.filter(event -> !(MISSES_VARY.contains(words.getFirst()) && event.contains(":keymiss "))).toList());
     }
 
-    /** Leaves out what depends on the clock, on Redis's radix trees, or on its version. */
+    /** Leaves out what depends on the clock, on Redis's radix trees, or on features that Torc lacks. */
     private static RespValue timeless(List<String> words, RespValue reply) {
       var items = reply instanceof RespValue.MapReply map
           ? map.keysAndValues()
@@ -92,7 +90,7 @@ class InterpreterComparisonTest {
 
   @BeforeEach
   void start() {
-    redis = RedisServer.start("--notify-keyspace-events", "EAnm");
+    redis = RedisServer.startRecent("redis", "--notify-keyspace-events", "EAnm");
     client = redis.connect();
     listener = redis.connect();
     listener.call("PSUBSCRIBE", "*");
@@ -129,13 +127,11 @@ class InterpreterComparisonTest {
   private Set<String> compare(int protocol, String forms) {
     client.send(RespSocket.command("HELLO", Integer.toString(protocol))).readRaw();
     var version = protocol == 2 ? RespVersion.RESP2 : RespVersion.RESP3;
-    var known = RawReply.parse(client.send(RespSocket.command("COMMAND", "LIST")).readRaw());
     var commands = new RandomCommands(protocol, forms);
     var differences = new LinkedHashMap<String, String>();
     var compared = new TreeSet<String>();
     for (int i = 0; i < COMMANDS; i++) {
       var words = commands.next();
-      if (((RespValue.Array) known).items().contains(RespValue.bulk(words.getFirst().toLowerCase(Locale.ROOT)))) {
         var ours = ours(words, version);
         var theirs = theirs(words, version);
         if (!ours.equals(theirs)) {
@@ -144,7 +140,6 @@ class InterpreterComparisonTest {
           theirs(List.of("FLUSHALL"), version);
         }
         compared.add(words.getFirst());
-      }
     }
     assertThat(differences.values()).as("the first difference of each command").isEmpty();
     return compared;

@@ -18,6 +18,7 @@ final class RandomCommands {
       INCRBY|DECRBY <S> <N>|9223372036854775807; INCRBYFLOAT <S> <F>; SETRANGE <S> <P> <V>; GETRANGE <S> <N> <N>
       SETBIT <S> <P> 0|1; GETBIT <S> <P>; BITCOUNT <S> |<N>+<N>; BITPOS <S> 0|1 |<N>; BITOP AND|OR|XOR <S> <S> <S>
       BITFIELD <S> GET+u4+<P>|SET+i5+<P>+<N>|INCRBY+u3+<P>+<N>; LCS <S> <S> |LEN|IDX
+      MSETEX 2|2|<P> <S> <V> <S> <V> |NX|XX |KEEPTTL|PXAT+<T>
       DEL|UNLINK <K> |<K>; EXISTS|TOUCH <K> <K>; TYPE <K>; PEXPIRETIME <K>; PERSIST <K>; DBSIZE; KEYS *|s*|[hl]?
       PEXPIREAT <K> <T>|<T>|<T>|1 |NX|XX|GT|LT; RENAME|RENAMENX <K> <K>; COPY <K> <K> |REPLACE |DB+1; MOVE <K> 0|1
       SORT <L>|<E>|<Z> ALPHA |DESC |LIMIT+<P>+<N> |STORE+<L>; SORT <L>|<Z> |BY+s* |GET+#+GET+h*->a |STORE+<L>
@@ -56,6 +57,8 @@ final class RandomCommands {
       XREADGROUP GROUP <G> <C> COUNT 2 STREAMS <R> >; XPENDING <R> <G> |<J>+<J>+<N>|<J>+<J>+9+<C>|IDLE+99999+-+9+9
       XCLAIM <R> <G> <C> 0|0|99999 <I> <I> |FORCE |JUSTID |RETRYCOUNT+<P> |LASTID+<I>; XGROUP DESTROY <R> <G>|x|y|z
       XAUTOCLAIM <R> <G> <C> 0|0|99999 <J> |COUNT+<P> |JUSTID; COPY <R> <R> |REPLACE; TYPE|DEL|EXISTS|PERSIST <R>
+      XDELEX <R> |KEEPREF|DELREF|ACKED IDS 2|2|2|<P> <I> <I>; XACKDEL <R> <G> |KEEPREF|DELREF|ACKED IDS 3 <I> <I> <I>
+      XTRIM <R> MAXLEN+<U>|MINID+<I>|MAXLEN+~+<U> DELREF|ACKED; XADD <R> KEEPREF|DELREF|ACKED |MAXLEN+<U> 9-* a <V>
       """;
 
   static final String SKETCHES_AND_PLACES = """

@@ -1,6 +1,7 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.resp.RespValue;
@@ -47,6 +48,15 @@ public sealed interface StreamCommand extends CollectionCommand {
 
   /** XDEL: the number of entries that existed. */
   record Del(Bytes key, List<StreamId> ids) implements OfOneKey {}
+
+  /**
+   * XDELEX, XACKDEL: for each id, 1 if the entry is deleted, 2 if a group still needs it, and -1 if it was not found.
+   *
+   * @param group the group of XACKDEL, in which the entries must be pending
+   */
+  record DelEach(Bytes key, Optional<Bytes> group, References references, List<StreamId> ids) implements OfOneKey {
+    public static final RespValue NOT_FOUND = RespValue.integer(-1);
+  }
 
   /**
    * XSETID: OK.

@@ -104,6 +104,14 @@ public sealed interface StrongCommand extends Command {
     }
   }
 
+  /** MSETEX: 1 if the condition holds for all keys, so that they were set. Else 0. */
+  record MSetEx(List<DataCommand.Entry> entries, Condition condition, Expiry expiry) implements StrongCommand {
+    @Override
+    public List<Bytes> keys() {
+      return entries.stream().map(DataCommand.Entry::key).toList();
+    }
+  }
+
   /**
    * RENAME returns OK. RENAMENX returns 1, or 0 if {@code to} exists. Both return
    * {@link dev.torc.protocol.command.error.Errors#NO_SUCH_KEY} if {@code

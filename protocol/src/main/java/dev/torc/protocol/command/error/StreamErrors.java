@@ -19,8 +19,8 @@ public final class StreamErrors {
   public static final String KEY_REQUIRED = "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE "
       + "you may want to use the MKSTREAM option to create an empty stream automatically.";
   public static final String BUSY_GROUP = "BUSYGROUP Consumer Group name already exists";
-  public static final String STREAM_GONE = "UNBLOCKED the stream key no longer exists";
-  public static final String GROUP_GONE = "NOGROUP the consumer group this client was blocked on no longer exists";
+  public static final String BELOW_LAST_DELETED = "ERR The ID specified in XSETID is smaller than current "
+      + "max_deleted_entry_id";
 
   private StreamErrors() {}
 

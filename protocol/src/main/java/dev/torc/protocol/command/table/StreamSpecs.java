@@ -7,11 +7,15 @@ import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
 import java.util.List;
+import java.util.Optional;
 
 /** The table's group {@code stream}. */
 final class StreamSpecs {
   private static final String VARYING = " tip:nondeterministic_output";
   private static final String TRIMMING = "<MAXLEN | MINID> [<= | ~>] threshold [LIMIT count]";
+  private static final String REFERENCES = " [KEEPREF | DELREF | ACKED]";
+  private static final String IDS = " IDS numids=integer id [id ...]";
+  private static final String EACH_GROUP = "O(1) for each id and group.";
   private static final String RETURNED = "O(N) where N is the number of entries returned.";
   private static final String NAMED = "O(1) for each id.";
   private static final String PENDING = "O(N) where N is the number of pending entries of the group.";
@@ -29,15 +33,21 @@ final class StreamSpecs {
   }
 
   private static void writes(CommandGroup group) {
-    group.row("XADD key [NOMKSTREAM] [" + TRIMMING + "] <* | id> field value [field value ...]", -5,
+    group.row("XADD key [NOMKSTREAM]" + REFERENCES + " [" + TRIMMING + "] <* | id> field value [field value ...]", -5,
         "write denyoom fast key:RW+update" + VARYING, KeyRange.ONE, "5.0.0",
         "O(1), and O(N) for N entries that are trimmed.",
         "Appends an entry to a stream. Creates the key if it doesn't exist.", StreamParsing::add);
-    group.row("XTRIM key " + TRIMMING, -4, "write key:RW+delete" + VARYING, KeyRange.ONE, "5.0.0",
+    group.row("XTRIM key " + TRIMMING + REFERENCES, -4, "write key:RW+delete" + VARYING, KeyRange.ONE, "5.0.0",
         "O(N) where N is the number of entries that are trimmed.", "Removes the oldest entries of a stream.",
         StreamParsing::trim);
     group.row("XDEL key id [id ...]", -3, "write fast key:RW+delete", KeyRange.ONE, "5.0.0", NAMED,
         "Removes entries from a stream.", StreamParsing::delete);
+    group.row("XDELEX key" + REFERENCES + IDS, -5, "write fast key:RW+delete", KeyRange.ONE, "8.2.0", EACH_GROUP,
+        "Removes entries from a stream, with a rule for its groups.",
+        words -> StreamParsing.deleteEach(words, Optional.empty()));
+    group.row("XACKDEL key group" + REFERENCES + IDS, -6, "write fast key:RW+update+delete", KeyRange.ONE, "8.2.0",
+        EACH_GROUP, "Acknowledges entries in a group, and removes them from the stream.",
+        words -> StreamParsing.deleteEach(words, Optional.of(words.get(2))));
     group.row("XSETID key last-id [ENTRIESADDED entries-added=integer] [MAXDELETEDID max-deleted-id]", -3,
         "write denyoom fast key:RW+update", KeyRange.ONE, "5.0.0", "O(1)", "Sets the last id of a stream.",
         StreamParsing::setId);

@@ -82,6 +82,10 @@ final class StringSpecs {
         "1.0.1",
         "O(N) where N is the number of keys.",
         "Sets the string values of one or more keys only when none of them exists.", StrongParsing::mSetNx);
+    group.row("MSETEX numkeys key value [key value ...] [NX | XX] [" + EXPIRIES + " | KEEPTTL]", -4,
+        "write denyoom movablekeys key:OW+update tip:request_policy:multi_shard tip:response_policy:all_succeeded",
+        KeyRange.COUNTED_PAIRS, "8.4.0", "O(N) where N is the number of keys.",
+        "Sets the string values of several keys at once, with one expiry and one condition.", SetParsing::mSetEx);
     group.row("GETSET key value", 3, "write denyoom fast", KeyRange.ONE, "1.0.0", "O(1)",
         "Sets the string value of a key and returns the one before.", SetParsing::getset);
     group.row("GETEX key [" + EXPIRIES + " | PERSIST]", -2, "write fast", KeyRange.ONE, "6.2.0", "O(1)",

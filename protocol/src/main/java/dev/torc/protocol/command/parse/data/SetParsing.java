@@ -3,9 +3,11 @@ package dev.torc.protocol.command.parse.data;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.StrongCommand.GetEx;
 import dev.torc.protocol.command.StrongCommand.KvCas;
 import dev.torc.protocol.command.StrongCommand.SetIf;
+import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Condition;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.parse.Words;
@@ -13,11 +15,13 @@ import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 
 /**
- * <a href="https://redis.io/commands/set">SET</a> and the other commands that set one key. An option may be repeated,
+ * <a href="https://redis.io/commands/set">SET</a> and the other commands with its options. An option may be repeated,
  * and contradictions are syntax errors. A SET that does not read the key first is a {@link DataCommand.Set}. Any other
  * is a {@link SetIf}.
  */
 public final class SetParsing {
+  private static final String INVALID_COUNT = "ERR invalid numkeys value";
+
   private final ExpiryOption expiry = ExpiryOption.orKeepTtl();
   private final ConditionOption condition = new ConditionOption();
   private boolean get;
@@ -57,6 +61,21 @@ public final class SetParsing {
       throw Words.syntax();
     }
     return taken;
+  }
+
+  public static Command mSetEx(List<Bytes> words) {
+    long count = Words.integer(words.get(1), INVALID_COUNT);
+    Words.refuseIf(count < 1 || count > Integer.MAX_VALUE, INVALID_COUNT);
+    Words.refuseIf(2 + 2 * count > words.size(), "ERR wrong number of key-value pairs");
+    int end = 2 + 2 * (int) count;
+    var parsing = new SetParsing();
+    for (int i = end; i < words.size();) {
+      i += parsing.option(words, i);
+    }
+    var holds = parsing.condition.condition();
+    Words.refuseIf(parsing.get || !List.of(Condition.Kind.ALWAYS, Condition.Kind.NX, Condition.Kind.XX).contains(holds.kind()), Errors.SYNTAX);
+    return new StrongCommand.MSetEx(KeyParsing.entries(words.subList(1, end), "msetex"), holds,
+        parsing.expiry.expiry("msetex").orElse(Expiry.NONE));
   }
 
   public static Command setEx(List<Bytes> words) {

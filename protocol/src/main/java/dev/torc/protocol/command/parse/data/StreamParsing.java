@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.parse.data;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.References;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.Trimming;
 import dev.torc.protocol.collection.ValueType;
@@ -15,6 +16,7 @@ import dev.torc.protocol.command.parse.Words;
 import dev.torc.protocol.resp.RespValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,6 +25,7 @@ import java.util.OptionalLong;
 public final class StreamParsing {
   private static final int LONGEST_ID = 127;
   private static final String SYNTAX = "ERR syntax error, ";
+  private static final String NO_IDS = "ERR Number of IDs must be a positive integer";
 
   private StreamParsing() {}
 
@@ -87,6 +90,7 @@ public final class StreamParsing {
     private long maxLength = Long.MAX_VALUE;
     private StreamId minId = StreamId.ZERO;
     private OptionalLong limit = OptionalLong.empty();
+    private Optional<References> references = Optional.empty();
     private boolean hasRule;
     private boolean isApproximate;
     private boolean creates = true;
@@ -100,6 +104,8 @@ public final class StreamParsing {
           limit = OptionalLong.of(notNegative(words.get(++at), "ERR The LIMIT argument must be >= 0."));
         } else if (adds && words.get(at).isWord("NOMKSTREAM")) {
           creates = false;
+        } else if (references.isEmpty() && References.of(words.get(at)).isPresent()) {
+          references = References.of(words.get(at));
         } else {
           break;
         }
@@ -125,7 +131,7 @@ public final class StreamParsing {
       Words.refuseIf(!hasRule && needsRule, SYNTAX + "XTRIM must be called with a trimming strategy");
       Words.refuseIf(limit.isPresent() && !isApproximate, SYNTAX + "LIMIT cannot be used without the special ~ option");
       long most = limit.orElse(isApproximate ? Trimming.USUAL_LIMIT : 0);
-      return new Trimming(maxLength, minId, isApproximate, most == 0 ? Long.MAX_VALUE : most);
+      return new Trimming(maxLength, minId, isApproximate, most == 0 ? Long.MAX_VALUE : most, references);
     }
   }
 
@@ -159,6 +165,36 @@ public final class StreamParsing {
   public static Command delete(List<Bytes> words) {
     return Words.forExisting(words, ValueType.STREAM, RespValue.ZERO,
         () -> new StreamCommand.Del(words.get(1), ids(words, 2)));
+  }
+
+  /** XDELEX and XACKDEL. Redis checks the type first, then the options, the key and the group, and then the ids. */
+  public static Command deleteEach(List<Bytes> words, Optional<Bytes> group) {
+    var references = Optional.<References>empty();
+    List<Bytes> ids = List.of();
+    try {
+      for (int at = group.isPresent() ? 3 : 2; at < words.size(); at++) {
+        if (Words.isOption(words, at, "IDS")) {
+          long count = Words.integer(words.get(++at), NO_IDS);
+          Words.refuseIf(count < 1, NO_IDS);
+          Words.refuseIf(count >= words.size() - at, "ERR The `numids` parameter must match the number of arguments");
+          ids = words.subList(at + 1, at + 1 + (int) count);
+          at += ids.size();
+        } else {
+          Words.refuseIf(references.isPresent(), Errors.SYNTAX);
+          references = Optional.of(References.of(words.get(at)).orElseThrow(Words::syntax));
+        }
+      }
+    } catch (RefusedException refused) {
+      return byType(words.get(1), refused, refused.getMessage());
+    }
+    try {
+      return new StreamCommand.DelEach(words.get(1), group, references.orElse(References.KEEPREF), ids(ids, 0));
+    } catch (RefusedException refused) {
+      var absent = RespValue.array(Collections.nCopies(ids.size(), StreamCommand.DelEach.NOT_FOUND));
+      return group.isPresent()
+          ? GroupParsing.byGroup(words.get(1), group.get(), refused, absent)
+          : byType(words.get(1), refused, absent);
+    }
   }
 
   public static Command setId(List<Bytes> words) {
@@ -208,8 +244,12 @@ public final class StreamParsing {
 
   /** @param absent the error if the key does not exist */
   static Command byType(Bytes key, RefusedException refused, String absent) {
+    return byType(key, refused, RespValue.error(absent));
+  }
+
+  private static Command byType(Bytes key, RefusedException refused, RespValue absent) {
     return new CollectionCommand.ByType(List.of(key), List.of(ValueType.STREAM), RespValue.error(refused.getMessage()),
-        RespValue.error(absent));
+        absent);
   }
 
   // ---- XREAD and XREADGROUP
@@ -237,7 +277,9 @@ public final class StreamParsing {
         }
       }
       Words.refuseIf((words.size() - at) % 2 == 0,
-          "ERR Unbalanced XREAD list of streams: for each stream key an ID or '$' must be specified.");
+          isOfGroup
+          ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."
+          : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.");
       Words.refuseIf(isOfGroup && groupAt == 0, "ERR Missing GROUP option for XREADGROUP");
       var reader = isOfGroup
           ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges))
