@@ -44,7 +44,9 @@ class RedisComparisonTest {
       "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt",
       "/redis/script-replies.txt"})
   void torcAnswersAsRedisDoesButWhereItSaysOtherwise(String resource) {
-    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+    try (var redis = RedisServer.startRecent("redis");
+        var there = redis.connect();
+        var here = SharedCluster.get().connect(0)) {
       assertSame(CommandScript.of(resource), there, here);
     }
   }
@@ -53,7 +55,9 @@ class RedisComparisonTest {
   @ValueSource(strings = {"/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
       "/redis/collections.txt"})
   void collectionsAnswerTheSameAtTheLevelStrong(String resource) {
-    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+    try (var redis = RedisServer.startRecent("redis");
+        var there = redis.connect();
+        var here = SharedCluster.get().connect(0)) {
       assertThat(here.call("KV.LEVEL", "READ", "STRONG", "WRITE", "STRONG")).isEqualTo("OK");
       assertSame(CommandScript.of(resource), there, here);
     }
@@ -62,7 +66,9 @@ class RedisComparisonTest {
   @ParameterizedTest
   @ValueSource(strings = {"/redis/resp3.txt", "/redis/script-replies.txt"})
   void repliesHaveTheTypesOfResp3(String resource) {
-    try (var redis = RedisServer.start(); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+    try (var redis = RedisServer.startRecent("redis");
+        var there = redis.connect();
+        var here = SharedCluster.get().connect(0)) {
       for (var socket : List.of(there, here)) {
         socket.send(RespSocket.command("HELLO", "3")).readRaw();
       }

@@ -40,7 +40,8 @@ class WrongArgumentsTest {
    * Redis 7.0 lacks these commands, or their replies differ between servers and over time. Users belong to the cluster,
    * so the commands on them would change what other tests may do. Torc has no replicas of Redis.
    */
-  private static final Set<String> NOT_COMPARED = Set.of("digest", "delex", "delifeq", "ttl", "pttl", "expiretime",
+  private static final Set<String> NOT_COMPARED = Set.of("digest", "delex", "delifeq", "msetex", "ttl", "pttl",
+      "expiretime",
       "pexpiretime", "randomkey", "restore", "scan", "keys", "dbsize", "wait", "waitaof", "object|refcount",
       "object|idletime", "time", "lastsave", "info", "select", "swapdb", "hello", "quit", "reset", "client|id",
       "client|setinfo", "client|info", "client|no-touch", "client|reply", "client|tracking", "client|list",

@@ -54,7 +54,7 @@ public record Sorter(Sorting options) {
       end++;
     }
     var number = Scores.parseBound(end == value.size() ? value : value.slice(0, end));
-    return number.isPresent() ? Optional.of(number.getAsDouble() + 0.0) : Optional.empty();
+    return number.isPresent() && value.size() > 0 ? Optional.of(number.getAsDouble() + 0.0) : Optional.empty();
   }
 
   private List<Bytes> limited(List<Bytes> elements) {

@@ -25,7 +25,8 @@ record Groups(CommandRun run) {
       case StreamCommand.CreateGroup create -> create(create);
       case StreamCommand.SetGroupId set -> {
         var stream = existing(set);
-        named(stream, set).setLastId(set.lastId().orElse(stream.header().lastId()), Math.min(set.entriesRead(), stream.header().added()));
+        named(stream, set).setLastId(set.lastId().orElse(stream.header().lastId()),
+            Math.min(set.entriesRead(), stream.header().added()));
         stream.emit("xgroup-setid");
         yield RespValue.OK;
       }
@@ -71,7 +72,8 @@ record Groups(CommandRun run) {
       stream.setHeader(Layout.Header.EMPTY);
     }
     var lastId = create.lastId().orElse(stream.header().lastId());
-    stream.put(new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added())).element());
+    stream.put(
+        new Layout.Group(create.group(), lastId, Math.min(create.entriesRead(), stream.header().added())).element());
     stream.emit("xgroup-create");
     return RespValue.OK;
   }

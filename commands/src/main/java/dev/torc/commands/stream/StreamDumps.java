@@ -18,12 +18,14 @@ public final class StreamDumps {
     var stream = OpenStream.open(run, key);
     var header = stream.header();
     return new DumpedStream(stream.entries(StreamId.ZERO, StreamId.LAST, false, StreamCommand.ALL), header.lastId(),
-        header.maxDeletedId(), header.added(), stream.groups().stream().map(StreamDumps::dump).toList());
+        header.maxDeletedId(), header.added(),
+        stream.groups().stream().map(group -> dump(group, header.added())).toList());
   }
 
-  private static DumpedStream.Group dump(OpenGroup group) {
+  /** XSETID can make a group seem to have read more than was added. Redis refuses such a dump. */
+  private static DumpedStream.Group dump(OpenGroup group, long added) {
     var state = group.state();
-    return new DumpedStream.Group(state.name(), state.lastId(), state.entriesRead(),
+    return new DumpedStream.Group(state.name(), state.lastId(), Math.min(state.entriesRead(), added),
         group.consumers().stream().map(it -> new DumpedStream.Consumer(it.name(), it.seenMillis())).toList(),
         group.pending(StreamId.ZERO, StreamId.LAST, false).map(group::counted)
             .map(it -> new DumpedStream.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()))

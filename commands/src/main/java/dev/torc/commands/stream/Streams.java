@@ -21,7 +21,8 @@ public record Streams(CommandRun run) {
       case StreamCommand.Add add -> add(add);
       case StreamCommand.Trim trim -> RespValue.integer(trim(OpenStream.open(run, trim.key()), trim.trimming()));
       case StreamCommand.Del del -> delete(del);
-      case StreamCommand.DelEach del -> new Removals(run, OpenStream.open(run, del.key()), del.references()).delete(del);
+      case StreamCommand.DelEach del ->
+        new Removals(run, OpenStream.open(run, del.key()), del.references()).delete(del);
       case StreamCommand.SetId set -> setId(set);
       case StreamCommand.Len length -> RespValue.integer(OpenStream.view(run, length.key()).header().length());
       case StreamCommand.Range range -> {

@@ -55,8 +55,8 @@ public record GeoSets(CommandRun run) {
   }
 
   private static RespValue position(GeoPoint point) {
-    return RespValue.array(new RespValue.DoubleReply(point.longitude(), true),
-        new RespValue.DoubleReply(point.latitude(), true));
+    return RespValue.array(new RespValue.DoubleReply(point.longitude()),
+        new RespValue.DoubleReply(point.latitude()));
   }
 
   private static RespValue distance(double length) {

@@ -3,6 +3,7 @@ package dev.torc.commands.type;
 import dev.torc.commands.algorithm.BitFields;
 import dev.torc.commands.algorithm.Bits;
 import dev.torc.commands.algorithm.CommonSubsequence;
+import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
@@ -108,14 +109,23 @@ public record Strings(CommandRun run) {
   // ---- writes of the whole value
 
   private RespValue set(Bytes name, Bytes value, Expiry expiry) {
+    var key = replace(name, value, expiry);
+    run.emit(ValueType.STRING, "set", key);
+    emitExpiry(key, expiry);
+    return RespValue.OK;
+  }
+
+  private KeyName replace(Bytes name, Bytes value, Expiry expiry) {
     var key = run.key(name);
     var old = run.find(key);
     run.replace(key, old, Root.string(value, run.expiresAtMillis(expiry, expiryOf(old))));
-    run.emit(ValueType.STRING, "set", key);
+    return key;
+  }
+
+  private void emitExpiry(KeyName key, Expiry expiry) {
     if (expiry instanceof Expiry.At || expiry instanceof Expiry.In) {
       run.emit("expire", key);
     }
-    return RespValue.OK;
   }
 
   private static long expiryOf(Optional<Root> root) {
@@ -131,7 +141,12 @@ public record Strings(CommandRun run) {
     if (!entries.stream().allMatch(entry -> condition.holds(run.find(run.key(entry.key())).map(Root::value)))) {
       return RespValue.ZERO;
     }
-    entries.forEach(entry -> set(entry.key(), entry.value(), expiry));
+    for (var entry : entries) {
+      // Redis sends these events in another order than for SET.
+      var key = replace(entry.key(), entry.value(), expiry);
+      emitExpiry(key, expiry);
+      run.emit(ValueType.STRING, "set", key);
+    }
     return RespValue.ONE;
   }
 

@@ -31,7 +31,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The interpreter gives the replies and the events of Redis 8. {@code -Dinterpreter.commands=N} sets the number of random commands for each seed.
+ * The interpreter gives the replies and the events of Redis 8. {@code -Dinterpreter.commands=N} sets the number of
+ * random commands for each seed.
  */
 @Tag("system")
 class InterpreterComparisonTest {
@@ -46,10 +47,12 @@ class InterpreterComparisonTest {
    * SORT looks up the keys of its patterns in the order of Redis's hash tables. The others look up a key twice, or
    * early.
    */
-  private static final Set<String> MISSES_VARY = Set.of("SORT", "XREAD", "XREADGROUP", "XACK", "XCLAIM", "XAUTOCLAIM",
+  private static final Set<String> MISSES_VARY = Set.of("SORT", "XREAD", "XREADGROUP", "XACK", "XACKDEL", "XCLAIM",
+      "XAUTOCLAIM",
       "XINFO", "GEORADIUS", "GEORADIUS_RO", "GEORADIUSBYMEMBER", "GEOSEARCH", "GEOSEARCHSTORE", "PFCOUNT", "PFMERGE");
   private static final Set<String> VARYING = Set.of("radix-tree-keys", "radix-tree-nodes", "seen-time", "active-time",
-      "idle", "inactive", "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added", "iids-duplicates", "nacked-count");
+      "idle", "inactive", "idmp-duration", "idmp-maxsize", "pids-tracked", "iids-tracked", "iids-added",
+      "iids-duplicates", "nacked-count");
 
   private final MemoryKeyspace keyspace = new MemoryKeyspace();
   private final Random random = new Random(0);
@@ -132,14 +135,14 @@ class InterpreterComparisonTest {
     var compared = new TreeSet<String>();
     for (int i = 0; i < COMMANDS; i++) {
       var words = commands.next();
-        var ours = ours(words, version);
-        var theirs = theirs(words, version);
-        if (!ours.equals(theirs)) {
-          differences.putIfAbsent(words.getFirst(), i + ": " + words + " => " + ours + ", in Redis " + theirs + "\n");
-          ours(List.of("FLUSHALL"), version);
-          theirs(List.of("FLUSHALL"), version);
-        }
-        compared.add(words.getFirst());
+      var ours = ours(words, version);
+      var theirs = theirs(words, version);
+      if (!ours.equals(theirs)) {
+        differences.putIfAbsent(words.getFirst(), i + ": " + words + " => " + ours + ", in Redis " + theirs + "\n");
+        ours(List.of("FLUSHALL"), version);
+        theirs(List.of("FLUSHALL"), version);
+      }
+      compared.add(words.getFirst());
     }
     assertThat(differences.values()).as("the first difference of each command").isEmpty();
     return compared;

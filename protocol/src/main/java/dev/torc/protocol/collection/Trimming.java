@@ -17,5 +17,6 @@ public record Trimming(long maxLength, StreamId minId, boolean isApproximate, lo
   public static final int STEP = 100;
   /** Of an approximate trimming without LIMIT. */
   public static final long USUAL_LIMIT = 10_000;
-  public static final Trimming NONE = new Trimming(Long.MAX_VALUE, StreamId.ZERO, false, Long.MAX_VALUE, Optional.empty());
+  public static final Trimming NONE = new Trimming(Long.MAX_VALUE, StreamId.ZERO, false, Long.MAX_VALUE,
+      Optional.empty());
 }

@@ -1,16 +1,15 @@
 package dev.torc.protocol.resp;
 
 import java.math.BigDecimal;
-import java.math.MathContext;
-import java.math.RoundingMode;
 
-/** Writes a double as Redis 7.0 does: C's {@code %.17g}, so that the text gives the same double again. */
+/** Writes a double as Redis 8 does: with the fewest digits that give the same double again. */
 final class DoubleText {
-  private static final int DIGITS = 17;
-  private static final int LEAST_PLAIN_EXPONENT = -4;
-  private static final MathContext PRECISION = new MathContext(DIGITS, RoundingMode.HALF_EVEN);
-  /** Below this, a whole number is its own text. */
-  private static final double WHOLE = 1e15;
+  /** The limits of the form without an exponent. */
+  private static final int MOST_ZEROS = 7;
+  private static final int MOST_DECIMALS = 6;
+  private static final int MOST_EXPONENT = 3;
+  /** Up to this, a whole number is its own text. */
+  private static final double WHOLE = 0x1p62;
 
   private DoubleText() {}
 
@@ -21,18 +20,15 @@ final class DoubleText {
     if (Double.isInfinite(value)) {
       return value > 0 ? "inf" : "-inf";
     }
-    if (value == Math.rint(value) && Math.abs(value) < WHOLE) {
+    if (value == Math.rint(value) && Math.abs(value) <= WHOLE) {
       return Long.toString((long) value);
     }
-    var digits = new BigDecimal(value).round(PRECISION).stripTrailingZeros();
+    var digits = BigDecimal.valueOf(value).stripTrailingZeros();
     int exponent = digits.precision() - digits.scale() - 1;
-    return exponent >= LEAST_PLAIN_EXPONENT && exponent < DIGITS
-        ? digits.toPlainString()
-        : scientific(digits, exponent);
-  }
-
-  static String ofCoordinate(double value) {
-    return new BigDecimal(value).setScale(DIGITS, RoundingMode.HALF_EVEN).stripTrailingZeros().toPlainString();
+    boolean isPlain = digits.scale() <= 0
+        ? -digits.scale() <= MOST_ZEROS
+        : digits.scale() <= MOST_DECIMALS || Math.abs(exponent) <= MOST_EXPONENT;
+    return isPlain ? digits.toPlainString() : scientific(digits, exponent);
   }
 
   private static String scientific(BigDecimal number, int exponent) {
@@ -41,7 +37,6 @@ final class DoubleText {
     if (digits.length() > 1) {
       text.append('.').append(digits, 1, digits.length());
     }
-    int size = Math.abs(exponent);
-    return text.append('e').append(exponent < 0 ? '-' : '+').append(size < 10 ? "0" : "").append(size).toString();
+    return text.append('e').append(exponent < 0 ? '-' : '+').append(Math.abs(exponent)).toString();
   }
 }

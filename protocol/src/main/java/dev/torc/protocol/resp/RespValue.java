@@ -94,17 +94,11 @@ public sealed interface RespValue {
 
   /**
    * In RESP2 a bulk string.
-   *
-   * @param isCoordinate whether it has 17 digits behind the point, and no exponent
    */
-  record DoubleReply(double value, boolean isCoordinate) implements RespValue {
-    public DoubleReply(double value) {
-      this(value, false);
-    }
-
+  record DoubleReply(double value) implements RespValue {
     /** As it is sent. */
     public String text() {
-      return isCoordinate ? DoubleText.ofCoordinate(value) : DoubleText.of(value);
+      return DoubleText.of(value);
     }
   }
 

@@ -73,7 +73,9 @@ public final class SetParsing {
       i += parsing.option(words, i);
     }
     var holds = parsing.condition.condition();
-    Words.refuseIf(parsing.get || !List.of(Condition.Kind.ALWAYS, Condition.Kind.NX, Condition.Kind.XX).contains(holds.kind()), Errors.SYNTAX);
+    Words.refuseIf(
+        parsing.get || !List.of(Condition.Kind.ALWAYS, Condition.Kind.NX, Condition.Kind.XX).contains(holds.kind()),
+        Errors.SYNTAX);
     return new StrongCommand.MSetEx(KeyParsing.entries(words.subList(1, end), "msetex"), holds,
         parsing.expiry.expiry("msetex").orElse(Expiry.NONE));
   }

@@ -278,8 +278,8 @@ public final class StreamParsing {
       }
       Words.refuseIf((words.size() - at) % 2 == 0,
           isOfGroup
-          ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."
-          : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.");
+              ? "ERR Unbalanced 'xreadgroup' list of streams: for each stream key an ID or '>' must be specified."
+              : "ERR Unbalanced 'xread' list of streams: for each stream key an ID, '+', or '$' must be specified.");
       Words.refuseIf(isOfGroup && groupAt == 0, "ERR Missing GROUP option for XREADGROUP");
       var reader = isOfGroup
           ? Optional.of(new StreamCommand.Reader(words.get(groupAt), words.get(groupAt + 1), acknowledges))
