@@ -70,4 +70,17 @@ class PubSubTest {
       client.close();
     }
   }
+
+  @Test
+  void shardMessagesAndScriptsCountTheListenersOfAllNodes() {
+    var cluster = SharedCluster.get();
+    try (var listener = cluster.connect(1); var publisher = cluster.connect(0)) {
+      listener.call("SSUBSCRIBE", "counted");
+      listener.call("SUBSCRIBE", "counted");
+      listener.call("PSUBSCRIBE", "counte?");
+      assertThat(publisher.call("SPUBLISH", "counted", "x")).isEqualTo(1L);
+      assertThat(publisher.call("EVAL", "return redis.call('PUBLISH', 'counted', 'x')", "0")).isEqualTo(2L);
+      assertThat(publisher.call("EVAL", "return redis.call('PUBSUB', 'NUMSUB', 'counted')[2]", "0")).isEqualTo(1L);
+    }
+  }
 }

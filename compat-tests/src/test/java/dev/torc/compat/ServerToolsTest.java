@@ -42,7 +42,9 @@ class ServerToolsTest {
         .lines().filter(line -> line.startsWith("| `")).map(line -> line.substring(0, line.indexOf(" | ")));
     var listed = Pattern.compile("`([^`]+)`").matcher(table.collect(Collectors.joining())).results()
         .map(name -> name.group(1).toLowerCase(Locale.ROOT).replace(' ', '|')).toList();
-    try (var redis = RedisServer.startRecent("redis"); var there = redis.connect(); var here = SharedCluster.get().connect(0)) {
+    try (var redis = RedisServer.startRecent("redis");
+        var there = redis.connect();
+        var here = SharedCluster.get().connect(0)) {
       var missing = new TreeSet<>(names(there));
       names(here).forEach(missing::remove);
       assertThat(listed).containsExactlyInAnyOrderElementsOf(missing);
@@ -50,7 +52,8 @@ class ServerToolsTest {
   }
 
   private static List<String> names(RespSocket server) {
-    return ((List<?>) server.call("COMMAND", "LIST")).stream().map(name -> name.toString().toLowerCase(Locale.ROOT)).toList();
+    return ((List<?>) server.call("COMMAND", "LIST")).stream().map(name -> name.toString().toLowerCase(Locale.ROOT))
+        .toList();
   }
 
   @Test

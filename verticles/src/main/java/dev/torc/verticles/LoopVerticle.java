@@ -139,6 +139,7 @@ final class LoopVerticle extends VerticleBase {
       case FIGURES -> Polls.answer(it, NodeFigures.of(node).encoded(), node.shared());
       case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
+      case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);
       case CHANGED -> node.notifications().invalidations().onReport(it);

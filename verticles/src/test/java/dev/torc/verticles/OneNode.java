@@ -2,6 +2,7 @@ package dev.torc.verticles;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
 import io.vertx.core.Future;
@@ -94,6 +95,15 @@ public final class OneNode implements AutoCloseable {
 
   public RespClient connect() {
     return RespClient.to(config.client().port());
+  }
+
+  /** Returns when so many clients wait for an element. */
+  public void awaitBlocked(int count) {
+    long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    while (state().clients().blocked().ask(BlockedClients::size) != count) {
+      assertThat(System.nanoTime() - endNanos).as(count + " clients wait").isNegative();
+      LockSupport.parkNanos(1_000_000);
+    }
   }
 
   /** What connections and commands hold of each budget, and how many wait for it. Empty if all budgets are zero. */

@@ -96,7 +96,9 @@ public sealed interface PeerMessage {
     /** A question about the slow log. From format 3 on. */
     SLOW_LOG,
     /** A question about the figures that the console shows. From format 3 on. */
-    FIGURES
+    FIGURES,
+    /** A waiting client of the sender is overtaken, or waits no more. From format 4 on. */
+    PRECEDENCE
   }
 
   /**

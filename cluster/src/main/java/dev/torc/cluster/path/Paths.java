@@ -1,6 +1,7 @@
 package dev.torc.cluster.path;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.path.CommandPath.Ordered;
 import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -12,6 +13,7 @@ import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KvCommand.Mode;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.option.Level;
@@ -88,6 +90,14 @@ public final class Paths {
     return mayJoin && command.access() != Access.READ && policies.events().sends('n')
         ? Ordered.ELSE_PLAIN
         : new CommandPath.Plain(mayJoin, merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
+  }
+
+  /** Whether an executor of the former release could get the command, and would not know it. */
+  public boolean needsUpgrade(Command command) {
+    boolean isNew = command instanceof StrongCommand.MSetEx || command instanceof StreamCommand.DelEach
+        || (command instanceof StreamCommand.Add add && add.trimming().references().isPresent())
+        || (command instanceof StreamCommand.Trim trim && trim.trimming().references().isPresent());
+    return isNew && requests.format() <= Format.THIRD;
   }
 
   /** Whether it is a single command that the interpreter runs on the keys that it names. */

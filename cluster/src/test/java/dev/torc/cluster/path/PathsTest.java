@@ -13,6 +13,7 @@ import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.order.KeyOrderTest;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -231,6 +232,9 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
 
   @Override
   public void onChanged(ChangedKeys keys, long client) {}
+
+  @Override
+  public void onOvertaken(Precedence precedence) {}
 
   @Override
   public void onAwaited(List<Key> keys) {}

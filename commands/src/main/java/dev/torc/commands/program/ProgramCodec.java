@@ -39,10 +39,11 @@ final class ProgramCodec {
   // ---- requests
 
   static Bytes write(ProgramRequest request) {
-    return new ByteWriter(USUAL_BYTES).varint(request.timeMicros()).varint(request.seed())
+    var bytes = new ByteWriter(USUAL_BYTES).varint(request.timeMicros()).varint(request.seed())
         .text(request.events().letters()).all(request.programs(), ProgramCodec::write)
-        .all(List.copyOf(request.texts().entrySet()), (text, out) -> out.text(text.getKey()).lastBytes(text.getValue()))
-        .finish();
+        .all(List.copyOf(request.texts().entrySet()),
+            (text, out) -> out.text(text.getKey()).lastBytes(text.getValue()));
+    return (request.awaited().isEmpty() ? bytes : bytes.all(request.awaited(), ProgramCodec::write)).finish();
   }
 
   private static void write(Program program, ByteWriter out) {
@@ -67,7 +68,15 @@ final class ProgramCodec {
 
   static ProgramRequest readRequest(Bytes encoded) {
     return whole(encoded, in -> new ProgramRequest(in.varint(), in.varint(), new EventClasses(in.text()),
-        in.all(ProgramCodec::program), texts(in)));
+        in.all(ProgramCodec::program), texts(in), in.position() < encoded.size() ? awaited(in) : List.of()));
+  }
+
+  private static List<KeyName> awaited(ByteReader in) {
+    var keys = in.all(ProgramCodec::key);
+    if (keys.isEmpty()) {
+      throw new MalformedException("an empty list of awaited keys is left out");
+    }
+    return keys;
   }
 
   private static Program program(ByteReader in) {

@@ -2,6 +2,7 @@ package dev.torc.commands.program;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
@@ -34,6 +35,9 @@ public interface ProgramHost {
 
   /** The reply to INFO in a script. */
   RespValue info(List<String> sections);
+
+  /** The reply to PUBSUB or PUBLISH in a script. It takes a round trip to all nodes, and sends no message. */
+  RespValue listeners(PubSubCommand command);
 
   /** For {@code redis.log}. */
   void log(int level, Bytes message);

@@ -14,9 +14,15 @@ import java.util.Map;
  * @param seed of all that is chosen at random
  * @param events the classes that the result reports
  * @param texts of scripts and libraries, by their SHA-1. Empty until an executor has lacked one
+ * @param awaited keys for whose elements other clients wait. From format 4 on
  */
 public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
-    Map<String, Bytes> texts) {
+    Map<String, Bytes> texts, List<KeyName> awaited) {
+  public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
+      Map<String, Bytes> texts) {
+    this(timeMicros, seed, events, programs, texts, List.of());
+  }
+
   public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs) {
     this(timeMicros, seed, events, programs, Collections.emptyMap());
   }

@@ -191,7 +191,6 @@ final class ProgramRun {
       }
       case ServerCommand.Time time -> ServerCommand.Time.reply(timeMicros);
       case ServerCommand.Info info -> setting.host.info(info.sections());
-      case PubSubCommand.Publish publish -> publish(publish);
       default -> RespValue.error(Errors.SCRIPT_NOT_ALLOWED);
     };
   }
@@ -200,11 +199,10 @@ final class ProgramRun {
     return new CommandInput(database, setting.nowMillis, random, isInScript);
   }
 
-  /** The message has no receivers yet. */
-  private RespValue publish(PubSubCommand.Publish publish) {
+  /** The message is sent after the commit. */
+  void publish(PubSubCommand.Publish publish) {
     count(NOTE_BYTES + (long) publish.channel().size() + publish.message().size());
     messages.add(new ProgramResult.Message(step, publish));
-    return RespValue.ZERO;
   }
 
   // ---- transactions and scripts

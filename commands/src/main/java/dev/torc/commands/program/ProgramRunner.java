@@ -4,6 +4,8 @@ import dev.torc.commands.keyspace.CachingKeyspace;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.Trimming;
+import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.table.CommandParser;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +16,8 @@ import java.util.List;
  * <p>
  * It returns the results of the first programs, and the client's node sends the others as a new request. It stops after
  * the program at which the replies or the writes pass 1 MB, or the time passes 50 ms. It also stops after a command
- * that is too large. If it lacks the text of a script, it runs nothing and returns no result.
+ * that is too large, and after one that adds an element for which a client waits. If it lacks the text of a script, it
+ * runs nothing and returns no result.
  */
 public final class ProgramRunner {
   /** For {@code mostBytes}: only the limits of the node hold. */
@@ -22,6 +25,7 @@ public final class ProgramRunner {
   private static final long ENOUGH_BYTES = 1 << 20;
   private static final long ENOUGH_RECORDS = 10_000;
   private static final long ENOUGH_NANOS = 50_000_000;
+  private static final List<String> ADDING = List.of("LPUSH", "RPUSH", "ZADD", "SADD", "HSET");
 
   private final ProgramLimits limits;
   private final CommandParser parser;
@@ -57,9 +61,15 @@ public final class ProgramRunner {
     long startNanos = host.nanos();
     long nanos = startNanos;
     long replyBytes = 0;
+    boolean wakesClients = false;
     for (var program : request.programs()) {
+      if (wakesClients && !onlyAdds(program.work())) {
+        break;
+      }
       var run = new ProgramRun(setting, program, request.timeMicros() + results.size(), seeds.nextLong(), nanos);
       results.add(run.result());
+      wakesClients |= !request.awaited().isEmpty() && results.getLast().events().stream()
+          .anyMatch(event -> event.addsElements() && request.awaited().contains(event.key()));
       replyBytes += run.resultBytes();
       nanos = host.nanos();
       if (results.getLast().isTooLarge() || results.getLast().rest().isPresent() || replyBytes > ENOUGH_BYTES
@@ -70,5 +80,16 @@ public final class ProgramRunner {
       }
     }
     return results;
+  }
+
+  /** Such a program takes nothing from a waiting client. So a pipeline of pushes stays one batch. */
+  private boolean onlyAdds(Program.Work work) {
+    return switch (work) {
+      case Program.Transaction all -> all.steps().stream().allMatch(this::onlyAdds);
+      case Program.Words it -> ADDING.stream().anyMatch(it.words().getFirst()::isWord)
+          || (parser.parse(it.words()) instanceof StreamCommand.Add add
+              && (add.trimming().isApproximate() || add.trimming().equals(Trimming.NONE)));
+      default -> false;
+    };
   }
 }

@@ -23,14 +23,30 @@ record RunningScript(ProgramRun run, ProgramRun.Setting setting, Optional<User> 
       ScriptHost {
   @Override
   public RespValue call(List<Bytes> words, RespVersion version) {
+    return call(words, true);
+  }
+
+  @Override
+  public RespValue callForEffect(List<Bytes> words, RespVersion version) {
+    return call(words, false);
+  }
+
+  private RespValue call(List<Bytes> words, boolean usesReply) {
     var refusal = refusal(CommandTable.find(words), words);
     if (refusal != null) {
       return RespValue.error(refusal);
     }
     var command = setting.parser().parse(words);
-    return isReadOnly && command instanceof PubSubCommand.Publish
-        ? RespValue.error(Errors.SCRIPT_READ_ONLY)
-        : run.run(command, true);
+    if (command instanceof PubSubCommand.Publish publish) {
+      if (isReadOnly) {
+        return RespValue.error(Errors.SCRIPT_READ_ONLY);
+      }
+      run.publish(publish);
+    }
+    if (command instanceof PubSubCommand counting) {
+      return usesReply ? setting.host().listeners(counting) : RespValue.ZERO;
+    }
+    return run.run(command, true);
   }
 
   /** Null if the script may run the command. */

@@ -6,6 +6,7 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
@@ -118,6 +119,11 @@ final class Executing implements ProgramHost {
   @Override
   public RespValue info(List<String> sections) {
     return RespValue.bulk("about " + sections);
+  }
+
+  @Override
+  public RespValue listeners(PubSubCommand command) {
+    return RespValue.ZERO;
   }
 
   @Override

@@ -81,13 +81,10 @@ public final class ReplyPipeline {
 
   public boolean isFull() { return tail - head >= bound; }
 
-  /**
-   * As {@link #drainTo(RespBuffer)}, but stops when the buffer has at least {@code enoughBytes}. True if at least one
-   * place was freed.
-   */
-  public boolean drainTo(RespBuffer out, int enoughBytes) {
+  /** Writes the replies that are ready, until the buffer has enough or the last ticket is written. True if any was. */
+  public boolean drainTo(RespBuffer out, int enoughBytes, long lastTicket) {
     long before = head;
-    while (head < tail && out.wholeSize() < enoughBytes) {
+    while (head < tail && head <= lastTicket && out.wholeSize() < enoughBytes) {
       int place = place(head);
       var reply = replies[place];
       if (reply == null) {

@@ -12,7 +12,7 @@ class ReplyPipelineTest {
   private final RespBuffer out = new RespBuffer();
 
   private String drained(ReplyPipeline pipeline) {
-    pipeline.drainTo(out, Integer.MAX_VALUE);
+    pipeline.drainTo(out, Integer.MAX_VALUE, Long.MAX_VALUE);
     return new String(out.take(), StandardCharsets.UTF_8).replace("\r\n", " ").trim();
   }
 
@@ -22,7 +22,7 @@ class ReplyPipelineTest {
     long first = pipeline.open(RespVersion.RESP2);
     long second = pipeline.open(RespVersion.RESP2);
     pipeline.complete(second, RespValue.integer(2));
-    assertThat(pipeline.drainTo(out, Integer.MAX_VALUE)).isFalse();
+    assertThat(pipeline.drainTo(out, Integer.MAX_VALUE, Long.MAX_VALUE)).isFalse();
     pipeline.complete(first, RespValue.integer(1));
     assertThat(drained(pipeline)).isEqualTo(":1 :2");
     assertThat(pipeline.isEmpty()).isTrue();
@@ -51,7 +51,7 @@ class ReplyPipelineTest {
     for (int i = 0; i < 3; i++) {
       pipeline.complete(pipeline.open(RespVersion.RESP2), RespValue.OK);
     }
-    pipeline.drainTo(out, 1);
+    pipeline.drainTo(out, 1, Long.MAX_VALUE);
     assertThat(out.size()).isEqualTo(5);
     assertThat(pipeline.inFlight()).isEqualTo(2);
   }

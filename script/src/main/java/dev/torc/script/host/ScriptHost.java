@@ -21,6 +21,11 @@ public interface ScriptHost {
    */
   RespValue call(List<Bytes> words, RespVersion version);
 
+  /** The same if the script uses the reply only if it is an error. So the host need not compute it. */
+  default RespValue callForEffect(List<Bytes> words, RespVersion version) {
+    return call(words, version);
+  }
+
   /** Whether the user of the script may run the command; empty if there is no such command. */
   Optional<Boolean> mayCall(List<Bytes> words);
 

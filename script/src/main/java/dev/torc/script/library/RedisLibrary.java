@@ -78,7 +78,8 @@ final class RedisLibrary {
       var version = RunState.of(in).replies;
       // A command may take longer than any number of steps of Lua. So the time is checked before each one.
       in.machine().spendOnBytes(Long.MAX_VALUE);
-      var reply = in.machine().host().call(words, version);
+      var host = in.machine().host();
+      var reply = in.isStatement() ? host.callForEffect(words, version) : host.call(words, version);
       result = Replies.toLua(reply, version, in.memory());
       if (!(reply instanceof RespValue.Error)) {
         return result;

@@ -194,6 +194,15 @@ public final class Arguments {
     return string(LuaString.bytes(text));
   }
 
+  /** Whether the call is a statement of the script, which drops the results. */
+  public boolean isStatement() {
+    if (caller == null) {
+      return false;
+    }
+    int instruction = caller.prototype.code()[caller.at - 1];
+    return Instruction.opcode(instruction) == Opcode.CALL && Instruction.c(instruction) == 1;
+  }
+
   public static Object[] results(Object... values) {
     return values;
   }

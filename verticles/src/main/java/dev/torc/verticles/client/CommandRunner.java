@@ -21,6 +21,7 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandReplies;
 import dev.torc.protocol.resp.RespValue;
@@ -107,6 +108,13 @@ public final class CommandRunner implements CommandHandler {
   @Override
   public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
     return keys.paths().choose(row, command, by);
+  }
+
+  @Override
+  public String refusalOfFormat(Command command) {
+    return keys.paths().needsUpgrade(command)
+        ? ErrorCode.TRYAGAIN.text("this command needs format 4 on all nodes, and a member has an older release")
+        : null;
   }
 
   @Override

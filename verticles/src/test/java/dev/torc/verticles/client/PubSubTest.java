@@ -9,8 +9,11 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The replies are those of Redis 7. */
 class PubSubTest extends SharedNode {
@@ -102,6 +105,31 @@ class PubSubTest extends SharedNode {
           .isEqualTo("'This user has no permissions to access the 'other' channel'");
       admin.ask("ACL SETUSER reader resetchannels &m:*");
       assertThat(client.isAtEnd()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"SUBSCRIBE, PUBLISH, UNSUBSCRIBE", "PSUBSCRIBE, PUBLISH, PUNSUBSCRIBE",
+      "SSUBSCRIBE, SPUBLISH, SUNSUBSCRIBE", "SUBSCRIBE, PUBLISH, RESET"})
+  void aMessageLiesBetweenTheConfirmationsOfItsSubscription(String begin, String publish, String end) {
+    client.ask("HELLO 3");
+    client.send(begin + " own", publish + " own 1", end, "ECHO last");
+    var replies = client.read(5);
+    assertThat(replies.getFirst()).contains("subscribe'");
+    assertThat(replies.subList(1, 3)).anyMatch(reply -> reply.contains("message'"));
+    assertThat(replies.getLast()).isEqualTo("'last'");
+  }
+
+  @Test
+  void noLineOfMonitorFollowsTheReplyToReset() {
+    try (var other = node.connect()) {
+      for (int round = 0; round < 100; round++) {
+        client.send("INCR delays", "MONITOR");
+        other.ask("PING");
+        client.send("RESET");
+        Stream.generate(client::read).takeWhile(reply -> !reply.equals("+RESET")).forEach(reply -> {});
+        assertThat(client.ask("ECHO next")).isEqualTo("'next'");
+      }
     }
   }
 }

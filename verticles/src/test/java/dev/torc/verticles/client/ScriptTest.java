@@ -84,8 +84,8 @@ class ScriptTest extends SharedNode {
     try (var listener = node.connect()) {
       listener.ask("SUBSCRIBE told");
       client.ask(eval("redis.call('publish','told','never') error('no')", "1 k"));
-      assertThat(client.ask(eval("return redis.call('publish','told',KEYS[1])", "1 k"))).isEqualTo(":0");
-      assertThat(client.ask(eval("return redis.call('publish','told','keyless')", "0"))).isEqualTo(":0");
+      assertThat(client.ask(eval("return redis.call('publish','told',KEYS[1])", "1 k"))).isEqualTo(":1");
+      assertThat(client.ask(eval("return redis.call('publish','told','keyless')", "0"))).isEqualTo(":1");
       assertThat(listener.read(2)).containsExactly("['message', 'told', 'k']", "['message', 'told', 'keyless']");
     }
   }

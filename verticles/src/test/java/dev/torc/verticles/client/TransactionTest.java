@@ -54,7 +54,7 @@ class TransactionTest extends SharedNode {
       var replies = client.askAll("SET s1 before", "MULTI", "SET s2 1", eval(raising, "1 s1"),
           eval("redis.call('publish','scripted',2) return redis.call('incr',KEYS[1])", "1 s2"), "PUBLISH scripted 3",
           eval("return redis.call('publish','scripted',4)", "0"), "INCR s2", "EXEC", "MGET s1 s2 s3");
-      assertThat(replies.get(8)).startsWith("[+OK, -ERR user_script:1: no script: ").endsWith(", :2, :1, :0, :3]");
+      assertThat(replies.get(8)).startsWith("[+OK, -ERR user_script:1: no script: ").endsWith(", :2, :1, :1, :3]");
       assertThat(replies.getLast()).isEqualTo("['before', '3', nil]");
       assertThat(listener.read(3)).containsExactly("['message', 'scripted', '2']", "['message', 'scripted', '3']",
           "['message', 'scripted', '4']");

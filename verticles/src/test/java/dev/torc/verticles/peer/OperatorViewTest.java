@@ -34,7 +34,8 @@ class OperatorViewTest {
   void aNodeCanBeRemovedJustAfterItsStopAndIsNotTakenForOneOfAnotherCluster() throws Exception {
     try (var nodes = new Nodes(directory)) {
       var names = List.of("a", "b", "c", "d");
-      names.forEach(name -> nodes.start(name, nodes.seeds("a", "b", "c", "d"), "cluster.expect=4", "cluster.replicas=3"));
+      names.forEach(
+          name -> nodes.start(name, nodes.seeds("a", "b", "c", "d"), "cluster.expect=4", "cluster.replicas=3"));
       names.forEach(name -> nodes.await("it is ready", () -> nodes.http(name, "/health").startsWith("200")));
       nodes.awaitUp("a", "", 4);
       nodes.stop("d");

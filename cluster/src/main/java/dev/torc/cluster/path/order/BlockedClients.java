@@ -2,19 +2,23 @@ package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of
@@ -26,12 +30,20 @@ import java.util.function.Function;
  * once a second. So one element waits for the end of that attempt, and only further ones go to the next clients.
  *
  * <p>
- * Redis serves such a client before any other command. So a read of its keys waits for the end of that attempt.
+ * Redis serves such a client before any other command. So the writer's reply waits for these attempts.
+ *
+ * <p>
+ * The clients of different nodes race for an element. One that keeps losing takes a place in the lines of all nodes, by
+ * the time at which it has begun to wait ({@link Precedence}).
  */
 public final class BlockedClients {
   /** After this time, another node has to name a key again. */
   private static final long KNOWN_MILLIS = 3_000;
   private static final int MOST_OTHERS = 100_000;
+  /** A client renews its precedence after each attempt, so at least once a second. */
+  private static final long PRECEDENCE_MILLIS = 1_500;
+  private static final Comparator<Place> OLDEST_FIRST = Comparator.<Place>comparingLong(place -> place.sinceMicros)
+      .thenComparingLong(place -> place.number);
 
   /** The event loops of a node share its blocked clients and their places. One loop uses them at a time. */
   public interface Shared {
@@ -67,18 +79,55 @@ public final class BlockedClients {
   private final Map<Long, Place> clients = new LinkedHashMap<>();
   /** Until when another node has clients that wait for the key, in steady time. */
   private final Map<Key, Map<NodeId, Long>> others = new LinkedHashMap<>();
-  /** The commands that have waited and now try again, by each key that they may change. */
+  /** The commands that have waited and now try again, by each of their keys. */
   private final Map<Key, Set<Place>> woken = new LinkedHashMap<>();
+  private final Map<RemoteClient, RemotePlace> remote = new LinkedHashMap<>();
+  private long latestMicros;
+  private long entered;
+
+  private record RemoteClient(NodeId node, long client) {}
+
+  private record RemotePlace(Place place, long untilMillis) {}
+
+  /** A command of another node, which gets the notices of elements itself. */
+  private record RemoteCommand(Optional<Bytes> group) implements Command {
+    @Override
+    public void onElements(List<Key> some) {}
+
+    @Override
+    public void end(Optional<RespValue> error) {}
+  }
+
+  /** A writer that waits for attempts. */
+  private static final class Writer {
+    private final Action next;
+    private int attempts;
+
+    private Writer(Action next) {
+      this.next = next;
+    }
+
+    private void onAttempt() {
+      if (--attempts == 0) {
+        next.run();
+      }
+    }
+  }
 
   /** A command in the lines of its keys. */
   public final class Place {
     private final long client;
     private final List<Key> keys;
-    private final List<Key> changedKeys;
+    private final long sinceMicros;
+    private final long number = entered++;
     private final Command command;
     /** Its group; else the place itself. */
     private final Object line;
-    private List<Action> afterAttempt = new ArrayList<>(0);
+    /** Those that wait for the present attempt, and for the next one. */
+    private Set<Writer> writers = new LinkedHashSet<>(0);
+    private Set<Writer> laterWriters = new LinkedHashSet<>(0);
+    /** The keys that the present attempt checks without a notice. */
+    private final Set<Key> polled = new LinkedHashSet<>(0);
     /** Whether it is trying to remove an element. */
     private boolean isTrying = true;
     /** Whether it has found nothing once. Only then does its client count as blocked. */
@@ -87,12 +136,28 @@ public final class BlockedClients {
     private List<Key> tried = new ArrayList<>();
     private List<Key> missed = new ArrayList<>();
 
-    private Place(long client, List<Key> keys, List<Key> changedKeys, Command command) {
-      this.changedKeys = changedKeys;
+    private Place(long client, List<Key> keys, long sinceMicros, Command command) {
+      this.sinceMicros = sinceMicros;
       this.client = client;
       this.keys = keys;
       this.command = command;
       this.line = command.group().<Object>map(name -> name).orElse(this);
+      keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashMap<>(2))
+          .computeIfAbsent(line, unknown -> new TreeSet<>(OLDEST_FIRST)).add(this));
+    }
+
+    /** Whether an earlier command has found each of its keys empty, and no element has come since. */
+    public boolean followsIdleOnes() {
+      return keys.stream().noneMatch(key -> waiting.get(key).get(line).iterator().next().isTrying);
+    }
+
+    /** Whether the present attempt follows the notice of an element. */
+    public boolean expectsElement() {
+      return !tried.isEmpty();
+    }
+
+    public Precedence precedence(boolean waits) {
+      return new Precedence(client, sinceMicros, command.group().orElseThrow(), waits ? keys : List.of());
     }
 
     /** The command has found no element. Returns the keys to try again; empty if it has to wait. */
@@ -100,7 +165,11 @@ public final class BlockedClients {
       hasWaited = true;
       tried = missed;
       missed = new ArrayList<>();
+      polled.clear();
       endAttempt();
+      writers.forEach(Writer::onAttempt);
+      writers = laterWriters;
+      laterWriters = new LinkedHashSet<>(0);
       if (!tried.isEmpty()) {
         beginAttempt();
       }
@@ -109,15 +178,12 @@ public final class BlockedClients {
 
     private void beginAttempt() {
       isTrying = true;
-      changedKeys.forEach(key -> woken.computeIfAbsent(key, unknown -> new LinkedHashSet<>()).add(this));
+      keys.forEach(key -> woken.computeIfAbsent(key, unknown -> new LinkedHashSet<>()).add(this));
     }
 
     private void endAttempt() {
       isTrying = false;
-      changedKeys.forEach(key -> removeFrom(woken, key));
-      var steps = afterAttempt;
-      afterAttempt = new ArrayList<>(0);
-      steps.forEach(Action::run);
+      keys.forEach(key -> removeFrom(woken, key));
     }
 
     private <N> void removeFrom(Map<N, Set<Place>> lines, N name) {
@@ -138,8 +204,10 @@ public final class BlockedClients {
      * The command has ended. Other clients get the elements that came for it.
      *
      * @param taken the key of the element that it has removed; empty if there is none
+     * @param hasMore whether that key has further elements
+     * @param changed its writers now wait for the attempts on these keys too
      */
-    public void leave(Optional<Key> taken) {
+    public void leave(Optional<Key> taken, boolean hasMore, List<Key> changed) {
       for (var key : keys) {
         waiting.computeIfPresent(key, (same, lines) -> {
           removeFrom(lines, line);
@@ -151,17 +219,27 @@ public final class BlockedClients {
       taken.ifPresent(tried::remove);
       tried.forEach(this::passOn);
       missed.forEach(this::passOn);
+      taken.filter(key -> hasMore).ifPresent(this::passOn);
+      polled.forEach(BlockedClients.this::poll);
+      Stream.concat(writers.stream(), laterWriters.stream()).forEach(writer -> {
+        await(writer, changed);
+        writer.onAttempt();
+      });
+    }
+
+    /** The same if it has left no element, and has changed no other key. */
+    public void leave(Optional<Key> taken) {
+      leave(taken, false, keys);
     }
   }
 
   /**
    * @param keys without duplicates. The command is trying them now
-   * @param changedKeys all that it may change
+   * @param nowMicros wall time
    */
-  public Place enter(long client, List<Key> keys, List<Key> changedKeys, Command command) {
-    var place = new Place(client, keys, changedKeys, command);
-    keys.forEach(key -> waiting.computeIfAbsent(key, unknown -> new LinkedHashMap<>(2))
-        .computeIfAbsent(place.line, unknown -> new LinkedHashSet<>()).add(place));
+  public Place enter(long client, List<Key> keys, long nowMicros, Command command) {
+    latestMicros = Math.max(latestMicros, nowMicros);
+    var place = new Place(client, keys, latestMicros, command);
     clients.put(client, place);
     return place;
   }
@@ -195,19 +273,57 @@ public final class BlockedClients {
     }
   }
 
+  /** The first command of each line checks the key, because a notice may be lost. */
+  public void poll(Key key) {
+    for (var line : waiting.getOrDefault(key, Collections.emptyMap()).values()) {
+      line.stream().filter(place -> !(place.command instanceof RemoteCommand)).findFirst().ifPresent(first -> {
+        first.polled.add(key);
+        if (!first.isTrying) {
+          first.beginAttempt();
+          first.command.onElements(List.of(key));
+        }
+      });
+    }
+  }
+
   /**
-   * Whether a command that has waited now tries to change one of these keys.
+   * Whether commands that have waited now try to take the elements that these keys have got.
    *
-   * @param step then follows the end of that attempt, on any thread. It must only hand work over
+   * @param next then follows their attempts and those that they cause, on any thread. It must only hand work over
    */
-  public boolean afterAttemptOn(List<Key> keys, Action step) {
-    for (int i = 0; i < keys.size() && !woken.isEmpty(); i++) {
-      var places = woken.get(keys.get(i));
-      if (places != null) {
-        return places.iterator().next().afterAttempt.add(step);
+  public boolean afterAttemptsOn(List<Key> keys, Action next) {
+    var writer = new Writer(next);
+    await(writer, keys);
+    return writer.attempts > 0;
+  }
+
+  private void await(Writer writer, List<Key> keys) {
+    for (var key : keys) {
+      for (var place : woken.getOrDefault(key, Collections.emptySet())) {
+        boolean isAdded = place.missed.contains(key)
+            ? place.laterWriters.add(writer)
+            : place.tried.contains(key) && place.writers.add(writer);
+        writer.attempts += isAdded ? 1 : 0;
       }
     }
-    return false;
+  }
+
+  /** Whether a command has found the key empty, and still waits. */
+  public boolean hasWaiter(Key key) {
+    var lines = waiting.get(key);
+    return lines != null && lines.values().stream().anyMatch(line -> line.iterator().next().hasWaited);
+  }
+
+  /** A client of another node has ended an attempt. It waits on, unless it names no keys. */
+  public void onPrecedence(NodeId node, Precedence precedence, long nowMillis) {
+    var client = new RemoteClient(node, precedence.client());
+    Optional.ofNullable(remote.remove(client)).ifPresent(earlier -> earlier.place.leave(Optional.empty()));
+    if (!precedence.keys().isEmpty() && remote.size() < MOST_OTHERS) {
+      var place = new Place(client.client, precedence.keys(), precedence.sinceMicros(),
+          new RemoteCommand(Optional.of(precedence.group())));
+      place.onNothing();
+      remote.put(client, new RemotePlace(place, nowMillis + PRECEDENCE_MILLIS));
+    }
   }
 
   /** The nodes with clients that wait for the key. */
@@ -227,6 +343,8 @@ public final class BlockedClients {
 
   /** Drops what other nodes have not named again, and returns the keys that clients of this node wait for. */
   public List<Key> onSecond(long nowMillis) {
+    remote.values().stream().filter(it -> it.untilMillis < nowMillis).forEach(it -> it.place.leave(Optional.empty()));
+    remote.values().removeIf(it -> it.untilMillis < nowMillis);
     others.values().removeIf(nodes -> {
       nodes.values().removeIf(until -> until < nowMillis);
       return nodes.isEmpty();

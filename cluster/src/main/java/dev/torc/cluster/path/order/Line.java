@@ -1,6 +1,7 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
@@ -14,9 +15,11 @@ import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Gathering;
+import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
+import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayDeque;
@@ -25,6 +28,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -41,6 +45,8 @@ public final class Line extends CommandScope {
   private static final int MOST_COMMANDS = 128;
   private static final long MOST_BYTES = 1 << 20;
   private static final int MOST_VOTERS = 16;
+  /** A reply waits no longer for blocked clients, because one that reads no replies does not try. */
+  private static final long MOST_SERVING_NANOS = 1_000_000_000;
 
   /** @param onEmpty drops the line of a connection */
   record Sender(KeyRequests requests, Loop loop, BlockedClients.Shared blocked, Admission admission,
@@ -87,16 +93,8 @@ public final class Line extends CommandScope {
      * @param error gets a refusal of this program alone, or an uncertain outcome
      */
     public void send(ProgramWork next, Consumer<ProgramResult> result, Consumer<Outcome> error) {
-      work = null;
       onResult = result;
       onError = error;
-      boolean mayMissAPop = next.onlyReads() && sender.blocked.isAwaited();
-      if (!mayMissAPop || !new WokenFirst(sender.blocked, next.keys(), sender.loop, () -> queue(next)).holdsBack()) {
-        queue(next);
-      }
-    }
-
-    private void queue(ProgramWork next) {
       work = next;
       isSent = false;
       schedule();
@@ -247,10 +245,17 @@ public final class Line extends CommandScope {
     }
     var by = sent.getFirst().by;
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
-        sender.requests.levels().policies().events(), programs, texts);
+        sender.requests.levels().policies().events(), programs, texts, sent.size() > 1 ? awaited(keys) : List.of());
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
         Terms.of(sent.getFirst().work.level()), onlyReads, by.session().isPresent()), callsScripts, by,
         outcome -> onOutcome(sent, outcome));
+  }
+
+  private List<KeyName> awaited(Set<Key> keys) {
+    return !sender.blocked.isAwaited() || sender.requests.format() <= Format.THIRD
+        ? List.of()
+        : sender.blocked.ask(
+            all -> keys.stream().filter(all::hasWaiter).map(key -> new KeyName(key.database(), key.bytes())).toList());
   }
 
   // ---- outcomes
@@ -311,15 +316,43 @@ public final class Line extends CommandScope {
       throw new IllegalStateException("the executor lacks a script whose text it has got");
     }
     sendsTexts = results.isEmpty();
+    results.forEach(result -> result.events().forEach(sender.requests.events()::send));
+    Action pass = () -> runNow(() -> pass(sent, results));
+    // For a woken BLMOVE, the writer that has woken it waits instead.
+    if (sender.blocked.isAwaited() && !(sent.getFirst().work.program() instanceof Program.Retry)) {
+      afterBlockedClients(results, pass);
+    } else {
+      pass.run();
+    }
+  }
+
+  /** Redis serves the clients that wait for an element within the command that adds it. */
+  private void afterBlockedClients(List<ProgramResult> results, Action next) {
+    var added = results.stream().flatMap(result -> result.events().stream()).filter(KeyspaceEvent::addsElements)
+        .map(KeyspaceEvent::key).distinct().map(key -> Key.of(key.database(), key.name())).toList();
+    var steps = new ArrayDeque<>(List.of(next));
+    Action end = () -> {
+      while (!steps.isEmpty()) {
+        steps.poll().run();
+      }
+    };
+    if (!added.isEmpty() && sender.blocked.ask(all -> all.afterAttemptsOn(added, () -> sender.loop.later(end)))) {
+      steps.add(sender.loop.after(MOST_SERVING_NANOS, end));
+    } else {
+      next.run();
+    }
+  }
+
+  private void pass(List<Place> sent, List<ProgramResult> results) {
     for (int i = 0; i < results.size(); i++) {
       var place = sent.get(i);
       var result = results.get(i);
-      result.events().forEach(sender.requests.events()::send);
       place.resume(() -> place.onResult.accept(result));
     }
     for (int i = results.size(); i < sent.size(); i++) {
       sent.get(i).isSent = false;
     }
+    schedule();
   }
 
   @Override

@@ -17,6 +17,10 @@ public final class Lines {
     this.sender = new Line.Sender(requests, requests.loop(), blocked, new Admission(requests.loop()), lines::remove);
   }
 
+  boolean isIdle(Caller connection) {
+    return !lines.containsKey(connection);
+  }
+
   /**
    * Gives the current command its place behind the earlier ones of its connection.
    *

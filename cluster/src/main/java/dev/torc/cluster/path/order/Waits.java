@@ -7,9 +7,11 @@ import dev.torc.cluster.path.port.CommandScope;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.request.CommandCall;
+import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ProgramReplies;
+import dev.torc.cluster.path.request.RequestId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
@@ -20,9 +22,11 @@ import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The blocking commands of one event loop. A command registers for notices of its keys, and then runs like any other
@@ -34,6 +38,12 @@ import java.util.Optional;
  */
 public final class Waits {
   private static final long NANOS_OF_MILLI = 1_000_000;
+  /** The first command of a line checks its key within this time. */
+  private static final long POLL_MILLIS = 1_000;
+  /** A command that has lost elements to others for this time takes a {@link Precedence}. */
+  private static final long OVERTAKEN_NANOS = 200 * NANOS_OF_MILLI;
+  private static final Bytes OF_LISTS = Bytes.of("\0list");
+  private static final Bytes OF_SORTED_SETS = Bytes.of("\0zset");
   private static final List<String> POPS = List.of("lpop", "rpop", "zpopmin", "zpopmax");
 
   private final Loop loop;
@@ -68,6 +78,8 @@ public final class Waits {
     private boolean hasWaited;
     private boolean isTrying;
     private boolean hasEnded;
+    private OptionalLong overtakenSinceNanos = OptionalLong.empty();
+    private boolean hasPrecedence;
     /** The reply if the present attempt finds nothing; null if the command then waits on. */
     private RespValue last;
 
@@ -86,7 +98,7 @@ public final class Waits {
 
     @Override
     public void onFault(Throwable fault) {
-      leave(Optional.empty());
+      leave(Optional.empty(), false);
       scope.onFault(fault);
     }
 
@@ -94,7 +106,7 @@ public final class Waits {
     public Optional<Bytes> group() {
       return command instanceof StreamCommand.Read read
           ? read.reader().map(StreamCommand.Reader::group)
-          : BlockedClients.Command.super.group();
+          : Optional.of(command instanceof ListCommand ? OF_LISTS : OF_SORTED_SETS);
     }
 
     private void begin() {
@@ -102,9 +114,39 @@ public final class Waits {
           ? List.of(first.keys().getFirst())
           : List.copyOf(new LinkedHashSet<>(first.keys()));
       place = blocked
-          .ask(all -> all.enter(call.by().line(), keys, command.onlyReads() ? List.of() : first.keys(), this));
+          .ask(all -> all.enter(call.by().line(), keys, loop.wallMicros(), this));
       events.onAwaited(keys);
-      attempt(first);
+      if (mayWaitUntried() && blocked.ask(all -> place.followsIdleOnes())) {
+        onNothing();
+      } else if (command instanceof StreamCommand.Read read && read.reader().isPresent()
+          && call.by().requestId().isPresent()) {
+        markSeen(read.reader().get(), read.keys());
+      } else {
+        attempt(first);
+      }
+    }
+
+    /** A pop that waits long enough can leave it to the first of its lines to check the keys. */
+    private boolean mayWaitUntried() {
+      long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
+      return (millis == 0 || millis >= POLL_MILLIS) && !(command instanceof StreamCommand)
+          && call.by().requestId().filter(RequestId::isRepeated).isEmpty() && lines.isIdle(call.caller());
+    }
+
+    /**
+     * The first attempt of XREADGROUP writes the time of its consumer. Replicas would keep its empty reply for the id
+     * of KV.ONCE. So a read of pending entries, without the id, writes that time.
+     */
+    private void markSeen(StreamCommand.Reader reader, List<Bytes> streams) {
+      var read = new ArrayList<>(
+          List.of(words.getFirst(), Bytes.of("GROUP"), reader.group(), reader.consumer(), Bytes.of("STREAMS")));
+      read.addAll(streams);
+      read.addAll(Collections.nCopies(streams.size(), Bytes.of(StreamId.LAST.previous().orElseThrow().toString())));
+      isTrying = true;
+      lines.enter(call.caller(), ConnectionTerms.fresh(call.by().line()).withDatabase(call.by().database())
+          .withIdentity(call.by().identity()), answer -> attemptAgain(),
+          inLine -> inLine
+              .send(first.with(new Program.Words(read)), result -> inLine.answer(RespValue.OK), inLine::fail));
     }
 
     private void attemptAgain() {
@@ -113,7 +155,7 @@ public final class Waits {
 
     private void attempt(ProgramWork work) {
       isTrying = true;
-      lines.enter(call.caller(), call.by(), answer -> finish(Optional.empty(), answer), inLine -> inLine.send(work,
+      lines.enter(call.caller(), call.by(), answer -> finish(answer), inLine -> inLine.send(work,
           result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));
     }
 
@@ -122,13 +164,10 @@ public final class Waits {
       var answer = ProgramReplies.of(result);
       var pop = result.events().stream().filter(event -> POPS.contains(event.name())).findFirst();
       if (pop.isPresent()) {
-        var key = call.by().key(pop.get().key().name());
-        finish(Optional.of(key), answer);
-        if (!result.events().getLast().name().equals("del")) {
-          blocked.change(all -> all.onElement(key));
-        }
+        leave(Optional.of(call.by().key(pop.get().key().name())), !result.events().getLast().name().equals("del"));
+        call.reply().accept(answer);
       } else if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
-        finish(Optional.empty(), answer);
+        finish(answer);
       } else {
         replaceIds(result.lastIds());
         onNothing();
@@ -151,7 +190,7 @@ public final class Waits {
           && (hasWaited || refused.reason().isOfOneNode() || refused.reason() == Outcome.Reason.CONTENTION)) {
         onNothing();
       } else {
-        finish(Optional.empty(), OutcomeReplies.error(error));
+        finish(OutcomeReplies.error(error));
       }
     }
 
@@ -159,7 +198,7 @@ public final class Waits {
     private void onNothing() {
       isTrying = false;
       if (last != null || !call.caller().mayWait()) {
-        finish(Optional.empty(), last == null ? nothing() : last);
+        finish(last == null ? nothing() : last);
         return;
       }
       long millis = ((BlockingCommand) command).waitMillis().orElseThrow();
@@ -169,8 +208,19 @@ public final class Waits {
         cancelTimer = loop.after(Math.max(NANOS_OF_MILLI, leftNanos), () -> end(Optional.empty()));
       }
       hasWaited = true;
+      claimPrecedence();
       if (!blocked.ask(all -> place.onNothing()).isEmpty()) {
         attemptAgain();
+      }
+    }
+
+    private void claimPrecedence() {
+      if (group().isPresent() && blocked.ask(all -> place.expectsElement())) {
+        overtakenSinceNanos = OptionalLong.of(overtakenSinceNanos.orElse(loop.nanos()));
+        hasPrecedence = loop.nanos() - overtakenSinceNanos.getAsLong() >= OVERTAKEN_NANOS;
+      }
+      if (hasPrecedence) {
+        events.onOvertaken(place.precedence(true));
       }
     }
 
@@ -193,20 +243,23 @@ public final class Waits {
       loop.later(() -> {
         last = error.orElse(nothing());
         if (!hasEnded && !isTrying) {
-          finish(Optional.empty(), last);
+          finish(last);
         }
       });
     }
 
-    private void finish(Optional<Key> taken, RespValue answer) {
-      leave(taken);
+    private void finish(RespValue answer) {
+      leave(Optional.empty(), false);
       call.reply().accept(answer);
     }
 
-    private void leave(Optional<Key> taken) {
+    private void leave(Optional<Key> taken, boolean hasMore) {
       cancelTimer.run();
       if (!hasEnded && place != null) {
-        blocked.change(all -> place.leave(taken));
+        blocked.change(all -> place.leave(taken, hasMore, first.keys()));
+        if (hasPrecedence) {
+          events.onOvertaken(place.precedence(false));
+        }
       }
       hasEnded = true;
     }

@@ -25,6 +25,9 @@ public interface KeyEvents {
   /** A client of this node waits for elements of these keys from now on. */
   void onAwaited(List<Key> keys);
 
+  /** Sends it to all other nodes. */
+  void onOvertaken(Precedence precedence);
+
   /** An event of the interpreter. */
   default void send(KeyspaceEvent event) {
     send(new KeyEvent(new KeyEvent.Kind(event.letter(), event.name()),

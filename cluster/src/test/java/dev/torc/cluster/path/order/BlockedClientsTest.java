@@ -3,6 +3,7 @@ package dev.torc.cluster.path.order;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
@@ -20,7 +21,7 @@ class BlockedClientsTest {
   private final List<String> called = new ArrayList<>();
 
   private BlockedClients.Place enter(long client, Key... keys) {
-    return clients.enter(client, List.of(keys), List.of(keys), new BlockedClients.Command() {
+    return clients.enter(client, List.of(keys), 10 * client, new BlockedClients.Command() {
       @Override
       public void onElements(List<Key> some) {
         called.add(client + " tries " + some.stream().map(key -> key.bytes().text()).toList());
@@ -75,17 +76,17 @@ class BlockedClientsTest {
   }
 
   @Test
-  void aReadFollowsTheAttemptOfAClientThatHasWaited() {
+  void aWriterFollowsTheAttemptOfAClientThatHasWaited() {
     var first = enter(1, A);
-    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too early"))).isFalse();
+    assertThat(clients.afterAttemptsOn(List.of(A), () -> called.add("too early"))).isFalse();
     first.onNothing();
     clients.onElement(A);
-    assertThat(clients.afterAttemptOn(List.of(B), () -> called.add("another key"))).isFalse();
-    assertThat(clients.afterAttemptOn(List.of(B, A), () -> called.add("read"))).isTrue();
+    assertThat(clients.afterAttemptsOn(List.of(B), () -> called.add("another key"))).isFalse();
+    assertThat(clients.afterAttemptsOn(List.of(B, A), () -> called.add("writer"))).isTrue();
     assertThat(called).containsExactly("1 tries [a]");
     first.leave(Optional.of(A));
-    assertThat(called).containsExactly("1 tries [a]", "read");
-    assertThat(clients.afterAttemptOn(List.of(A), () -> called.add("too late"))).isFalse();
+    assertThat(called).containsExactly("1 tries [a]", "writer");
+    assertThat(clients.afterAttemptsOn(List.of(A), () -> called.add("too late"))).isFalse();
   }
 
   @Test
@@ -141,5 +142,19 @@ class BlockedClientsTest {
     assertThat(clients.nodes(A)).containsExactly(OTHER);
     clients.onSecond(4_001);
     assertThat(clients.isAwaited()).isFalse();
+  }
+
+  @Test
+  void anOvertakenClientOfAnotherNodeComesBeforeYoungerOnesUntilItIsServedOrSilent() {
+    var older = waiting(1, A);
+    waiting(3, A);
+    clients.onPrecedence(OTHER, new Precedence(1, 20, Bytes.EMPTY, List.of(A)), 0);
+    clients.onPrecedence(OTHER, new Precedence(2, 21, Bytes.EMPTY, List.of(A)), 0);
+    clients.onElement(A);
+    older.leave(Optional.of(A), true, List.of(A));
+    clients.onPrecedence(OTHER, new Precedence(1, 20, Bytes.EMPTY, List.of()), 0);
+    assertThat(called).containsExactly("1 tries [a]");
+    clients.onSecond(2_000);
+    assertThat(called).containsExactly("1 tries [a]", "3 tries [a]");
   }
 }

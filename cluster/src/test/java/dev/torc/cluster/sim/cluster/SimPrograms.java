@@ -16,6 +16,7 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.table.CommandTable;
@@ -239,6 +240,11 @@ public final class SimPrograms {
     @Override
     public RespValue info(List<String> sections) {
       return RespValue.NIL;
+    }
+
+    @Override
+    public RespValue listeners(PubSubCommand command) {
+      return RespValue.ZERO;
     }
 
     @Override

@@ -5,6 +5,7 @@ import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.commands.run.KeyspaceEvent;
 import java.util.List;
 import java.util.function.Consumer;
@@ -23,7 +24,7 @@ public final class SimWaiters implements BlockedClients.Shared, KeyEvents {
   }
 
   void onSecond() {
-    blocked.onSecond(node.moment().steadyMillis()).forEach(blocked::onElement);
+    blocked.onSecond(node.moment().steadyMillis()).forEach(blocked::poll);
   }
 
   @Override
@@ -38,6 +39,12 @@ public final class SimWaiters implements BlockedClients.Shared, KeyEvents {
   public void onAwaited(List<Key> keys) {
     node.cluster().nodes().stream().filter(other -> other.index() != node.index())
         .forEach(other -> post(other, all -> all.onOthers(node.id(), keys, other.moment().steadyMillis())));
+  }
+
+  @Override
+  public void onOvertaken(Precedence precedence) {
+    node.cluster().nodes().stream().filter(other -> other.index() != node.index())
+        .forEach(other -> post(other, all -> all.onPrecedence(node.id(), precedence, other.moment().steadyMillis())));
   }
 
   @Override

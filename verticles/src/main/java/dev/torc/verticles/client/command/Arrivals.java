@@ -1,9 +1,11 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.path.order.BlockedClients;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -67,6 +69,20 @@ public final class Arrivals {
     blocked.change(all -> all.onOthers(node, keys, SystemClock.now().steadyMillis()));
   }
 
+  void announce(Precedence precedence) {
+    if (shared.current().format() > Format.THIRD) {
+      var text = precedence.write(new ByteWriter(64).i64(shared.current().self().id().value()));
+      shared.postToAll(new Notice(PeerMessage.Subject.PRECEDENCE, Bytes.EMPTY, text.finish()));
+    }
+  }
+
+  public void onPrecedence(Notice notice) {
+    var in = new ByteReader(notice.text().array());
+    var node = new NodeId(in.i64());
+    var precedence = Precedence.read(in);
+    blocked.change(all -> all.onPrecedence(node, precedence, SystemClock.now().steadyMillis()));
+  }
+
   /** This node has added an element to the key. */
   void onAdded(Key key) {
     onElement(key);
@@ -88,7 +104,8 @@ public final class Arrivals {
     named.clear();
     await(keys);
     for (int i = 0; i < Math.min(keys.size(), MOST_CHECKS); i++) {
-      onElement(keys.get(Math.floorMod(nextCheck++, keys.size())));
+      var key = keys.get(Math.floorMod(nextCheck++, keys.size()));
+      blocked.change(all -> all.poll(key));
     }
   }
 

@@ -6,6 +6,7 @@ import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.BigEndian;
@@ -51,6 +52,11 @@ public final class Notifications implements KeyEvents {
   @Override
   public void onAwaited(List<Key> keys) {
     arrivals.await(keys);
+  }
+
+  @Override
+  public void onOvertaken(Precedence precedence) {
+    arrivals.announce(precedence);
   }
 
   /** The clients that cache keys. */

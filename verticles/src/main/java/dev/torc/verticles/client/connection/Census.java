@@ -1,35 +1,90 @@
 package dev.torc.verticles.client.connection;
 
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.gossip.SharedView;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 
 /** Counts the listeners of channels: those of this node, and those of all nodes by a {@link Polls poll}. */
 public final class Census {
 
+  private static final Glob ANY = Glob.of("*");
+  private static final Question PATTERNS = new Question(Kind.PATTERN, ANY, List.of());
+
   private final Channels channels;
+  private final Polls polls;
 
   /** @param names what to count; empty for all that match the pattern */
-  public record Question(Kind kind, Glob pattern, List<Bytes> names) {}
+  private record Question(Kind kind, Glob pattern, List<Bytes> names) {}
 
-  Census(Channels channels) {
+  Census(Channels channels, Polls polls) {
     this.channels = channels;
+    this.polls = polls;
+  }
+
+  /**
+   * The reply to PUBSUB, or the number of receivers that a message would have. It is completed on any thread.
+   *
+   * @param cluster empty to count only at this node
+   */
+  public CompletableFuture<RespValue> reply(PubSubCommand command, Optional<SharedView> cluster) {
+    return switch (command) {
+      case PubSubCommand.Names asked -> {
+        var question = new Question(asked.kind(), asked.pattern().orElse(ANY), List.of());
+        yield isAnswerable(question)
+            ? count(question, cluster)
+                .thenApply(found -> RespValue.array(found.keySet().stream().map(RespValue::bulk).toList()))
+            : CompletableFuture.completedFuture(GlobMatcher.error());
+      }
+      case PubSubCommand.Listeners asked when asked.channels().isEmpty() ->
+        CompletableFuture.completedFuture(RespValue.EMPTY_ARRAY);
+      case PubSubCommand.Listeners asked -> count(new Question(asked.kind(), ANY, asked.channels()), cluster)
+          .thenApply(found -> RespValue.array(asked.channels().stream()
+              .flatMap(name -> Stream.<RespValue>of(RespValue.bulk(name), RespValue.integer(found.get(name))))
+              .toList()));
+      case PubSubCommand.Patterns asked -> count(PATTERNS, cluster).thenApply(found -> RespValue.integer(found.size()));
+      case PubSubCommand.Publish publish ->
+        receivers(publish.kind(), publish.channel(), cluster).thenApply(RespValue::integer);
+      default -> throw new IllegalArgumentException("it counts no listeners: " + command);
+    };
+  }
+
+  private CompletableFuture<Long> receivers(Kind kind, Bytes channel, Optional<SharedView> cluster) {
+    var named = count(new Question(kind, ANY, List.of(channel)), cluster).thenApply(found -> found.get(channel));
+    return kind == Kind.SHARD ? named : named.thenCombine(count(PATTERNS, cluster), (listeners, patterns) -> {
+      var matcher = new GlobMatcher().examining(channel);
+      return listeners + patterns.entrySet().stream().filter(it -> matcher.matches(new Glob(it.getKey()), channel))
+          .mapToLong(Map.Entry::getValue).sum();
+    });
+  }
+
+  private CompletableFuture<Map<Bytes, Long>> count(Question question, Optional<SharedView> cluster) {
+    var here = here(question);
+    return cluster.isEmpty()
+        ? CompletableFuture.completedFuture(here)
+        : polls.ask(PeerMessage.Subject.CENSUS, encoded(question), cluster.get())
+            .thenApply(answers -> sum(here, answers));
   }
 
   /** The listeners of this node. */
-  public Map<Bytes, Long> here(Question question) {
+  private Map<Bytes, Long> here(Question question) {
     return here(question, new GlobMatcher());
   }
 
   /** Whether the pattern can be matched with the channels of this node, within the limit of steps. */
-  public boolean isAnswerable(Question question) {
+  private boolean isAnswerable(Question question) {
     var matcher = new GlobMatcher();
     here(question, matcher);
     return !matcher.isExhausted();
@@ -45,7 +100,7 @@ public final class Census {
   }
 
   /** The question as other nodes get it. */
-  public static Bytes encoded(Question question) {
+  private static Bytes encoded(Question question) {
     var text = new ByteWriter(64).u8(question.kind.ordinal()).bytes(question.pattern.pattern())
         .varint(question.names.size());
     question.names.forEach(text::bytes);
@@ -62,7 +117,7 @@ public final class Census {
   }
 
   /** Adds the answers of other nodes to the listeners of this one. */
-  public static Map<Bytes, Long> sum(Map<Bytes, Long> here, List<Bytes> answers) {
+  private static Map<Bytes, Long> sum(Map<Bytes, Long> here, List<Bytes> answers) {
     var listeners = new TreeMap<>(here);
     for (var answer : answers) {
       var in = new ByteReader(answer.array());

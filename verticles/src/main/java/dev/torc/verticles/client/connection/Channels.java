@@ -29,7 +29,7 @@ public final class Channels {
 
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  private record Delivery(ClientConnection to, SharedMessage message) {}
+  private record Delivery(ClientConnection to, Kind kind, Bytes name, SharedMessage message) {}
 
   public Channels() {
     for (var kind : Kind.values()) {
@@ -63,14 +63,14 @@ public final class Channels {
     var deliveries = new ArrayList<Delivery>();
     var plain = new SharedMessage(push(publish.kind(), "message", channel, message), waitingBytes);
     listeners.get(publish.kind()).getOrDefault(publish.channel(), Set.of())
-        .forEach(client -> deliveries.add(new Delivery(client, plain)));
+        .forEach(client -> deliveries.add(new Delivery(client, publish.kind(), publish.channel(), plain)));
     if (publish.kind() == Kind.CHANNEL) {
       var matchers = new HashMap<ClientConnection, GlobMatcher>();
       listeners.get(Kind.PATTERN).forEach((pattern, clients) -> {
         if (matches(new Glob(pattern), publish.channel(), clients, matchers)) {
           var matched = new SharedMessage(push(Kind.PATTERN, "message", RespValue.bulk(pattern), channel, message),
               waitingBytes);
-          clients.forEach(client -> deliveries.add(new Delivery(client, matched)));
+          clients.forEach(client -> deliveries.add(new Delivery(client, Kind.PATTERN, pattern, matched)));
         }
       });
     }
@@ -78,7 +78,7 @@ public final class Channels {
     var byLoop = new LinkedHashMap<ClientLoop, List<Delivery>>();
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())
         .add(delivery));
-    byLoop.forEach((loop, its) -> loop.run(() -> its.forEach(delivery -> delivery.to.push(delivery.message))));
+    byLoop.forEach((loop, its) -> loop.deliver(() -> its.forEach(it -> it.to.deliver(it.kind, it.name, it.message))));
     return deliveries.size();
   }
 

@@ -151,6 +151,8 @@ public final class ClientConnection implements Caller {
   /** From now on, the client gets the messages to these channels. */
   public RespValue listen(Kind kind, List<Bytes> names) {
     var reply = listener.listen(kind, names);
+    // In a transaction, the confirmation is a part of the reply to EXEC.
+    listener.confirmBy(pipeline.lastTicket());
     session.listensTo(listener);
     return reply;
   }
@@ -170,6 +172,7 @@ public final class ClientConnection implements Caller {
   /** Whether the client gets a line for each command of this node. */
   public void monitor(boolean on) {
     if (on) {
+      listener.confirmBy(pipeline.lastTicket());
       loop.clients().monitors().add(this);
     } else if (isMonitor) {
       loop.clients().monitors().remove(this);
@@ -192,6 +195,15 @@ public final class ClientConnection implements Caller {
   /** Sends a message that answers no command. On the event loop. */
   public void push(RespValue message) {
     push(loop.clients().channels().share(message).retain());
+  }
+
+  /** Sends a message of a channel, unless the client has stopped listening since it was published. */
+  void deliver(Kind kind, Bytes name, SharedMessage message) {
+    if (listener.has(kind, name)) {
+      push(message);
+    } else {
+      message.release();
+    }
   }
 
   /** Sends a message that answers no command, and releases it. On the event loop. */

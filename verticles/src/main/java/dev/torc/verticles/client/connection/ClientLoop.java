@@ -25,8 +25,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.LinkedBlockingQueue;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {
@@ -37,6 +39,7 @@ public final class ClientLoop {
   private final String host;
   private final List<NetServer> servers = new ArrayList<>();
   private final Context context;
+  private final Queue<Runnable> deliveries = new LinkedBlockingQueue<>();
   private final ClientSettings limits;
   private final RespLimits respLimits;
   private final ClientRegistry clients;
@@ -154,6 +157,26 @@ public final class ClientLoop {
 
   void run(Runnable task) {
     context.runOnContext(nothing -> task.run());
+  }
+
+  /** Passes messages to connections of this loop. From any thread. */
+  void deliver(Runnable delivery) {
+    deliveries.add(delivery);
+    run(this::takeDelivery);
+  }
+
+  /** Before a client stops listening, it gets the messages that were published so far. */
+  void takeDeliveries() {
+    for (int left = deliveries.size(); left > 0; left--) {
+      takeDelivery();
+    }
+  }
+
+  private void takeDelivery() {
+    var next = deliveries.poll();
+    if (next != null) {
+      next.run();
+    }
   }
 
   /** Wall time at the last tick, which is exact enough for idle times. */

@@ -115,7 +115,7 @@ final class ClientOutput {
   /** An invalidation that has waited for a reply leaves in the same packet. */
   private boolean drainTo(RespBuffer out) {
     boolean hasAny = listener.drainTo(out, WRITE_BYTES, pipeline);
-    hasAny |= pipeline.drainTo(out, WRITE_BYTES);
+    hasAny |= pipeline.drainTo(out, WRITE_BYTES, listener.lastTicketBeforeMessages());
     if (tracker.release()) {
       hasAny |= listener.drainTo(out, WRITE_BYTES, pipeline);
     }

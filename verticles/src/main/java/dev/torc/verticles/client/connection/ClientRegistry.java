@@ -36,8 +36,8 @@ public final class ClientRegistry {
   private final Channels channels = new Channels();
   private final BlockedClientsLock blocked = new BlockedClientsLock();
   private final Trackers trackers = new Trackers();
-  private final Census census = new Census(channels);
   private final Polls polls = new Polls();
+  private final Census census = new Census(channels, polls);
   private final Monitors monitors = new Monitors(channels);
   private final AtomicLong strangerBytes = new AtomicLong();
   private final AtomicLong smallInputBytes = new AtomicLong();

@@ -140,6 +140,7 @@ final class CommandDispatch {
     var refusal = refusal(words, spec);
     var parsed = refusal == null ? parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
+    excess = excess == null ? loop.handler().refusalOfFormat(parsed) : excess;
     if (excess != null) {
       refusal = new Command.Refused(excess);
       parsed = refusal;
@@ -155,7 +156,8 @@ final class CommandDispatch {
       loop.clients().monitors().onCommand(session, spec, words);
     }
     boolean wasOpen = transaction.isOpen();
-    var command = transaction.next(words, parsed, refusal == null && spec != null && spec.accepts(words.size()));
+    var command = transaction.next(spec == OnceRules.SPEC ? OnceRules.inner(words) : words, parsed,
+        refusal == null && spec != null && spec.accepts(words.size()));
     var running = new Running(words, command, once, calls, startNanos);
     if (tracker.isOn()) {
       running.tracked = tracker.onCommand(command, transaction.isOpen() || calls.name().startsWith("client|"));
@@ -284,6 +286,9 @@ final class CommandDispatch {
         session.replyMode = asked.mode();
       }
       startNanos = loop.meters().start();
+      if (CommandHandler.changesMessages(command)) {
+        loop.takeDeliveries();
+      }
       time.run(() -> runNow(this::run));
       if (command instanceof ConnectionCommand.Quit) {
         connection.end();
@@ -316,7 +321,7 @@ final class CommandDispatch {
     private void takeTicket() {
       ticket = pipeline.open(session.version());
       mode = command instanceof ConnectionCommand.ClientReply ? session.replyMode : takeReplyMode();
-      if (command instanceof PubSubCommand.Subscribe || command instanceof ConnectionCommand.Monitor) {
+      if (!isPlain && CommandHandler.changesMessages(command)) {
         listener.confirmBy(ticket);
       }
       if (tracker.isOn()) {
@@ -357,6 +362,12 @@ final class CommandDispatch {
         tracker.onRead(tracked);
       }
       loop.handler().follow(path, new CommandCall(words, command, connection, terms, this::answer), connection);
+      if (!hasEnded && command instanceof PubSubCommand.Publish) {
+        // The message has left. Later commands need not wait for the number of its receivers.
+        var passed = claim;
+        claim = null;
+        passed.done();
+      }
     }
 
     /** A read ends at its next step once its client has left. */

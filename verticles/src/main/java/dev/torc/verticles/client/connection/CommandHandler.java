@@ -30,6 +30,11 @@ public interface CommandHandler {
     return CommandPath.Unordered.OWN;
   }
 
+  /** The error if a member of the cluster has a release that lacks the command; else null. */
+  default String refusalOfFormat(Command command) {
+    return null;
+  }
+
   /** Runs any command on the path that was chosen for it. */
   default void follow(CommandPath path, CommandCall call, ClientConnection connection) {
     run(call.command(), connection, call.by(), call.reply());
@@ -65,5 +70,12 @@ public interface CommandHandler {
         || command instanceof PubSubCommand.Unsubscribe || command instanceof KvCommand.Levels
         || command instanceof KvCommand.SessionBegin || command instanceof KvCommand.SessionResume
         || command instanceof KvCommand.SessionEnd;
+  }
+
+  /** Whether the command changes which messages the client gets, or their form. */
+  static boolean changesMessages(Command command) {
+    return command instanceof PubSubCommand.Subscribe || command instanceof PubSubCommand.Unsubscribe
+        || command instanceof ConnectionCommand.Monitor || command instanceof ConnectionCommand.Reset
+        || command instanceof ConnectionCommand.Hello;
   }
 }

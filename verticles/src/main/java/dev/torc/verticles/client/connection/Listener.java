@@ -20,13 +20,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 
-/** The channels to which one client listens, and the messages that wait to be sent to it. */
+/**
+ * The channels to which one client listens, and the messages that wait to be sent to it. A message follows the reply to
+ * the last command that has changed what the client listens to, and no further reply passes it. So it lies between the
+ * confirmations of SUBSCRIBE and UNSUBSCRIBE.
+ */
 final class Listener {
   /** The entries of a name in the sets of the connection and of the node. */
   private static final int NAME_BYTES = 320;
 
-  /** @param version that of the connection when the message came */
-  private record Waiting(SharedMessage message, RespVersion version) {}
+  /** The version and the confirmation are those of the connection when the message came. */
+  private record Waiting(SharedMessage message, RespVersion version, long confirmation) {}
 
   private final Channels channels;
   private final ClientConnection client;
@@ -103,6 +107,10 @@ final class Listener {
     return names.get(kind).size();
   }
 
+  boolean has(Kind kind, Bytes name) {
+    return names.get(kind).contains(name);
+  }
+
   boolean isActive() { return size(Kind.CHANNEL) + size(Kind.PATTERN) + size(Kind.SHARD) > 0; }
 
   /** Whether the user may listen to all of them. */
@@ -117,7 +125,7 @@ final class Listener {
   }
 
   void add(SharedMessage message, RespVersion version) {
-    messages.add(new Waiting(message, version));
+    messages.add(new Waiting(message, version, confirmation));
     bytes += message.bytes();
   }
 
@@ -139,12 +147,17 @@ final class Listener {
     return bytes;
   }
 
+  /** The last reply that may be written before the next message. */
+  long lastTicketBeforeMessages() {
+    return messages.isEmpty() ? Long.MAX_VALUE : messages.peek().confirmation;
+  }
+
   /** Writes messages until the buffer has enough. True if there was one. */
   boolean drainTo(RespBuffer out, int enoughBytes, ReplyPipeline replies) {
-    if (messages.isEmpty() || !replies.isWritten(confirmation)) {
+    if (!replies.isWritten(lastTicketBeforeMessages())) {
       return false;
     }
-    while (!messages.isEmpty() && out.wholeSize() < enoughBytes) {
+    while (replies.isWritten(lastTicketBeforeMessages()) && out.wholeSize() < enoughBytes) {
       var next = messages.poll();
       bytes -= next.message.bytes();
       if (next.message.bytes() > ByteBudget.LARGE_BYTES) {

@@ -12,6 +12,7 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandTable;
+import java.util.List;
 import java.util.Optional;
 
 /** Which commands KV.ONCE takes, and with which deadline. */
@@ -20,6 +21,7 @@ final class OnceRules {
 
   /** Replicas keep a reply until the deadline. */
   private static final long MOST_AHEAD_MILLIS = 60_000;
+  private static final int OWN_WORDS = 4;
 
   private OnceRules() {}
 
@@ -49,6 +51,11 @@ final class OnceRules {
           "ERR the command may wait beyond its deadline; allowed is a wait of up to " + leftMillis + " ms");
     }
     return command;
+  }
+
+  /** The command behind the id, the deadline and the attempt, even if these are malformed. */
+  static List<Bytes> inner(List<Bytes> words) {
+    return words.size() > OWN_WORDS ? words.subList(OWN_WORDS, words.size()) : words;
   }
 
   private static boolean isOrderedWrite(CommandSpec spec, Command command) {

@@ -12,6 +12,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -27,28 +29,28 @@ public final class Polls {
 
   private static final class Poll {
     private final List<Bytes> answers = new ArrayList<>();
-    private final Consumer<List<Bytes>> result;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private int unanswered;
-
-    private Poll(Consumer<List<Bytes>> result) {
-      this.result = result;
-    }
   }
 
   /** @param result the next step of the current command */
-  public synchronized void ask(PeerMessage.Subject subject, Bytes question, SharedView shared, Vertx vertx,
+  public void ask(PeerMessage.Subject subject, Bytes question, SharedView shared, Vertx vertx,
       Consumer<List<Bytes>> result) {
     var back = Scopes.backOn(vertx.getOrCreateContext());
-    var poll = new Poll(answers -> back.execute(() -> result.accept(answers)));
+    var unused = ask(subject, question, shared).thenAccept(answers -> back.execute(() -> result.accept(answers)));
+  }
+
+  /** The result is completed on any thread, and never fails. */
+  synchronized CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question, SharedView shared) {
+    var poll = new Poll();
     long id = ++lastId;
     open.put(id, poll);
     var asker = new ByteWriter(16).i64(shared.current().self().id().value()).i64(id);
     poll.unanswered = shared.postToAll(new PeerMessage.Notice(subject, Bytes.of(asker.toArray()), question));
     if (poll.unanswered == 0) {
-      end(id);
-    } else {
-      vertx.setTimer(PATIENCE_MILLIS, timer -> end(id));
+      poll.ended.complete(null);
     }
+    return poll.ended.completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS).thenApply(nothing -> end(id));
   }
 
   /** Answers the question of another node. */
@@ -64,15 +66,12 @@ public final class Polls {
     if (poll != null) {
       poll.answers.add(answer.text());
       if (--poll.unanswered == 0) {
-        end(id);
+        poll.ended.complete(null);
       }
     }
   }
 
-  private synchronized void end(long id) {
-    var poll = open.remove(id);
-    if (poll != null) {
-      poll.result.accept(poll.answers);
-    }
+  private synchronized List<Bytes> end(long id) {
+    return open.remove(id).answers;
   }
 }

@@ -77,6 +77,7 @@ public final class CommandQueue {
       case TransactionCommand.Discard discard -> end(command);
       case ConnectionCommand.Reset reset -> end(command);
       case ConnectionCommand.Quit quit -> end(command);
+      case Command.Refused refused when commands != null && words.getFirst().isWord("EXEC") -> end(command);
       default -> commands == null ? command : add(words, command, isValid);
     };
   }

@@ -11,6 +11,7 @@ import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
+import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
@@ -156,6 +157,11 @@ public final class NodeInterpreter implements Interpreter {
     @Override
     public RespValue info(List<String> sections) {
       return info.reply(sections, node.config().client().isStandalone());
+    }
+
+    @Override
+    public RespValue listeners(PubSubCommand command) {
+      return node.clients().census().reply(command, Optional.of(node.shared())).join();
     }
 
     @Override

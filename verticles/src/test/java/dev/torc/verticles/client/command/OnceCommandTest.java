@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.time.SystemClock;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -109,5 +110,26 @@ class OnceCommandTest extends SharedNode {
     var answers = Stream.iterate(ring,
         last -> client.ask("KV.RING " + last.replaceAll(".*'version', '(\\w+)'.*", "$1")));
     assertThat(answers.limit(10)).anyMatch(answer -> !answer.contains("'nodes'"));
+  }
+
+  @Test
+  void aRefusedExecEndsItsTransaction() {
+    for (var exec : List.of("KV.ONCE a " + (deadline + 600_000) + " 1 EXEC", "KV.ONCE a never 1 EXEC", "EXEC now")) {
+      assertThat(client.askAll("MULTI", "INCR refused", exec).getLast()).startsWith("-");
+      assertThat(client.ask("GET refused")).as(exec).isEqualTo("nil");
+    }
+  }
+
+  @Test
+  void aConsumerThatWaitsIsSeenAndStillGetsItsEntry() {
+    client.ask("XGROUP CREATE polled g 0 MKSTREAM");
+    assertThat(client.ask(once("a", 1, "XREADGROUP GROUP g c BLOCK 1 STREAMS polled >"))).isEqualTo("nil[]");
+    assertThat(client.ask("XINFO CONSUMERS polled g")).contains("'name', 'c'");
+    client.send(once("b", 1, "XREADGROUP GROUP g d BLOCK 20000 STREAMS polled >"));
+    node.awaitBlocked(1);
+    try (var other = node.connect()) {
+      other.ask("XADD polled 1 f v");
+    }
+    assertThat(client.read()).contains("'1-0'");
   }
 }
