@@ -44,7 +44,7 @@ class RedisComparisonTest {
       "/redis/collections.txt", "/redis/transactions.txt", "/redis/collections-in-programs.txt",
       "/redis/script-replies.txt"})
   void torcAnswersAsRedisDoesButWhereItSaysOtherwise(String resource) {
-    try (var redis = RedisServer.startRecent("redis");
+    try (var redis = serverFor(resource);
         var there = redis.connect();
         var here = SharedCluster.get().connect(0)) {
       assertSame(CommandScript.of(resource), there, here);
@@ -55,7 +55,7 @@ class RedisComparisonTest {
   @ValueSource(strings = {"/redis/hashes.txt", "/redis/sets.txt", "/redis/lists.txt", "/redis/sortedsets.txt",
       "/redis/collections.txt"})
   void collectionsAnswerTheSameAtTheLevelStrong(String resource) {
-    try (var redis = RedisServer.startRecent("redis");
+    try (var redis = serverFor(resource);
         var there = redis.connect();
         var here = SharedCluster.get().connect(0)) {
       assertThat(here.call("KV.LEVEL", "READ", "STRONG", "WRITE", "STRONG")).isEqualTo("OK");
@@ -66,7 +66,7 @@ class RedisComparisonTest {
   @ParameterizedTest
   @ValueSource(strings = {"/redis/resp3.txt", "/redis/script-replies.txt"})
   void repliesHaveTheTypesOfResp3(String resource) {
-    try (var redis = RedisServer.startRecent("redis");
+    try (var redis = serverFor(resource);
         var there = redis.connect();
         var here = SharedCluster.get().connect(0)) {
       for (var socket : List.of(there, here)) {
@@ -83,6 +83,14 @@ class RedisComparisonTest {
         var here = RespSocket.connect(SharedCluster.get().clusterPort(0))) {
       assertSame(CommandScript.of("/redis/cluster-mode.txt"), there, here);
     }
+  }
+
+  /** Redis 8, except for files with replies in which Torc follows Redis 7.0. */
+  private static RedisServer serverFor(String resource) {
+    return Stream.of("every-command", "bits-and-dumps", "users", "functions", "script-replies")
+        .anyMatch(resource::contains)
+            ? RedisServer.start()
+            : RedisServer.startRecent("redis");
   }
 
   private static void assertSame(CommandScript script, RespSocket there, RespSocket here) {

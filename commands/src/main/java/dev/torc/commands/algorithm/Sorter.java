@@ -47,13 +47,8 @@ public record Sorter(Sorting options) {
   /** An element with the value by which it is sorted. */
   private record Keyed(Bytes element, Optional<Bytes> value, double number) {}
 
-  /** Redis reads the number up to the first zero byte. */
   private static Optional<Double> number(Bytes value) {
-    int end = 0;
-    while (end < value.size() && value.at(end) != 0) {
-      end++;
-    }
-    var number = Scores.parseBound(end == value.size() ? value : value.slice(0, end));
+    var number = Scores.parseBound(value);
     return number.isPresent() && value.size() > 0 ? Optional.of(number.getAsDouble() + 0.0) : Optional.empty();
   }
 

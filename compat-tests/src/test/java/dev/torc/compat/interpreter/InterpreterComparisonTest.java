@@ -187,7 +187,8 @@ class InterpreterComparisonTest {
   private void checkRoundTrip(String key) {
     if (execute(List.of("DUMP", key)).reply() instanceof RespValue.Bulk dump) {
       var full = List.of("XINFO", "STREAM", "copy", "FULL", "COUNT", "0");
-      assertThat(client.call("RESTORE", "copy", "0", text(dump), "REPLACE")).isEqualTo("OK");
+      assertThat(client.call("RESTORE", "copy", "0", text(dump), "REPLACE"))
+          .as(() -> ours(List.of("XINFO", "STREAM", key, "FULL"), RespVersion.RESP2).reply).isEqualTo("OK");
       execute(List.of("RESTORE", "copy", "0", (String) client.call("DUMP", "copy"), "REPLACE"));
       assertThat(execute(List.of("DUMP", "copy")).reply()).isEqualTo(dump);
       client.call("XDEL", "copy", "9-1");

@@ -96,7 +96,8 @@ final class PackedStrings {
       int from = out.size();
       writeListpackEntry(string, out);
       int length = out.size() - from;
-      int shift = length < MORE ? 0 : (Integer.SIZE - 1 - Integer.numberOfLeadingZeros(length + 1)) / 7 * 7;
+      // For a length of 16,383, Redis 8 expects two bytes and Redis 7.0 three.
+      int shift = length < MORE ? 0 : (Integer.SIZE - 1 - Integer.numberOfLeadingZeros(length)) / 7 * 7;
       out.u8(length >> shift);
       for (shift -= 7; shift >= 0; shift -= 7) {
         out.u8(length >> shift | MORE);

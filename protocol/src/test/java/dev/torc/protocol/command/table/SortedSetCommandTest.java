@@ -155,7 +155,7 @@ class SortedSetCommandTest {
   void aMissingScoreIsNil() {
     var scores = List.of(OptionalDouble.of(0.1), OptionalDouble.empty());
     assertThat(resp2(new SortedSetCommand.Score(K, List.of(A, B), true).reply(scores)))
-        .isEqualTo("*2 $19 0.10000000000000001 $-1");
+        .isEqualTo("*2 $3 0.1 $-1");
     assertThat(resp3(new SortedSetCommand.Score(K, List.of(A), false).reply(scores.subList(1, 2)))).isEqualTo("_");
   }
 }
