@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.antientropy.AntiEntropyConfig;
 import dev.torc.cluster.commit.decision.LedgerWatch;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
@@ -62,7 +63,9 @@ final class NodeTasks {
     node.engine().expired().want(node.notifications()::wantsExpired);
     return List.of(new AntiEntropy(config, node.engine().trees(), catchUp::isTakingIn, node.rounds()::note),
         new HintedHandoff(hintLimits(node), replicasOf(node), node.hints()::onTally),
-        new AwaitedHints(() -> !node.engine().fitness().keepsUp(), node.upkeep()::onAwaitedHints), earlyExpiries(node),
+        new AwaitedHints(() -> node.engine().ledger().figures().differences()
+            + node.events().of(Effect.Event.BATCH_ABORTED_DIFFERING), node.upkeep()::onAwaitedHints),
+        earlyExpiries(node),
         new NewSlots(node.engine().slots(), () -> node.view().replicaCounts()), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> node.view().replicaCounts(), NOTICE_MILLIS, node.shared()::onProgress),

@@ -1,25 +1,30 @@
 package dev.torc.cluster.fitness;
 
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
- * Finds out whether peers hold hints for this node. It asks each peer that comes up, and all peers after a time in
- * which this node took no writes. It waits for a peer only while that peer's hints become fewer.
+ * Finds out whether peers hold hints for this node. It asks each peer that comes up, and all peers after a sign that
+ * this node has missed writes. It waits for a peer only while that peer's hints become fewer.
  */
 public final class AwaitedHints implements BackgroundTask {
 
   static final long PATIENCE_MILLIS = 10_000;
   private static final long LOOK_MILLIS = 250;
   private static final long TIMEOUT_MILLIS = 1_000;
+
+  /** A node that has been up all the time stays fit beside so many hints. Votes repair their keys. */
+  static final long FEW_HINTS = 100;
 
   public enum State {
     /** A peer has not answered yet. */
@@ -34,33 +39,41 @@ public final class AwaitedHints implements BackgroundTask {
     private long hints;
     private long untilMillis;
     private long nextMillis = Long.MIN_VALUE;
+    private final long ignored;
+
+    private Holder(long ignored, Moment now) {
+      this.ignored = ignored;
+      this.untilMillis = now.steadyMillis() + PATIENCE_MILLIS;
+    }
   }
 
   private final Map<NodeId, Holder> holders = new TreeMap<>();
-  private final BooleanSupplier missesWrites;
+  private final LongSupplier signs;
   private final Consumer<State> listener;
-  private boolean hasMissed;
+  private long knownSigns;
+  private long nextSurveyMillis = Long.MIN_VALUE;
 
-  /** @param missesWrites whether the disk of this node refuses writes, or takes them late */
-  public AwaitedHints(BooleanSupplier missesWrites, Consumer<State> listener) {
-    this.missesWrites = missesWrites;
+  /** @param signs changes whenever a vote finds this node's copy of a key different from another one */
+  public AwaitedHints(LongSupplier signs, Consumer<State> listener) {
+    this.signs = signs;
     this.listener = listener;
   }
 
   @Override
   public void onPeerUp(NodeId peer, TaskContext context) {
-    holders.computeIfAbsent(peer, first -> new Holder()).untilMillis = context.now().steadyMillis() + PATIENCE_MILLIS;
+    holders.put(peer, new Holder(0, context.now()));
     report();
   }
 
   @Override
   public void onTick(TaskContext context) {
-    boolean misses = missesWrites.getAsBoolean();
-    if (hasMissed && !misses) {
-      context.ring().members().forEach(member -> onPeerUp(member.id(), context));
-    }
-    hasMissed = misses;
     long now = context.now().steadyMillis();
+    if (now >= nextSurveyMillis && signs.getAsLong() != knownSigns) {
+      knownSigns = signs.getAsLong();
+      nextSurveyMillis = now + LOOK_MILLIS * context.ring().members().size();
+      context.ring().members().stream().map(RingMember::id).filter(node -> !node.equals(context.self()))
+          .forEach(peer -> holders.putIfAbsent(peer, new Holder(FEW_HINTS, context.now())));
+    }
     holders.entrySet().removeIf(it -> !context.isLive(it.getKey()) || now >= it.getValue().untilMillis);
     holders.forEach((peer, holder) -> {
       if (now >= holder.nextMillis) {
@@ -79,7 +92,7 @@ public final class AwaitedHints implements BackgroundTask {
           .mapToLong(HintAnswer.Owed::hints).sum();
       if (holder.hints == 0 || hints < holder.hints) {
         holder.hints = hints;
-        holder.untilMillis = hints == 0 ? now : now + PATIENCE_MILLIS;
+        holder.untilMillis = hints <= holder.ignored ? now : now + PATIENCE_MILLIS;
       }
     }
   }
@@ -87,6 +100,6 @@ public final class AwaitedHints implements BackgroundTask {
   private void report() {
     listener.accept(holders.isEmpty()
         ? State.NONE
-        : holders.values().stream().anyMatch(holder -> holder.hints > 0) ? State.ARRIVING : State.UNKNOWN);
+        : holders.values().stream().anyMatch(holder -> holder.hints > holder.ignored) ? State.ARRIVING : State.UNKNOWN);
   }
 }

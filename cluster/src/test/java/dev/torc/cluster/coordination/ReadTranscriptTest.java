@@ -224,7 +224,7 @@ class ReadTranscriptTest extends Transcript {
   }
 
   private static StoreStep fetchElement() {
-    return new StoreStep.Fetch(KEY, StoreStep.Fetch.NO_LIMIT, false, List.of(ELEMENT));
+    return new StoreStep.Fetch(KEY, StoreStep.Fetch.NO_LIMIT, true, List.of(ELEMENT));
   }
 
   /** This node has missed the deletion of the key and cannot store it. */

@@ -149,8 +149,8 @@ final class Entries {
 
   boolean isEmpty() { return byId.size() == 0; }
 
-  LedgerFigures figures() {
-    return new LedgerFigures(byId.size(), bytes, batches, requests, batchBytes, lockMillis);
+  LedgerFigures figures(long differences) {
+    return new LedgerFigures(byId.size(), bytes, differences, batches, requests, batchBytes, lockMillis);
   }
 
   Collection<Locking> locking() {

@@ -81,6 +81,7 @@ public final class Ledger<T> {
 
   private final Forgetting forgetting;
   private final DiskRoom room;
+  private long differences;
 
   /** The outcomes of locking batches that have met a write stall. Each call tries them again. */
   private final Map<Long, BatchStep.End> stalled = new LinkedHashMap<>();
@@ -116,7 +117,7 @@ public final class Ledger<T> {
   }
 
   public LedgerFigures figures() {
-    return entries.figures();
+    return entries.figures(differences);
   }
 
   public boolean hasEntries() {
@@ -249,7 +250,7 @@ public final class Ledger<T> {
     if (store.keepsAll()) {
       return Optional.of(HELD_BACK);
     }
-    if (entries.figures().bytes() > store.budgetBytes()) {
+    if (figures().bytes() > store.budgetBytes()) {
       return Optional
           .of(busy("the ledger of a replica has more than " + store.budgetBytes() + " bytes (engine.queue-limit)"));
     }
@@ -311,6 +312,7 @@ public final class Ledger<T> {
       var part = parts.get(i);
       if (answers.get(i) instanceof StoreAnswer.Seen seen) {
         if (seen.summary().fingerprint(part.key(), seen.record()) != part.fingerprint()) {
+          differences++;
           conflicts.add(anchors.refuse(part, Conflict.Kind.DIFFERS, now));
           if (isRepeated) {
             locks.onContended(part.key(), now);

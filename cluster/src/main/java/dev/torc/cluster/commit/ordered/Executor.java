@@ -198,6 +198,9 @@ public final class Executor {
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
     }
+    if (byId.isEmpty()) {
+      return;
+    }
     long limitMillis = Math.clamp(2 * voteMillis, Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
         + ByteTime.millis(openBytes);
     var stuck = byId.values().stream().takeWhile(it -> it.ageMillis(context) > limitMillis)

@@ -26,6 +26,8 @@ public final class Routes {
   /** An executor whose ledger has answered nothing for so long is passed over. */
   static final long SILENT_MILLIS = 200;
 
+  /** Within this time, a node that answers again finds out that it has missed writes. */
+  private static final long PROBATION_MILLIS = 1_000;
   private static final int MOST_NOTES = 16_384;
   private static final long NOTE_MILLIS = 60_000;
 
@@ -82,7 +84,10 @@ public final class Routes {
   }
 
   private boolean answers(NodeId node, Moment now) {
-    return silentMillis(node, now) < SILENT_MILLIS && !(failed.get(node) instanceof Probation it && it.lasts(now));
+    if (silentMillis(node, now) >= SILENT_MILLIS) {
+      onFailed(node, now);
+    }
+    return !(failed.get(node) instanceof Probation it && it.lasts(now));
   }
 
   /** Whether a live owner of the anchor is fitter to execute than this node. */
@@ -93,7 +98,7 @@ public final class Routes {
   }
 
   void onFailed(NodeId executor, Moment now) {
-    failed.computeIfAbsent(executor, first -> new Probation(SILENT_MILLIS)).onFault(now);
+    failed.computeIfAbsent(executor, first -> new Probation(PROBATION_MILLIS)).onFault(now);
   }
 
   void onBegun(Coordination request, Moment now) {

@@ -46,7 +46,7 @@ final class SimGossip {
   }
 
   BackgroundTask awaitedHints() {
-    return new AwaitedHints(() -> !node.disk().fitness().keepsUp(), state -> hints = state);
+    return new AwaitedHints(() -> node.disk().ledger().figures().differences(), state -> hints = state);
   }
 
   void onTick(Moment machine) {
