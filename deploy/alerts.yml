@@ -49,6 +49,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes: its disk is full or fails"
+      - alert: TorcNodeUnfit
+        expr: torc_unfit == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is unfit ({{ $labels.reason }}), and other nodes do its work"
       - alert: TorcDiskNearlyFull
         expr: torc_disk_usable_bytes / (torc_disk_usable_bytes + torc_disk_used_bytes) < 0.15
         for: 10m
