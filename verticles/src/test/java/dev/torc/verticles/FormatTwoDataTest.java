@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -87,6 +88,11 @@ class FormatTwoDataTest {
   }
 
   private static void assertIsWhole(Path data) throws InterruptedException {
+    assertIsWhole(data, client -> {});
+  }
+
+  /** @param more checks what only a later format has */
+  static void assertIsWhole(Path data, Consumer<RespClient> more) throws InterruptedException {
     try (var node = OneNode.start(data, Map.of("name", "n1", "cluster.replicas", "3", "clock.max-skew", "10 ms"));
         var client = node.connect()) {
       // The node was away for long, or was killed on another machine. So it first checks its slots.
@@ -95,6 +101,7 @@ class FormatTwoDataTest {
         Thread.sleep(20);
       }
       assertHasStrings(client);
+      more.accept(client);
       assertThat(client.askAll("HGET hash a", "HGET hash b", "HLEN hash", "PEXPIRETIME hash", "SMISMEMBER set a b c",
           "ZRANGE ranks 0 -1 WITHSCORES", "LRANGE list 0 -1", "HGETALL renamed", "EXISTS before", "SMEMBERS tx:b"))
           .containsExactly("'1'", "'2'", ":2", ":4102444800000", "[:1, :1, :0]", "['a', '1.5', 'b', '2', 'c', '3']",

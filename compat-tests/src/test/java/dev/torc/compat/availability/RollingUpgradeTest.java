@@ -10,12 +10,11 @@ import dev.torc.compat.process.SingleNodes;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -33,8 +32,6 @@ class RollingUpgradeTest {
   private static final int COUNTERS = 10;
   private static final int CLIENTS = 18;
   private static final String PASSWORD = "the-password-of-the-cluster";
-  private static final String EMPTY_STREAM = new String(
-      HexFormat.of().parseHex("13000001000000000001000a00231b39ed1f9f105f"), StandardCharsets.ISO_8859_1);
 
   private final SingleNodes nodes = new SingleNodes("upgrade", 4);
 
@@ -116,30 +113,22 @@ class RollingUpgradeTest {
 
   /** The password is in no configuration, so the nodes know only its hash. */
   @Test
-  void aClusterServesDuringItsUpgradeAndThenDemandsItsKeyWithoutANewSetting() throws IOException {
+  void aClusterOfTheSecondFormatIsUpgradedAsAWholeAndThenDemandsItsKeyWithoutANewSetting() throws IOException {
     var former = FormerRelease.of(FormerRelease.FORMAT_2);
     var file = Files.writeString(Cluster.fresh("upgrade-password").resolve("password"), PASSWORD);
     try (nodes) {
       startThree(former::start);
-      assertThat(nodes.ask(0, "KV.POLICY", "SET", "hits", "CONFLICT", "COUNTER")).isEqualTo("OK");
-      assertThat(nodes.ask(0, "KV.POLICY", "SET", "merged", "READ", "ONE", "WRITE", "ONE")).isEqualTo("OK");
       assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("1");
       Eventually.that("the password is set", LIMIT,
           () -> nodes.ask(0, "CONFIG", "SET", "requirepass", PASSWORD).equals("OK"));
       nodes.logInWith(PASSWORD);
       Eventually.that("all ask for it", LIMIT,
           () -> IntStream.range(1, 3).allMatch(node -> nodes.ask(node, "AUTH", PASSWORD).equals("OK")));
+      IntStream.range(0, 3).forEach(node -> nodes.stop(name(node)));
+      startThree(Torc::start);
       try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3), PASSWORD)) {
-        restart(0, Torc::start, load);
-        assertThat(nodes.ask(0, "INFO", "torc")).contains("does not demand its key yet; upgrade n2, n3");
-        assertServesBesideTheFormerRelease();
-        restart(0, former::start, load);
-        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("3");
-        for (int node = 0; node < 3; node++) {
-          restart(node, Torc::start, load);
-        }
         awaitMigration();
-        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("4");
+        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("2");
         Eventually.that("all demand the key", LIMIT,
             () -> IntStream.range(0, 3).allMatch(it -> nodes.ask(it, "INFO", "torc").contains("cluster_key:demanded")));
         assertThat(nodes.ask(0, "INFO", "torc")).doesNotContain("any node can join");
@@ -152,19 +141,41 @@ class RollingUpgradeTest {
     }
   }
 
-  /** Only the first node is upgraded. */
-  private void assertServesBesideTheFormerRelease() {
-    assertThat(nodes.ask(0, "INCR", "ordered")).contains("TRYAGAIN");
-    assertThat(nodes.ask(0, "XADD", "stream", "*", "f", "v")).as("the former release has no streams")
-        .contains("TRYAGAIN");
-    assertThat(nodes.ask(0, "RESTORE", "stream", "0", EMPTY_STREAM, "REPLACE")).contains("TRYAGAIN");
-    assertThat(nodes.ask(0, "XLEN", "stream")).isEqualTo("0");
-    assertThat(nodes.ask(1, "INCR", "ordered")).as("two nodes of the former release are a majority").isEqualTo("2");
-    for (int node = 0; node < 3; node++) {
-      assertThat(nodes.ask(node, "INCR", "hits")).isEqualTo("" + (node + 1));
-      assertThat(nodes.ask(node, "HSET", "merged", name(node), "v")).isEqualTo("1");
-      assertThat(nodes.ask(node, "HGET", "merged", name(node))).isEqualTo("v");
+  @Test
+  void allCommandsWorkDuringTheUpgradeFromTheFormerReleaseAndANodeCanGoBack() {
+    var former = FormerRelease.of(FormerRelease.FORMAT_3);
+    try (nodes) {
+      startThree(former::start);
+      try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3))) {
+        restartBesideScripts(0, Torc::start, load);
+        restartBesideScripts(0, former::start, load);
+        IntStream.range(0, 3).forEach(node -> restartBesideScripts(node, Torc::start, load));
+        Eventually.that("the format rises", LIMIT, () -> nodes.log("n1").contains("the cluster's format is 4"));
+        var written = load.stop();
+        assertThat(load.failures()).isEmpty();
+        written.forEach((key, value) -> assertThat(nodes.ask(0, "GET", key)).as(key).isEqualTo(value));
+      }
     }
+  }
+
+  /** The clients of the other two nodes push to one list. Each push must succeed, and count once. */
+  private void restartBesideScripts(int node, SingleNodes.Launcher release, Load load) {
+    long before = Long.parseLong(nodes.ask(node, "LLEN", "pushed"));
+    var isOver = new AtomicBoolean();
+    var pushers = IntStream.range(1, 3).mapToObj(step -> CompletableFuture.supplyAsync(() -> {
+      long pushes = 0;
+      try (var socket = RespSocket.connect(nodes.port((node + step) % 3))) {
+        for (; !isOver.get(); pushes++) {
+          assertThat(socket.call("EVAL", "return redis.call('RPUSH', KEYS[1], 'item')", "1", "pushed"))
+              .isInstanceOf(Long.class);
+        }
+      }
+      return pushes;
+    }, Thread::startVirtualThread)).toList();
+    restart(node, release, load);
+    isOver.set(true);
+    long pushes = pushers.stream().mapToLong(CompletableFuture::join).sum();
+    assertThat(nodes.ask(node, "LLEN", "pushed")).isEqualTo("" + (before + pushes));
   }
 
   private void restart(int node, SingleNodes.Launcher release, Load load) {

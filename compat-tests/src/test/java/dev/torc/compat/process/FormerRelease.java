@@ -23,7 +23,10 @@ import java.util.stream.Stream;
 public final class FormerRelease {
   public static final String FORMAT_1 = "ddc4c12cf41c836046a0b12fa8e6b294915f9628";
   public static final String FORMAT_2 = "10506eaa2b0ff7eab01fbd8b88dfc697487fd4b1";
-  private static final List<String> MODULES = List.of("protocol", "script", "cluster", "engine", "verticles");
+  public static final String FORMAT_3 = "72395826c1004b9ca251518b6871b8b046ba9bd8";
+
+  private static final List<String> MODULES = List.of("protocol", "script", "commands", "client", "cluster", "engine",
+      "verticles");
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   /** The checkout may belong to another user. */
   private static final List<String> GIT = List.of("git", "-c", "safe.directory=*", "-C", HOME.toString());
