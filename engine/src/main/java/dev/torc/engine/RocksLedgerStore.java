@@ -24,6 +24,9 @@ import org.rocksdb.WriteBatch;
 final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   /** A larger batch is closed after its write, because it would keep its native memory. */
   private static final long KEPT_BYTES = 1 << 20;
+
+  /** Enough for 20,000 requests a second, whatever the queues may hold. */
+  private static final long LEAST_BUDGET_BYTES = 16 << 20;
   private static final StoreAnswer.Failed REOPENED = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "the database was opened again");
 
@@ -146,7 +149,7 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
 
   @Override
   public long budgetBytes() {
-    return database.config().maxQueuedBytes() * shards.size();
+    return Math.max(LEAST_BUDGET_BYTES, database.config().maxQueuedBytes() * shards.size());
   }
 
   @Override

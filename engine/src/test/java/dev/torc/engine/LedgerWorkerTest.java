@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
@@ -21,11 +22,13 @@ import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.RocksReplicaStore;
+import dev.torc.protocol.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -111,6 +114,18 @@ class LedgerWorkerTest {
     ask(ledger, end(1, Verdict.COMMITTED));
     assertThat(record(KEY).isEmpty()).isFalse();
     assertThat(ledger.overdueAtMillis()).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void allKeysCountAsLockedIfTheRowsCannotBeRead() {
+    try (var store = new RocksLedgerStore(database, shards)) {
+      store.load((name, value) -> {});
+      store.write(List.of(new LedgerStore.Row(Bytes.of("b-damaged"), Optional.of(Bytes.of("?")))));
+    }
+    ledger.start();
+    assertThat(locks.beside(new StoreStep.Fetch(KEY, 0), new StoreAnswer.Held(StoredRecord.EMPTY), now))
+        .isInstanceOf(StoreAnswer.Locked.class);
+    assertFailed(add(creating(1, KEY)), StoreAnswer.Cause.BUSY);
   }
 
   @Test

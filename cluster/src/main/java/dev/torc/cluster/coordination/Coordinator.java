@@ -12,6 +12,7 @@ import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.coordination.read.CoalescedReads;
+import dev.torc.cluster.coordination.write.BorrowedWrites;
 import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
 import dev.torc.cluster.effect.Effect;
@@ -67,6 +68,7 @@ public final class Coordinator {
   final OpenOperations open;
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
+  private final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -225,7 +227,10 @@ public final class Coordinator {
     } else if (asked instanceof Request.Write write) {
       affinity.begin(write);
       letEarlierWritesStart(write, event);
-      event.open(write, new ReplyTarget.Writer(request, write));
+      var writer = new ReplyTarget.Writer(request, write);
+      if (!borrowed.takes(write, writer, event)) {
+        event.open(write, writer);
+      }
     } else if (asked instanceof Request.Read read) {
       stalenessBounds.copies().onRead(read, event.now.steadyMillis());
       var reader = new ReplyTarget.Reader(request, read);
@@ -481,7 +486,7 @@ public final class Coordinator {
 
   /** How many operations are open, and how many requests wait for an operation that they share. */
   public int open() {
-    return open.size() + reads.waiting() + writes.waiting();
+    return open.size() + reads.waiting() + writes.waiting() + borrowed.waiting();
   }
 
   /** Whether an outcome that is still due may depend on the answer to the message with this id. */

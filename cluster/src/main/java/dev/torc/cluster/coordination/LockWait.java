@@ -6,14 +6,16 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.read.ReadCoordination;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
- * only after the locks that the step has found have ended. A read is then performed again. A write is stored already.
- * The answer to an increment must contain what the batch has done to its counter, so its record is merged once more.
+ * only after the locks that the step has found have ended. A read, or a step that lends a dot, is then performed again.
+ * A write is stored already. The answer to an increment must contain what the batch has done to its counter, so its
+ * record is merged once more.
  *
  * <p>
  * A level that must not depend on a majority waits for a limited time, and then takes the first answer. If a read asks
@@ -55,7 +57,8 @@ final class LockWait extends Coordination {
           : answer, context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
-    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()) {
+    } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()
+        && !(write instanceof LendStep)) {
       finish(locked.answer(), context);
     } else {
       isFree = true;

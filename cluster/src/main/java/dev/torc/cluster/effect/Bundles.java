@@ -215,6 +215,7 @@ public final class Bundles {
       case StoreAnswer.HeldPage held -> held.record().valueBytes();
       case StoreAnswer.HeldPageSum held -> held.record().valueBytes();
       case StoreAnswer.ElementSums sums -> 2L * Long.BYTES * sums.parts().size();
+      case StoreAnswer.Lent lent -> 0;
       case StoreAnswer.Seen seen -> seen.record().valueBytes() + seen.survey().valueBytes();
       case StoreAnswer.HeldRange held -> held.record().valueBytes() + held.others().valueBytes();
       case StoreAnswer.Stored stored -> stored.record().valueBytes();

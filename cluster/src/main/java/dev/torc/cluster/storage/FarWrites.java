@@ -23,9 +23,10 @@ public final class FarWrites {
     return PREFIX << PREFIX_SHIFT | usual & (1L << PREFIX_SHIFT) - 1;
   }
 
-  /** Whether the version has a write of the actor, far or not. */
+  /** Whether the version has a write of the actor, far, lent or neither. */
   public static boolean hasWriteOf(long usual, VersionVector version) {
-    return version.indexOf(usual) >= 0 || version.indexOf(actor(usual)) >= 0;
+    return version.indexOf(usual) >= 0 || version.indexOf(actor(usual)) >= 0
+        || version.indexOf(LendStep.actor(usual)) >= 0;
   }
 
   /** Whether the record has or supersedes a far write. */

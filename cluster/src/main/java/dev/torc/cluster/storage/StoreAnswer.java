@@ -12,7 +12,8 @@ import java.util.List;
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange,
-    StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Merged, StoreAnswer.Page,
+    StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Lent, StoreAnswer.Merged,
+    StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer,
     ReapAnswer, TreeAnswer {
@@ -95,6 +96,9 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   record ElementSums(List<Part> parts, int lastPlace) implements StoreAnswer {
     public record Part(int count, long bytes, long checksum) {}
   }
+
+  /** Answers a {@link LendStep} with a dot above the version of the record. */
+  record Lent(Dot dot, VersionVector past) implements StoreAnswer {}
 
   record Counted(long keys) implements StoreAnswer {}
 

@@ -69,7 +69,7 @@ public sealed interface StoreStep
   }
 
   /** A step on one key, and possibly on elements of its collection. */
-  sealed interface OnKey extends StoreStep {
+  sealed interface OnKey extends StoreStep permits Fetch, Put, Merge, Commit, Confirm, LendStep {
     Key key();
 
     /** The ids of the elements that the step needs, none twice. */
@@ -209,8 +209,9 @@ public sealed interface StoreStep
   }
 
   /**
-   * A new write. Only this step creates a dot. The dot is above every HLC that the write supersedes or follows: those
-   * of this record, of the client's context, and {@code seenHlc}. That holds even if this machine's clock is slow.
+   * A new write. Only this step and {@link LendStep} create a dot. The dot is above every HLC that the write supersedes
+   * or follows: those of this record, of the client's context, and {@code seenHlc}. That holds even if this machine's
+   * clock is slow.
    *
    * @param seenHlc the coordinator's clock, so that a write through another node also sorts after earlier ones
    * @param limits a write is refused if it adds a sibling beyond them; a write that adds none is always taken

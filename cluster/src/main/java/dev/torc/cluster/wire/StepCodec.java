@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
@@ -24,6 +25,7 @@ import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
@@ -67,6 +69,7 @@ final class StepCodec {
 
   /** From format 4 on, as a step and as an answer. */
   private static final int ELEMENT_SUMS = 60;
+  private static final int LENT_DOT = 61;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -108,10 +111,8 @@ final class StepCodec {
       case StoreStep.Look look -> SurveyCodec.write(look.selected(), out.u8(LOOK).put(look.key()));
       case StoreStep.SumElements it -> out.u8(ELEMENT_SUMS).put(it.key()).u8(it.type().ordinal())
           .varint(it.range().first()).varint(it.range().last()).varint(it.parts());
-      case StoreStep.Merge merge -> {
-        out.u8(MERGE).put(merge.key());
-        RecordCodec.write(merge.incoming(), out);
-      }
+      case LendStep lend -> out.u8(LENT_DOT).put(lend.key()).i64(lend.seenHlc());
+      case StoreStep.Merge merge -> RecordCodec.write(merge.incoming(), out.u8(MERGE).put(merge.key()));
       case StoreStep.Scan scan -> {
         writeRanges(scan.ranges(), writeKind(SCAN, SCAN_IN, scan.database(), out));
         writePoint(scan.from(), out).varint(scan.limit());
@@ -148,6 +149,7 @@ final class StepCodec {
       case LOOK -> new StoreStep.Look(Key.read(in), SurveyCodec.readSelected(in));
       case ELEMENT_SUMS -> new StoreStep.SumElements(Key.read(in), in.oneOf(ValueType.values()),
           new PlaceRange(in.intVarint(), in.intVarint()), in.intVarint());
+      case LENT_DOT -> new LendStep(Key.read(in), in.i64());
       case MERGE -> new StoreStep.Merge(Key.read(in), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
       case SCAN_IN -> readScan(readDatabase(in), in);
@@ -221,6 +223,8 @@ final class StepCodec {
       case StoreAnswer.ElementSums it -> out.u8(ELEMENT_SUMS)
           .all(it.parts(), (part, to) -> to.varint(part.count()).varint(part.bytes()).i64(part.checksum()))
           .varint(it.lastPlace());
+      case StoreAnswer.Lent lent ->
+        RecordCodec.writeVersion(lent.past(), CausalityCodec.writeDot(lent.dot(), out.u8(LENT_DOT)));
       case StoreAnswer.Merged merged -> writeMerged(merged, out.u8(MERGED));
       case StoreAnswer.Page page -> {
         out.u8(PAGE).varint(page.keys().size());
@@ -263,6 +267,7 @@ final class StepCodec {
       case ELEMENT_SUMS -> new StoreAnswer.ElementSums(
           in.all(part -> new StoreAnswer.ElementSums.Part(part.intVarint(), part.varint(), part.i64())),
           in.intVarint());
+      case LENT_DOT -> new StoreAnswer.Lent(CausalityCodec.readDot(in), RecordCodec.readVersion(in));
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(in.all(Key::read), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());

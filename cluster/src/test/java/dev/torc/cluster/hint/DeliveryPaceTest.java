@@ -10,6 +10,22 @@ class DeliveryPaceTest {
   private long now = 1_000;
 
   @Test
+  void aBacklogDrainsByItsScheduleAlsoIfEachBatchIsSlow() {
+    var busy = new DeliveryPace();
+    busy.onDelivered(0, 1);
+    busy.onBacklog(100_000);
+    long now = 2;
+    for (long left = 100_000; left > 0; now++) {
+      if (!busy.isPausing(now)) {
+        left -= busy.batch();
+        busy.onDelivered(now, now + 200);
+        now += 200;
+      }
+    }
+    assertThat(now).isLessThan(DeliveryPace.SCHEDULE_MILLIS * 5 / 4);
+  }
+
+  @Test
   void batchesThatTakeAsLongAsTheyAlwaysDidGrowUpToTheLargest() {
     for (int size = DeliveryPace.FIRST; size < DelayWindow.LARGEST; size++) {
       assertThat(pace.batch()).isEqualTo(size);

@@ -88,8 +88,7 @@ final class Liveness {
   private void serve(List<SimNode> good, long millis) {
     long end = kernel.now() + millis;
     IntStream.range(0, CLIENTS).forEach(client -> commands.succeedUntil(end, good.get(client % good.size()).index()));
-    good.stream().filter(node -> levels.replicas().contains(node.id())).limit(2)
-        .forEach(node -> levels.succeedUntil(end, node.index()));
+    List.of(good.getFirst(), good.getLast()).forEach(node -> levels.succeedUntil(end, node.index()));
     kernel.runUntil(end + SETTLING_MILLIS);
   }
 

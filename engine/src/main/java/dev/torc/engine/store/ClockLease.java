@@ -32,11 +32,13 @@ final class ClockLease {
 
   void write(Tables tables, WriteBatch batch) throws RocksDBException {
     next = ceiling;
-    if (clock.last() > ceiling) {
+    if (isExceeded()) {
       next = clock.last() + AHEAD;
       tables.put(batch, Table.META, key, Incarnation.number(next));
     }
   }
+
+  boolean isExceeded() { return clock.last() > ceiling; }
 
   void onWritten() {
     ceiling = next;

@@ -96,6 +96,11 @@ final class ShardCommit {
     hints.onWritten(tables);
   }
 
+  /** Whether the next process could repeat a reading of the clock, unless a commit follows. */
+  boolean exceedsLease() {
+    return lease.isExceeded();
+  }
+
   /** Called before the first commit to each opening of the database. */
   void begin(Tables tables) {
     lease.forget();

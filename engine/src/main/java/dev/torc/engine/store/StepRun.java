@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -294,7 +295,7 @@ public final class StepRun {
       }
       var applied = onKey.apply(record.now, context);
       record.now = applied.record();
-      changed |= record.isChanged();
+      changed |= record.isChanged() || (onKey instanceof LendStep && commit.exceedsLease());
       synced |= owed.isDue(onKey.isSynced());
       return applied.answer();
     }

@@ -67,9 +67,9 @@ final class Entries {
 
     boolean isLocking() { return open != null && open.isLocking(); }
 
-    /** With its places in the indexes. */
+    /** With its places in the indexes. Executors limit the values of open batches. */
     long bytes() {
-      return 160 + 2L * slots.length + 32L * requests.length + (open == null ? 0 : open.batch().bytes());
+      return 160 + 2L * slots.length + 32L * requests.length;
     }
 
     boolean hasReplies() {

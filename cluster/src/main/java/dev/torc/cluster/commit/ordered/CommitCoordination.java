@@ -314,6 +314,8 @@ final class CommitCoordination extends Coordination {
     unconfirmed.forEach(replica -> keepHints(replica, context));
     if (!isDecided) {
       executor.onUndecided(draft, votes, context);
+    } else {
+      draft.jobs.forEach(job -> job.id().missLevel(context));
     }
   }
 }

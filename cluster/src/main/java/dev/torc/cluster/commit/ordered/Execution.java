@@ -194,10 +194,19 @@ final class Execution extends CompositeCoordination {
     }
   }
 
+  /** The request is committed, and no further replica will confirm its writes. */
+  void missLevel(EventContext context) {
+    if (stage != Stage.ANSWERED) {
+      answer(
+          new Outcome.Uncertain(
+              "the command is applied on a majority, but level " + request.commitLevel().level() + " was not reached"),
+          context);
+    }
+  }
+
   void refuse(Outcome.Refused refused, EventContext context) {
     if (isApplied) {
-      answer(new Outcome.Uncertain("the command is applied on a majority, but level " + request.commitLevel().level()
-          + " was not reached" + within(context)), context);
+      missLevel(context);
     } else if (refused.reason() == Outcome.Reason.CONTENTION) {
       context.announce(Effect.Event.STRONG_CONTENTION);
     }

@@ -212,7 +212,7 @@ public final class OrderedCoordination extends Coordination {
     executor = staysHere ? context.self() : routes.choose(anchor, passedOver, context);
     long left = Math.min(leftMillis(context),
         once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
-    mayBeGivenBack = passedOver.isEmpty() && !executor.equals(context.self());
+    mayBeGivenBack = passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack);

@@ -103,6 +103,9 @@ public final class WriteCoordination extends Coordination {
   private Phase phase = Phase.PUTTING;
   /** Whether the record goes to other owners than those of the beginning. */
   private boolean hasMoved;
+
+  /** Whether the own store has not seen the record. */
+  private boolean isLent;
   private boolean timedOut;
   private boolean replied;
   private Dot dot;
@@ -123,6 +126,19 @@ public final class WriteCoordination extends Coordination {
     allowFor(write.valueBytes(), write.terms(), context.config());
   }
 
+  /** Only replicates the record. Its dot is above all that a quorum holds, so the write is never made again. */
+  static WriteCoordination ofStamped(Request.Write write, StoredRecord stamped, ReplyTarget target,
+      EventContext context) {
+    var made = new WriteCoordination(write, context.ring().preferenceList(write.key().slot(), write.terms().replicas()),
+        target, context);
+    made.phase = Phase.REPLICATING_ABOVE;
+    made.isLent = true;
+    made.record = stamped;
+    made.dot = stamped.siblings().getFirst().dot();
+    made.writtenContext = Context.of(stamped.version());
+    return made;
+  }
+
   private WriteReplication newReplication(EventContext context) {
     return new WriteReplication(this, write.key(), write.level(), replicas, counting, context.ring());
   }
@@ -138,6 +154,8 @@ public final class WriteCoordination extends Coordination {
       finish(refusal.get(), context);
     } else if (!replication.quorum().isReachedBy(live) && !hasEnoughFallbacks(Long.bitCount(live), context)) {
       finish(refusal(Long.bitCount(live), context), context);
+    } else if (dot != null) {
+      send(context);
     } else if (write.content().isIncrement() && replicas.contains(context.self())) {
       phase = Phase.WAITING;
       context.ask(this, context.self(), new StoreStep.Fetch(write.key(), 0));
@@ -348,7 +366,9 @@ public final class WriteCoordination extends Coordination {
   }
 
   private void send(EventContext context) {
-    if (hasMoved) {
+    if (isLent) {
+      replication.beginLent(record, context);
+    } else if (hasMoved) {
       replication.beginAgain(record, context);
     } else {
       replication.begin(record, context);

@@ -108,6 +108,19 @@ final class WriteReplication {
     send(self, context);
   }
 
+  /** No store has the record yet. If this node has become an owner meanwhile, it gets the record and does not count. */
+  void beginLent(StoredRecord stamped, EventContext context) {
+    record = stamped;
+    int self = replicas.indexOf(context.self());
+    if (self >= 0) {
+      context.tell(context.self(), new StoreStep.Merge(key, record));
+      own |= bit(self);
+      lost |= bit(self);
+      failUnlessReplaced(self);
+    }
+    send(self, context);
+  }
+
   /**
    * Sends the record to the other replicas. One copy goes to each other data centre, and a replica there passes it on.
    */

@@ -19,6 +19,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -286,6 +287,89 @@ class LedgerTest {
     ledger.wholeness = Wholeness.WHOLE.forget(2, false);
     assertThat(prepare(writing())).isInstanceOf(StoreAnswer.CatchingUp.class);
     assertThat(ledger.ask(recover(batch(writing()), 1))).isInstanceOf(BatchAnswer.Promised.class);
+  }
+
+  // ---- Beside a replica that is unfit.
+
+  @Test
+  void anOutcomeThatMeetsAWriteStallIsRepeated() {
+    var batch = voted(writing());
+    long before = fingerprint();
+    ledger.isStalled = true;
+    assertThat(end(batch, Verdict.COMMITTED)).singleElement().isInstanceOf(StoreAnswer.Failed.class);
+    ledger.isStalled = false;
+    ledger.ask(new BatchStep.Review(false));
+    assertThat(fingerprint()).isNotEqualTo(before);
+    assertThat(ledger.locks.matter()).isFalse();
+  }
+
+  @Test
+  void anOutcomeDoesNotFillADiskThatHasRefusedTheVote() {
+    var batch = batch(writing());
+    long before = fingerprint();
+    ledger.isNearlyFull = true;
+    var refusal = new StoreAnswer.Failed(StoreAnswer.Cause.DISK, "nearly full");
+    assertThat(ledger.ask(new BatchStep.Prepare(batch, false))).isEqualTo(refusal);
+    assertThat(ledger.ask(new BatchStep.End(batch.header().id(), Verdict.COMMITTED, Optional.of(batch))))
+        .isEqualTo(refusal);
+    assertThat(fingerprint()).isEqualTo(before);
+    assertThat(ledger.hasEntries()).isFalse();
+  }
+
+  @Test
+  void votesNameTheVoterWhoseWatermarkIsOverdueUntilItArrives() {
+    end(voted(writing()), Verdict.COMMITTED);
+    ledger.nowMillis += 60_000;
+    var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of());
+    for (int attempt = 0; attempt < 3; attempt++) {
+      assertThat(keepsAfter(settled, settled)).isTrue();
+    }
+    assertThat(prepare(reading())).isEqualTo(new BatchAnswer.Yes(List.of(MemoryLedger.NODES.getLast())));
+    keepsAfter(settled, settled, settled);
+    assertThat(prepare(reading())).isEqualTo(YES);
+  }
+
+  @Test
+  void aLedgerAboveItsBudgetVotesAgainWhenItHasForgotten() {
+    ledger.budgetBytes = 1;
+    end(voted(writing()), Verdict.COMMITTED);
+    assertThat(prepare(writing())).asString().contains("the ledger of a replica has more than 1 bytes");
+    ledger.nowMillis += 60_000;
+    var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of());
+    assertThat(keepsAfter(settled, settled, settled)).isFalse();
+    voted(writing());
+  }
+
+  @Test
+  void withoutAConfirmedTimeNothingIsForgotten() {
+    end(voted(writing()), Verdict.COMMITTED);
+    ledger.nowMillis += 3_600_000;
+    ledger.isConfirmed = false;
+    var settled = new BatchAnswer.Watermark(ledger.nowMillis, List.of());
+    assertThat(keepsAfter(settled, settled, settled)).isTrue();
+    assertThat(ledger.ask(new BatchStep.AskWatermark())).isEqualTo(new BatchAnswer.Watermark(0, List.of()));
+  }
+
+  @Test
+  void aScanNamesALockThatEndsWhileItRuns() {
+    var batch = voted(writing());
+    List<StoreStep> scan = List.of(new StoreStep.Scan(0, SlotRange.ALL, ScanPoint.START, 10));
+    var answers = ledger.locks.around(scan, () -> {
+      var without = ledger.perform(scan);
+      end(batch, Verdict.COMMITTED);
+      return without;
+    }, ledger.now());
+    assertThat(((StoreAnswer.Locked) answers.getFirst()).batches()).containsExactly(batch.header().id());
+  }
+
+  @Test
+  void aStepBesideALedgerThatIsNotLoadedWaitsForAllItsLocks() {
+    ledger.locks.onLoaded(false);
+    var locked = (StoreAnswer.Locked) ledger.locks.beside(new StoreStep.Fetch(KEY, 0), YES, ledger.now());
+    ledger.locks.onLoaded(true);
+    var batch = voted(writing());
+    assertThat(ledger.answers(new BatchStep.Await(locked.batches(), TIMEOUT_MILLIS))).isEmpty();
+    assertThat(end(batch, Verdict.COMMITTED)).hasSize(2);
   }
 
   private long fingerprint() {

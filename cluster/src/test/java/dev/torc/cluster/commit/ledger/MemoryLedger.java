@@ -11,6 +11,7 @@ import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,7 +33,10 @@ final class MemoryLedger implements LedgerStore {
   int wholeSlot = -1;
   private final Map<Bytes, Bytes> rows = new TreeMap<>();
   private Map<Bytes, Bytes> synced = new TreeMap<>();
-  public long budgetBytes = Long.MAX_VALUE;
+  long budgetBytes = Long.MAX_VALUE;
+  boolean isConfirmed = true;
+  boolean isStalled;
+  boolean isNearlyFull;
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
 
   /** All answers that the step causes, also those to steps that have waited. */
@@ -61,12 +65,14 @@ final class MemoryLedger implements LedgerStore {
   }
 
   Moment now() {
-    return new Moment(nowMillis, nowMillis);
+    return new Moment(nowMillis, nowMillis, isConfirmed);
   }
 
   @Override
   public List<StoreAnswer> perform(List<StoreStep> steps) {
-    return records.perform(steps, now());
+    return isStalled
+        ? Collections.nCopies(steps.size(), new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "stalled"))
+        : records.perform(steps, now());
   }
 
   @Override
@@ -82,7 +88,7 @@ final class MemoryLedger implements LedgerStore {
 
   @Override
   public Optional<String> refusal(boolean storesValue) {
-    return Optional.empty();
+    return isNearlyFull && storesValue ? Optional.of("nearly full") : Optional.empty();
   }
 
   @Override

@@ -56,6 +56,7 @@ public final class SimDisk {
   /** If true, half of the steps succeed while the disk fails. Otherwise only some reads do. */
   private boolean flaky;
   private boolean isFull;
+  boolean isNearlyFull;
   /** The time of each batch and each sync; 0 if it is random. */
   private long fixedMillis;
   private long life;
@@ -238,6 +239,11 @@ public final class SimDisk {
     isFull = true;
   }
 
+  /** From now on the ledger votes only for batches that free space. */
+  public void fillNearly() {
+    isNearlyFull = true;
+  }
+
   /** From now on each batch and each sync takes this time. */
   public void take(long millis) {
     fixedMillis = millis;
@@ -375,6 +381,9 @@ public final class SimDisk {
     cluster.oracle().onStep(node.index(), onKey, answer, after);
     if (step instanceof StoreStep.Put put && answer instanceof StoreAnswer.Stored) {
       cluster.batches().onStamped(put.content().value());
+    }
+    if (answer instanceof StoreAnswer.Lent lent) {
+      node.onLent(lent.dot());
     }
     onChanged(onKey.key(), before, after);
     for (int i = 0; i < elements.size(); i++) {

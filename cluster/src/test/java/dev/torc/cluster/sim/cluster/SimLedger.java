@@ -159,7 +159,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
 
   @Override
   public Optional<String> refusal(boolean storesValue) {
-    return disk.failsToWrite() ? Optional.of("the disk fails") : Optional.empty();
+    return disk.failsToWrite() || (storesValue && disk.isNearlyFull) ? Optional.of("the disk fails") : Optional.empty();
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.topology.TopologyChange;
 import dev.torc.cluster.upkeep.Upkeep;
+import dev.torc.cluster.version.Dot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -377,6 +378,11 @@ public final class SimNode {
     ceiling = 0;
   }
 
+  /** A store reserves its reading before it lends a dot. */
+  void onLent(Dot dot) {
+    ceiling = Math.max(ceiling, dot.hlc());
+  }
+
   private void lease() {
     ceiling = Math.max(ceiling, Hlc.atMillis(moment().wallMillis() + LEASE_MILLIS));
   }
@@ -462,6 +468,7 @@ public final class SimNode {
   private void perform(Loop loop, List<Effect> effects) {
     if (!effects.isEmpty()) {
       var single = SingleEffects.of(effects);
+      single.forEach(effect -> stepOf(effect).ifPresent(cluster.oracle()::onSent));
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
       Bundles.of(cluster.mutant().effects(this, single)).forEach(effect -> perform(loop, effect));
     }
@@ -474,6 +481,8 @@ public final class SimNode {
       case Effect.Store store -> Optional.of(EpochStep.within(store.step()));
       case Effect.Send send when send.message() instanceof PeerMessage.Perform it ->
         Optional.of(EpochStep.within(it.step()));
+      case Effect.Send send when send.message() instanceof PeerMessage.Spread it ->
+        Optional.of(EpochStep.within(it.perform().step()));
       default -> Optional.empty();
     };
   }

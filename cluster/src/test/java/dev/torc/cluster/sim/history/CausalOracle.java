@@ -6,11 +6,13 @@ import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +33,7 @@ public final class CausalOracle {
 
   /** Keys with a judge of their own. */
   private final TreeSet<Key> leftOut = new TreeSet<>();
+  private final TreeSet<Dot> unusedDots = new TreeSet<>();
   private boolean rests;
 
   public CausalOracle(int nodes, SimKernel kernel, Violations violations) {
@@ -107,6 +110,11 @@ public final class CausalOracle {
           onPut(node, put, stored.dot(), history);
         }
       }
+      case LendStep lend -> {
+        if (answer instanceof StoreAnswer.Lent it) {
+          onLent(node, it.dot(), history);
+        }
+      }
       case StoreStep.Merge merge -> {
         if (answer instanceof StoreAnswer.Merged) {
           history.seen(node).or(history.covered(merge.incoming().version()));
@@ -123,6 +131,28 @@ public final class CausalOracle {
       }
     }
     history.check("node " + node + " at " + step.key().bytes(), now, history.seen(node), violations);
+  }
+
+  /** The write with this dot has seen what the replica has, and all earlier dots that it has lent. */
+  private void onLent(int node, Dot dot, KeyHistory history) {
+    var past = (BitSet) history.seen(node).clone();
+    past.or(history.covered(VersionVector.of(dot)));
+    violations.check(past.stream().allMatch(i -> history.dot(i).hlc() < dot.hlc()), Invariant.DOTS_FOLLOW_THEIR_PAST,
+        () -> dot + " is lent by node " + node);
+    history.add(dot, past);
+    unusedDots.add(dot);
+  }
+
+  /** A write with a lent dot is applied when its coordinator sends it. */
+  public void onSent(StoreStep step) {
+    var record = step instanceof StoreStep.Merge merge
+        ? merge.incoming()
+        : step instanceof HintStep.Keep keep ? keep.incoming() : StoredRecord.EMPTY;
+    for (var sibling : record.siblings()) {
+      if (unusedDots.remove(sibling.dot())) {
+        onApplied(WriteNumbers.of(sibling.content()), sibling.dot());
+      }
+    }
   }
 
   private void onPut(int node, StoreStep.Put put, Dot dot, KeyHistory history) {

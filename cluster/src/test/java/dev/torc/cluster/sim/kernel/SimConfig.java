@@ -129,6 +129,12 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
         activeMillis);
   }
 
+  public SimConfig withCenters(int count) {
+    return new SimConfig(nodes, replicas, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+        clockJumps, clients, thinkMillis, keys, count, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,
+        activeMillis);
+  }
+
   public SimConfig withReplicas(int count) {
     return new SimConfig(nodes, count, sync, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, diskLoss, farJumps,

@@ -91,8 +91,12 @@ class Schedule extends Mutant {
   }
 
   Schedule begin(int nodes, boolean moves, String... keys) {
+    return begin(SimConfig.calm(nodes, SimConfig.Sync.ALWAYS, 400), moves, keys);
+  }
+
+  Schedule begin(SimConfig config, boolean moves, String... keys) {
     cluster = new SimCluster(new SimKernel(1, Boolean.getBoolean("sim.trace")),
-        SimConfig.calm(nodes, SimConfig.Sync.ALWAYS, 400).losingDisks(), this, moves);
+        config.losingDisks(), this, moves);
     cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
     cluster.oracle().rest();
     cluster.useSlots(cluster.oracle().slots());
@@ -177,6 +181,23 @@ class Schedule extends Mutant {
 
   Sent get(int node, String key) {
     return send(node, new Request.Read(key(key), Level.QUORUM));
+  }
+
+  /** The disks have no random delays from now on. */
+  Schedule withQuickDisks() {
+    cluster.nodes().forEach(node -> node.disk().take(1));
+    return this;
+  }
+
+  /** Collects the effects that match, and lets them pass. */
+  List<Effect> watch(BiPredicate<SimNode, Effect> matches) {
+    var seen = new ArrayList<Effect>();
+    hold((node, effect) -> matches.test(node, effect) && !seen.add(effect));
+    return seen;
+  }
+
+  int count(Effect.Event event) {
+    return cluster.counts().getOrDefault(event, 0);
   }
 
   void part(int one, int other) {

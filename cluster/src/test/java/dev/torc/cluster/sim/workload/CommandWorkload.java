@@ -179,7 +179,7 @@ public final class CommandWorkload implements JudgedWorkload {
   public void succeedUntil(long endMillis, int node) {
     var lines = lines(random.nextInt(1, 4)).stream().distinct().toList();
     var judged = judge.connection(node, false);
-    cluster.clients().connect(node).at(level(true), Level.STRONG).observedBy(judged).send(lines, replies -> {
+    cluster.clients().connect(node).at(level(true), level(setsPlainly)).observedBy(judged).send(lines, replies -> {
       judged.onReplies(lines, replies);
       cluster.violations().check(replies.stream().allMatch(SimReply::isResult), Invariant.RECOVERS,
           () -> lines + " get " + replies);

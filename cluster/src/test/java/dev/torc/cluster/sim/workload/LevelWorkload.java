@@ -2,7 +2,6 @@ package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.kernel.Invariant;
@@ -34,18 +33,17 @@ public final class LevelWorkload {
     this.random = cluster.kernel().stream("levels", 0);
   }
 
-  /** The nodes that hold all keys of these clients. */
-  public List<NodeId> replicas() {
-    return cluster.ring().preferenceList(Slot.of(Bytes.of(SET))).nodes();
-  }
-
   /** One more client, at this node. */
   public void succeedUntil(long endMillis, int node) {
     var name = "{level}" + numbers++;
     cluster.oracle().leaveOut(List.of(Key.of(Bytes.of(name)), Key.of(Bytes.of(SET))));
     var level = LEVELS.get(random.nextInt(LEVELS.size()));
-    var lines = List.of("SET " + name + " v EX 1800", "GET " + name, "SADD " + SET + " " + name,
-        "SISMEMBER " + SET + " " + name);
+    var lines = new ArrayList<>(List.of("SET " + name + " v EX 1800", "GET " + name, "SISMEMBER " + SET + " " + name));
+    // A merged write at a node that is no replica depends on the one replica to which it is forwarded.
+    if (!Level.ONE.equals(level)
+        || cluster.ring().preferenceList(Slot.of(Bytes.of(SET))).contains(cluster.node(node).id())) {
+      lines.add(2, "SADD " + SET + " " + name);
+    }
     cluster.clients().connect(node).at(level).send(lines, replies -> {
       boolean hasSucceeded = replies.stream().allMatch(SimReply::isResult);
       cluster.violations().check(hasSucceeded, Invariant.RECOVERS, () -> lines + " at " + level + " get " + replies);

@@ -1,0 +1,74 @@
+package dev.torc.cluster.fitness;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.coordination.Transcript;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Fitness.Duty;
+import dev.torc.cluster.message.Fitness.Trouble;
+import dev.torc.cluster.time.Moment;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class FitnessJudgeTest {
+
+  private final FitnessJudge judge = new FitnessJudge(false);
+  private Moment now = new Moment(0, 0);
+
+  @Test
+  void aNodeIsUnfitAtOnceAndFitAfterATimeThatGrowsIfItFlaps() {
+    for (long stable = FitnessJudge.STABLE_MILLIS; stable < 20_000; stable *= 2) {
+      assertThat(after(100, Fitness.of(Trouble.DISK_FULL)).isFitTo(Duty.STORE)).isFalse();
+      assertThat(after(stable - 1, Fitness.FIT).troubles()).containsExactly(Trouble.DISK_FULL);
+      assertThat(after(1, Fitness.FIT).troubles()).isEmpty();
+    }
+    after(60_000, Fitness.of(Trouble.DISK_FULL));
+    assertThat(after(FitnessJudge.STABLE_MILLIS, Fitness.FIT).troubles()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatHasItsHintsTakesItsAnchorsBackQuarterByQuarter() {
+    assertThat(after(0, Fitness.of(Trouble.AWAITING_HINTS)).isFitTo(Duty.SERVE)).isFalse();
+    for (int quarters = 0; quarters <= Fitness.ALL_QUARTERS; quarters++) {
+      var fitness = after(quarters == 0 ? 1 : FitnessJudge.QUARTER_MILLIS, Fitness.FIT);
+      assertThat(IntStream.range(0, Slot.COUNT).filter(slot -> fitness.reluctance(slot) == 0))
+          .hasSize(quarters * 4_096);
+    }
+    assertThat(after(1, Fitness.of(Trouble.AWAITING_HINTS)).isFitTo(Duty.SERVE)).as("it keeps its clients later")
+        .isTrue();
+  }
+
+  @Test
+  void catchingUpDelaysTheStartOnlyWhileItHasSources() {
+    assertThat(judge.judge(Fitness.of(Trouble.CATCHING_UP), true, now).isFitTo(Duty.SERVE)).isTrue();
+    assertThat(after(1, Fitness.of(Trouble.CATCHING_UP)).isFitTo(Duty.SERVE)).isFalse();
+  }
+
+  @Test
+  void aProcessCountsAsPausingAfterManyPausesAndNotAfterOne() {
+    assertThat(new PauseShare().onSlept(60_000)).isFalse();
+    var share = new PauseShare();
+    assertThat(IntStream.range(0, 1_000).anyMatch(i -> share.onSlept(40))).isFalse();
+    assertThat(IntStream.range(0, 6).anyMatch(i -> share.onSlept(100))).isTrue();
+  }
+
+  @Test
+  void nodesCanStopIfEachOfTheirSlotsKeepsAMajorityThatCounts() {
+    var one = List.of(Transcript.SELF);
+    assertThat(StopCheck.harm(Transcript.THREE, List.of(0), one, node -> true)).isEmpty();
+    assertThat(StopCheck.harm(Transcript.THREE, List.of(0), one, Transcript.B::equals))
+        .contains(new StopCheck.Harm(Slot.COUNT, List.of(Transcript.C)));
+    assertThat(StopCheck.harm(Transcript.THREE, List.of(0), List.of(Transcript.B, Transcript.C), node -> true))
+        .isPresent();
+    assertThat(StopCheck.harm(Transcript.THREE, List.of(0, 1), one, node -> true)).as("a policy with N = 1")
+        .isPresent();
+    assertThat(StopCheck.counts(Fitness.of(Trouble.AWAITING_HINTS))).isFalse();
+  }
+
+  private Fitness after(long millis, Fitness present) {
+    now = now.plus(millis);
+    return judge.judge(present, false, now);
+  }
+}

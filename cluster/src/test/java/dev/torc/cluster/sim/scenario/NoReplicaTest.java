@@ -1,0 +1,84 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Plain commands through a node that is no replica of their key. */
+class NoReplicaTest {
+
+  private final Schedule schedule = new Schedule().begin(5, false, "a").withQuickDisks();
+  private final int[] replicas = schedule.cluster.ring().preferenceList(Schedule.key("a").slot()).nodes().stream()
+      .mapToInt(schedule.cluster::indexOf).toArray();
+  private final int other = IntStream.range(0, 5).filter(node -> IntStream.of(replicas).noneMatch(it -> it == node))
+      .findFirst().orElseThrow();
+
+  @AfterEach
+  void noInvariantIsBroken() {
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+  }
+
+  @Test
+  void aSetSucceedsBesideAFrozenReplicaWhichLaterUndoesNothing() {
+    schedule.cluster.node(replicas[0]).pause();
+    assertThat(call("SET a 1")).containsExactly("+OK");
+    assertThat(call("INCR a")).containsExactly(":2");
+    schedule.cluster.node(replicas[0]).resume();
+    schedule.pass(2_000);
+    assertThat(schedule.call(schedule.connect(other).at(Level.ALL), "GET a")).containsExactly("$1 2");
+  }
+
+  @Test
+  void aSetFollowsAWriteThatItsFirstReplicaHasMissedWhateverTheClocksSay() {
+    schedule.cluster.node(replicas[1]).setClock(3_000);
+    Stream.of(replicas[1], replicas[2]).forEach(from -> schedule.hold(StoreStep.class, from, replicas[0]));
+    schedule.call(schedule.connect(replicas[1]), "SET a earlier");
+    assertThat(call("SET a later", "GET a")).containsExactly("+OK", "$5 later");
+  }
+
+  @Test
+  void aWriteThatIsForwardedWaitsForTheEarlierOnesOfItsKey() {
+    var dots = schedule.hold(LendStep.class, other);
+    var earlier = schedule.pipe(schedule.connect(other), "SET a 1", "SET a 2");
+    dots.awaitOne();
+    var last = schedule.set(other, "a", "3");
+    schedule.pass(100);
+    dots.release();
+    assertThat(last.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(earlier).containsExactly("+OK", "+OK");
+    assertThat(call("GET a")).containsExactly("$1 3");
+  }
+
+  @Test
+  void aSetReplacesACollection() {
+    call("SADD a old");
+    assertThat(call("SET a v")).containsExactly("+OK");
+    assertThat(call("DEL a", "SADD a new", "SMEMBERS a")).containsExactly(":1", ":1", "*1 $3 new");
+  }
+
+  @Test
+  void aReadThatReachesOnlyFallbacksIsAnErrorUnlessTheyHoldTheValue() {
+    call("HSET a f v");
+    IntStream.of(replicas).forEach(node -> schedule.cluster.node(node).stop(false));
+    schedule.pass(2_000);
+    assertThat(Stream.of("HGET a f", "GET a", "MGET a", "EXISTS a").map(line -> call(line).getFirst()))
+        .allMatch(reply -> reply.startsWith("-CLUSTERDOWN"));
+    assertThat(schedule.count(Effect.Event.MERGED_WITHOUT_MAJORITY)).isOne();
+    assertThat(schedule.send(other, new Request.Read(Schedule.key("a"), Level.SLOPPY)).reply()).isEqualTo("nil");
+    assertThat(call("SET a new", "GET a")).containsExactly("+OK", "$3 new");
+  }
+
+  private List<String> call(String... lines) {
+    return schedule.call(schedule.connect(other), lines);
+  }
+}

@@ -1,0 +1,76 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.protocol.command.option.Level;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Levels above a majority mean the same for ordered writes as for plain ones. */
+class OrderedLevelTest {
+
+  private final Schedule schedule = new Schedule();
+
+  @AfterEach
+  void noInvariantIsBroken() {
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+  }
+
+  /** Nodes 1 and 3 are the second data centre. The other three are a majority. */
+  @ParameterizedTest
+  @ValueSource(strings = {"all", "each_quorum", "local_quorum"})
+  void theReplyWaitsForTheReplicasOfItsLevel(String level) {
+    schedule.begin(SimConfig.calm(5, SimConfig.Sync.ALWAYS, 400).withReplicas(5).withCenters(2), false, "a")
+        .withQuickDisks();
+    var late = schedule.hold(BatchStep.class, Schedule.ANY, 3);
+    var replies = schedule.pipe(schedule.connect(1).at(Level.parse(level)), "INCR a");
+    schedule.pass(1_000);
+    assertThat(schedule.get(0, "a").reply()).isEqualTo("1");
+    assertThat(replies).isEmpty();
+
+    late.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly(":1");
+
+    schedule.cluster.node(3).stop(false);
+    schedule.pass(2_000);
+    assertThat(schedule.call(schedule.connect(1).at(Level.parse(level)), "INCR a").getFirst())
+        .startsWith("-NOREPLICAS write level " + level);
+  }
+
+  @Test
+  void allIncludesTheReplicasOfTheTwoHundredthKey() {
+    schedule.begin(5, false, "a").withQuickDisks();
+    var first = IntStream.of(schedule.replicas("a")).boxed().toList();
+    int other = IntStream.range(0, 5).filter(node -> !first.contains(node)).findFirst().orElseThrow();
+    var last = IntStream.range(0, 100).mapToObj(i -> "b" + i)
+        .filter(key -> IntStream.of(schedule.replicas(key)).anyMatch(node -> node == other)).findFirst().orElseThrow();
+    schedule.cluster.node(other).disk().fill();
+    var line = IntStream.range(0, 199).mapToObj(i -> "{a}" + i + " v")
+        .collect(Collectors.joining(" ", "MSETNX ", " " + last + " v"));
+
+    assertThat(schedule.call(schedule.connect(first.getFirst()).at(Level.ALL), line).getFirst())
+        .startsWith("-UNCERTAIN the command is applied on a majority, but level all was not reached");
+  }
+
+  @Test
+  void aRequestThatIsFoundAppliedStillWaitsForAll() {
+    schedule.begin(3, false, "a").withQuickDisks();
+    var once = "KV.ONCE 7 " + (schedule.cluster.node(0).moment().wallMillis() + 20_000);
+    var late = schedule.hold(BatchStep.class, 0, 2);
+    assertThat(schedule.call(schedule.connect(0), once + " 1 INCR a")).containsExactly(":1");
+    var replies = schedule.pipe(schedule.connect(1).at(Level.ALL), once + " 2 INCR a");
+    schedule.pass(1_000);
+    assertThat(replies).isEmpty();
+
+    late.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly(":1");
+  }
+}
