@@ -137,6 +137,11 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has a password, but admits any node: see torc status"
+      - alert: TorcScriptStopped
+        expr: increase(torc_coordination_events_total{event=~"script_stopped|script_overdue"}[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "a script on {{ $labels.instance }} has reached a limit, so a queue may be stuck: see the log"
       - alert: TorcWrongPasswords
         expr: rate(torc_clients_denied_total{reason="auth"}[5m]) > 1
         for: 5m

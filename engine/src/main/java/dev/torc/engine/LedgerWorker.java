@@ -59,7 +59,7 @@ public final class LedgerWorker implements LedgerState {
   private final AtomicBoolean parked = new AtomicBoolean();
 
   /** Held by the thread that uses the ledger. A thread takes it before the lock of a shard, and never after. */
-  private final ReentrantLock inUse = new ReentrantLock();
+  private final ReentrantLock inUse = new ReentrantLock(true);
   private Ledger<Asker> ledger;
   private List<Ledger.Answered<Asker>> unsynced = new ArrayList<>();
   private volatile long overdueAtMillis = Long.MAX_VALUE;
@@ -117,8 +117,8 @@ public final class LedgerWorker implements LedgerState {
   public void performWaiting() {
     inUse.lock();
     try {
-      while (!queue.isEmpty() && !stopping) {
-        performRun();
+      for (boolean hasMore = !queue.isEmpty(); hasMore && !stopping;) {
+        hasMore = performRun();
       }
       if (!unsynced.isEmpty() || ledger != null && ledger.isAwaited()) {
         wake();
@@ -161,7 +161,7 @@ public final class LedgerWorker implements LedgerState {
       owed = owed.isEmpty() ? List.of() : owed;
       opening = store.opening();
       isAwaited = ledger != null && ledger.isAwaited();
-      parked.set(owed.isEmpty());
+      parked.set(owed.isEmpty() && (ledger == null || !ledger.isMerging()));
     } finally {
       inUse.unlock();
     }
@@ -172,7 +172,8 @@ public final class LedgerWorker implements LedgerState {
     }
   }
 
-  private void performRun() {
+  /** Returns whether it may have left steps that were waiting. */
+  private boolean performRun() {
     var steps = new ArrayList<Ledger.Asked<Asker>>();
     long bytes = 0;
     for (var asked = queue.poll(); asked != null; asked = bytes < MOST_RUN_BYTES ? queue.poll() : null) {
@@ -182,7 +183,7 @@ public final class LedgerWorker implements LedgerState {
     queuedBytes.addAndGet(-bytes);
     if (!store.isLoaded() && !load()) {
       deliver(steps.stream().map(asked -> new Ledger.Answered<>(asked.by(), UNREAD, false)).toList(), Optional.empty());
-      return;
+      return bytes >= MOST_RUN_BYTES;
     }
     var atOnce = new ArrayList<Ledger.Answered<Asker>>();
     for (var answered : ledger.perform(steps, host.time().get())) {
@@ -190,6 +191,7 @@ public final class LedgerWorker implements LedgerState {
     }
     publish();
     deliver(atOnce, Optional.empty());
+    return bytes >= MOST_RUN_BYTES;
   }
 
   /** After the database was opened again, it may lack what was not synced. */

@@ -137,6 +137,7 @@ final class LoopVerticle extends VerticleBase {
       case CENSUS -> Polls.answer(it, node.clients().census().answer(it.text()), node.shared());
       case SLOW_LOG -> Polls.answer(it, new TimeReports(node).answer(it.text()), node.shared());
       case FIGURES -> Polls.answer(it, NodeFigures.of(node).encoded(), node.shared());
+      case KILL -> Polls.answer(it, interpreter.kill(), node.shared());
       case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
@@ -247,6 +248,7 @@ final class LoopVerticle extends VerticleBase {
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
+    coordinator.executor().allowForScripts(node.config().scriptRequestMillis());
     coordinator.executor().onPolicies(NodeTasks.replicasOf(node));
     return coordinator;
   }

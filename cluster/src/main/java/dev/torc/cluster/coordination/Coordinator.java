@@ -1,5 +1,6 @@
 package dev.torc.cluster.coordination;
 
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.commit.ordered.ContendedWrites;
 import dev.torc.cluster.commit.ordered.Executor;
 import dev.torc.cluster.commit.ordered.Routes;
@@ -452,9 +453,9 @@ public final class Coordinator {
   }
 
   /** @param fault the exception that has ended the round of {@link Effect.Execute}, if any */
-  public List<Effect> onRound(Optional<String> fault, Moment now) {
+  public List<Effect> onRound(Round<?> round, Optional<String> fault, Moment now) {
     var event = event(now);
-    executor.onRound(fault, event);
+    executor.onRound(round, fault, event);
     return event.bundled();
   }
 

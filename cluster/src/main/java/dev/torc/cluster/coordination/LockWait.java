@@ -5,6 +5,7 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.read.ReadCoordination;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -55,6 +56,12 @@ final class LockWait extends Coordination {
       finish(locked.answer() instanceof StoreAnswer.Merged first && answer instanceof StoreAnswer.Merged again
           ? new StoreAnswer.Merged(first.before(), again.counts())
           : answer, context);
+    } else if (answer instanceof BatchAnswer.Conflicting && context.isOpen(call.operation())) {
+      if (patienceMillis == Long.MAX_VALUE) {
+        call.operation().allowForLongScript(context.config());
+        allowUpTo(call.operation().timeoutMillis(context.config()), context.config());
+      }
+      start(context);
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
     } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()

@@ -37,6 +37,12 @@ public sealed interface Effect {
   record Announce(Event event) implements Effect {}
 
   enum Event {
+    /** A script was too long for the executor's own thread. */
+    SCRIPT_ASIDE,
+    /** A script has reached a limit of time or memory, or was killed. */
+    SCRIPT_STOPPED,
+    /** A long script was not committed before the deadline of its request. */
+    SCRIPT_OVERDUE,
     /** A replica was behind and was repaired before the read was answered. */
     REPAIRED_BEFORE_ANSWER,
     /** A replica was behind and is repaired after the read was answered. */

@@ -1,7 +1,7 @@
 package dev.torc.cluster.message;
 
 /**
- * What a member reports of its present state. A change of it is not persisted. The figures are only for operators.
+ * What a member reports of its present state. A change of it is not persisted. Most figures are only for operators.
  *
  * @param keys about how many keys it holds, including replicas
  * @param diskBytes size of its data directory
@@ -17,9 +17,18 @@ public record NodeLoad(long keys, long diskBytes, long startedAtMillis, Room roo
    * @param usableBytes free space on the disk; 0 if it is not known
    * @param daysLeft in how many days the disk will be nearly full; 0 if it is not known or far away
    * @param busyPercent how busy the storage was in the last hour
+   * @param batchBytes the memory for the keys and writes of a long script; 0 if it is not known. From format 4 on
    */
-  public record Room(long usableBytes, int daysLeft, int busyPercent) {
+  public record Room(long usableBytes, int daysLeft, int busyPercent, long batchBytes) {
     public static final Room UNKNOWN = new Room(0, 0, 0);
+
+    public Room(long usableBytes, int daysLeft, int busyPercent) {
+      this(usableBytes, daysLeft, busyPercent, 0);
+    }
+
+    public Room withBatchBytes(long bytes) {
+      return new Room(usableBytes, daysLeft, busyPercent, bytes);
+    }
   }
 
   public NodeLoad(long keys, long diskBytes, long startedAtMillis) {

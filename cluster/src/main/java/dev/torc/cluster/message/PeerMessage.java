@@ -98,7 +98,9 @@ public sealed interface PeerMessage {
     /** A question about the figures that the console shows. From format 3 on. */
     FIGURES,
     /** A waiting client of the sender is overtaken, or waits no more. From format 4 on. */
-    PRECEDENCE
+    PRECEDENCE,
+    /** A question that ends the long scripts of the receiver. From format 4 on. */
+    KILL
   }
 
   /**

@@ -30,6 +30,30 @@ public sealed interface BatchStep extends StoreStep {
   }
 
   /**
+   * Passes a {@link Piece} before its batch. The replica tests and locks its keys as for a vote, and stores it without
+   * a sync. The answer is {@link StoreAnswer.Confirmed}, and promises nothing. From format 4 on.
+   *
+   * @param parts empty to show only that the executor goes on
+   */
+  record Stage(long batch, long epoch, int number, Bytes parts, boolean isRepeated) implements BatchStep {
+    @Override
+    public long valueBytes() {
+      return parts.size();
+    }
+  }
+
+  /** Asks for the vote on a batch with so many pieces for this replica. From format 4 on. */
+  record PrepareStaged(Prepare prepare, int pieces) implements BatchStep {
+    @Override
+    public long valueBytes() {
+      return prepare.valueBytes();
+    }
+  }
+
+  /** The claim of a script that runs aside. It comes before the claims of short requests. From format 4 on. */
+  record LongClaim(Claim claim) implements BatchStep {}
+
+  /**
    * The tests of {@link Prepare} for a batch without writes. It takes no lock and stores nothing.
    *
    * @param isRepeated whether several earlier checks of these requests have found the keys changed
@@ -67,7 +91,10 @@ public sealed interface BatchStep extends StoreStep {
     }
   }
 
-  /** Answered with {@link StoreAnswer.Confirmed} once these batches hold no lock here, or after this time. */
+  /**
+   * Answered with {@link StoreAnswer.Confirmed} once these batches hold no lock here, or after this time. While a batch
+   * in pieces holds one, {@link BatchAnswer.Conflicting} comes early and invites the question again.
+   */
   record Await(List<Long> batches, long mostMillis) implements BatchStep {}
 
   /**

@@ -17,6 +17,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
@@ -42,6 +43,9 @@ public final class BatchCodec {
   private static final int ASK_WATERMARK = 7;
   private static final int FENCE = 8;
   private static final int CLAIM = 9;
+  private static final int STAGE = 10;
+  private static final int PREPARE_STAGED = 11;
+  private static final int LONG_CLAIM = 12;
 
   private static final int YES = 1;
   private static final int CONFLICTING = 2;
@@ -72,8 +76,12 @@ public final class BatchCodec {
       case BatchStep.AskWatermark it -> out.u8(ASK_WATERMARK);
       case BatchStep.Fence it ->
         write(it.after(), out.u8(FENCE).u16(it.slots().from()).u16(it.slots().to()).i64(it.stampMillis()));
-      case BatchStep.Claim it -> out.u8(CLAIM).i64(it.request()).i64(it.deadlineMillis()).i64(it.executor())
-          .all(it.keys(), Key::write).varint(it.millis());
+      case BatchStep.Claim it -> writeClaim(it, out.u8(CLAIM));
+      case BatchStep.LongClaim it -> writeClaim(it.claim(), out.u8(LONG_CLAIM));
+      case BatchStep.Stage it ->
+        out.u8(STAGE).i64(it.batch()).varint(it.epoch()).varint(it.number()).bytes(it.parts()).bool(it.isRepeated());
+      case BatchStep.PrepareStaged it ->
+        write(it.prepare().batch(), out.u8(PREPARE_STAGED)).bool(it.prepare().isRepeated()).varint(it.pieces());
       case BatchStep.Review own -> throw notSent(own);
       case BatchStep.Forget own -> throw notSent(own);
       case BatchStep.Adopt own -> throw notSent(own);
@@ -94,9 +102,22 @@ public final class BatchCodec {
       case AWAIT -> new BatchStep.Await(in.all(ByteReader::i64), in.varint());
       case ASK_WATERMARK -> new BatchStep.AskWatermark();
       case FENCE -> new BatchStep.Fence(readRange(in), in.i64(), readOptionalLong(in));
-      case CLAIM -> new BatchStep.Claim(in.i64(), in.i64(), (int) in.i64(), in.all(BatchCodec::readKey), in.varint());
+      case CLAIM -> readClaim(in);
+      case LONG_CLAIM -> new BatchStep.LongClaim(readClaim(in));
+      case STAGE -> new BatchStep.Stage(in.i64(), in.varint(), in.intVarint(), in.bytes(), in.bool());
+      case PREPARE_STAGED ->
+        new BatchStep.PrepareStaged(new BatchStep.Prepare(readBatch(in), in.bool()), in.intVarint());
       default -> throw new MalformedException("a step of a batch of kind " + kind);
     };
+  }
+
+  private static void writeClaim(BatchStep.Claim claim, ByteWriter out) {
+    out.i64(claim.request()).i64(claim.deadlineMillis()).i64(claim.executor()).all(claim.keys(), Key::write)
+        .varint(claim.millis());
+  }
+
+  private static BatchStep.Claim readClaim(ByteReader in) {
+    return new BatchStep.Claim(in.i64(), in.i64(), (int) in.i64(), in.all(BatchCodec::readKey), in.varint());
   }
 
   static void write(BatchAnswer answer, ByteWriter out) {
@@ -217,7 +238,17 @@ public final class BatchCodec {
     return out.all(ids, (id, to) -> to.i64(id));
   }
 
-  private static void write(KeyPart part, ByteWriter out) {
+  /** The keys of a piece, which follow each other without a count. */
+  public static List<KeyPart> readPiece(Bytes parts) {
+    var in = new ByteReader(parts.array());
+    var read = new ArrayList<KeyPart>();
+    while (in.remaining() > 0) {
+      read.add(readPart(in));
+    }
+    return read;
+  }
+
+  public static void write(KeyPart part, ByteWriter out) {
     RecordCodec.write(part.writes(), out.put(part.key()).i64(part.fingerprint()).u16(part.anchor()));
   }
 

@@ -220,4 +220,22 @@ public final class CachingKeyspace implements Keyspace {
   public void put(KeyName key, Root root) {
     inner.put(key, root);
   }
+
+  @Override
+  public boolean isAside() { return inner.isAside(); }
+
+  @Override
+  public void onScript() {
+    inner.onScript();
+  }
+
+  @Override
+  public void checkpoint(boolean isLong) {
+    inner.checkpoint(isLong);
+  }
+
+  @Override
+  public long heldBytes() {
+    return inner.heldBytes();
+  }
 }

@@ -63,6 +63,23 @@ public interface Keyspace {
   /** The number of keys and elements that the current request has written. */
   long writtenRecords();
 
+  /** Whether the run holds up only requests for its own keys. */
+  boolean isAside();
+
+  /** A script begins. If the run is not aside, each method may end it once the script has used too much. */
+  void onScript();
+
+  /**
+   * A script calls this often.
+   *
+   * @param isLong whether it has taken more time or memory than a run gets that is not aside
+   * @throws Unavailable if the run must be repeated aside, or with more time
+   */
+  void checkpoint(boolean isLong);
+
+  /** About the memory that the reads and writes of the current request take until they are committed. */
+  long heldBytes();
+
   // ---- The key of each method below is a collection that exists.
 
   int count(KeyName key);

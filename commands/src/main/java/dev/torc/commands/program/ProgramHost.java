@@ -19,6 +19,17 @@ public interface ProgramHost {
     return 0;
   }
 
+  /**
+   * How much a script may hold beyond the size of one message, as {@link Keyspace#heldBytes}. It may wait for that
+   * memory.
+   */
+  default long reserveLargeBatch() {
+    return 0;
+  }
+
+  /** A script has reached a limit. Many clients do not show this error. */
+  default void onLimit(String sha1, String error) {}
+
   /** Whether SCRIPT KILL has come since the request began. */
   boolean isKilled();
 

@@ -12,7 +12,7 @@ import dev.torc.commands.run.CommandLimits;
  */
 public record ProgramLimits(int maxKeyBytes, CommandLimits command, long scriptBytes, long scriptMillis,
     long commandsMillis) {
-  /** The keys and elements that a script or a transaction may write. */
+  /** The keys and elements that any program may write. A script may have more, as far as the memory allows. */
   public static final int MOST_RECORDS = 100_000;
   /** The elements that a single command copies, stores or trims in one batch. Its keys are locked for so long. */
   public static final int MOST_ELEMENTS_ALONE = 10_000;

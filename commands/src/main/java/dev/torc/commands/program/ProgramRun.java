@@ -27,8 +27,10 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptInput;
 import dev.torc.script.host.End;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
@@ -39,6 +41,11 @@ final class ProgramRun {
   /** What an event, a message or a denial takes beside its texts. */
   private static final int NOTE_BYTES = 64;
   private static final long MICROS = 1_000_000;
+  /** A script moves aside after so much CPU time, or after so much time with its waits. */
+  private static final long SHORT_NANOS = 20_000_000;
+  private static final long SHORT_WITH_WAITS_NANOS = 50_000_000;
+  /** Beyond so many events, one for each key is enough to wake its waiting clients, one after the other. */
+  private static final int MOST_WAKING_EVENTS = 256;
   private static final String NOTHING_WRITTEN = "; nothing was written";
   private static final String TOO_LATE = "ERR the scripts of the transaction ran too long together and were stopped; "
       + "none of its commands was applied";
@@ -71,6 +78,10 @@ final class ProgramRun {
   private final List<ProgramResult.Message> messages = new ArrayList<>();
   private final List<ProgramResult.Denied> denials = new ArrayList<>();
   private List<Long> fingerprints = List.of();
+  private final Set<KeyName> woken = new LinkedHashSet<>(0);
+  private final long startNanos;
+  /** Of the last script that has begun; null before. */
+  private String sha1;
   private long scriptsEndNanos;
   private long resultBytes;
   private int database;
@@ -87,6 +98,7 @@ final class ProgramRun {
     this.random = new SeededRandom(seed);
     this.firstBytes = keyspace.writtenBytes();
     this.firstRecords = keyspace.writtenRecords();
+    this.startNanos = startNanos;
     this.scriptsEndNanos = startNanos + MICROS * setting.limits.scriptMillis();
     this.database = program.database();
   }
@@ -99,6 +111,7 @@ final class ProgramRun {
     } catch (Unavailable miss) {
       throw miss;
     } catch (Stopped stopped) {
+      onLimit(stopped.getMessage());
       fail(savepoint, stopped.getMessage());
     } catch (RuntimeException | StackOverflowError fault) {
       setting.host.onFault(fault);
@@ -176,6 +189,9 @@ final class ProgramRun {
     if (CommandInterpreter.executes(command)) {
       var executed = interpreter.execute(BlockingCommand.inTransaction(command), keyspace, input(isInScript));
       refuseIfRepeated(executed.isTooLarge());
+      if (executed.isTooLarge()) {
+        onLimit(interpreter.limits().error());
+      }
       checkWrites();
       keep(executed.events(), false);
       return executed.reply();
@@ -238,6 +254,8 @@ final class ProgramRun {
       return ErrorCode.TRYAGAIN.error("the node that runs the script does not know the user " + program.user().get());
     }
     int savepoint = keyspace.savepoint();
+    sha1 = call.sha1();
+    keyspace.onScript();
     int selected = database;
     int firstEvent = events.size();
     int firstMessage = messages.size();
@@ -246,10 +264,22 @@ final class ProgramRun {
     var ended = setting.code.run(call, input, new RunningScript(this, setting, user, call.isReadOnly()));
     database = selected;
     refuseIfRepeated(ended.end() == End.MEMORY);
+    keyspace.checkpoint(ended.end() == End.MEMORY);
+    if (ended.end() == End.TIME && setting.host.isKilled()) {
+      throw new Stopped("ERR Script killed by user with SCRIPT KILL" + NOTHING_WRITTEN);
+    }
     if (program.work() instanceof Program.Transaction && (ended.end() == End.TIME || isOver())) {
       throw new Stopped(TOO_LATE);
     }
+    if (ended.end() == End.TIME) {
+      throw new Stopped("ERR script ran too long and was stopped after " + setting.limits.scriptMillis()
+          + " ms (request.script-timeout)" + NOTHING_WRITTEN);
+    }
+    if (ended.end() == End.MEMORY) {
+      onLimit("its Lua values need more than " + setting.limits.scriptBytes() + " bytes");
+    }
     if (ended.end() != End.RETURNED) {
+      woken.clear();
       keyspace.rollBack(savepoint);
       events.subList(firstEvent, events.size()).clear();
       messages.subList(firstMessage, messages.size()).clear();
@@ -257,9 +287,19 @@ final class ProgramRun {
     return ended.reply();
   }
 
+  private void onLimit(String error) {
+    if (sha1 != null) {
+      setting.host.onLimit(sha1, error);
+    }
+  }
+
   /** Whether a script must end. */
   boolean isOver() {
-    long lateNanos = setting.host.nanos() - scriptsEndNanos;
+    long nanos = setting.host.nanos();
+    long tookNanos = nanos - startNanos;
+    keyspace.checkpoint(tookNanos > SHORT_WITH_WAITS_NANOS
+        || (tookNanos > SHORT_NANOS && tookNanos - setting.host.waitedNanos() > SHORT_NANOS));
+    long lateNanos = nanos - scriptsEndNanos;
     return lateNanos > 0 && lateNanos > setting.host.waitedNanos() || setting.host.isKilled();
   }
 
@@ -280,7 +320,8 @@ final class ProgramRun {
   private void keep(List<KeyspaceEvent> emitted, boolean areAllWanted) {
     for (int i = 0; i < emitted.size(); i++) {
       var event = emitted.get(i);
-      if (areAllWanted || event.addsElements() || setting.events.sends(event.letter())) {
+      if (areAllWanted || setting.events.sends(event.letter())
+          || (event.addsElements() && (events.size() < MOST_WAKING_EVENTS || woken.add(event.key())))) {
         count(NOTE_BYTES + (long) event.key().name().size());
         events.add(event);
       }
@@ -302,12 +343,21 @@ final class ProgramRun {
   private void checkWrites() {
     boolean hasTooManyBytes = keyspace.writtenBytes() - firstBytes > writtenLimit(false);
     refuseIfRepeated(hasTooManyBytes);
-    if (hasTooManyBytes || keyspace.writtenRecords() - firstRecords > ProgramLimits.MOST_RECORDS) {
+    if (!hasTooManyBytes && keyspace.writtenRecords() - firstRecords <= ProgramLimits.MOST_RECORDS) {
+      return;
+    }
+    if (sha1 != null) {
+      keyspace.checkpoint(true);
+    }
+    long largeBytes = sha1 == null ? 0 : setting.host.reserveLargeBatch();
+    if (keyspace.heldBytes() > largeBytes) {
       var subject = program.work() instanceof Program.Transaction
           ? Errors.TRANSACTION_TOO_LARGE + "; it"
           : "ERR the script";
-      throw new Stopped(subject + " needs more than the " + ProgramLimits.MOST_RECORDS + " keys and elements or the "
-          + writtenLimit(false) + " bytes of a batch" + NOTHING_WRITTEN);
+      var limit = largeBytes > 0
+          ? largeBytes + " bytes that the node with the least memory has for its keys and writes"
+          : ProgramLimits.MOST_RECORDS + " keys and elements or the " + writtenLimit(false) + " bytes of a batch";
+      throw new Stopped(subject + " needs more than the " + limit + NOTHING_WRITTEN);
     }
   }
 

@@ -286,4 +286,18 @@ public final class MemoryKeyspace implements Keyspace {
   public long writtenAtMillis(KeyName key) {
     return Long.MAX_VALUE;
   }
+
+  @Override
+  public boolean isAside() { return true; }
+
+  @Override
+  public void onScript() {}
+
+  @Override
+  public void checkpoint(boolean isLong) {}
+
+  @Override
+  public long heldBytes() {
+    return writtenBytes();
+  }
 }

@@ -184,7 +184,7 @@ class ProgramRunnerTest {
   void aScriptEndsWithItsTimeOrAtAKill(String endless) {
     var call = node.script("redis.call('set', 'k', 1) " + endless);
     node.isKilled = true;
-    assertThat(node.ask(call)).startsWith("-ERR script ran too long");
+    assertThat(node.ask(call)).startsWith("-ERR Script killed by user");
 
     node.isKilled = false;
     node.stepNanos = 10_000_000;

@@ -49,7 +49,8 @@ class ExtremeCommandsTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.DAYS)
   void noCommandEndsANodeOrHoldsUpAnotherClient() throws InterruptedException {
-    try (var cluster = Cluster.start("extreme", NODES, "memory=" + 512 * NODES + "MiB", "request.timeout=5s")) {
+    try (var cluster = Cluster.start("extreme", NODES, "memory=" + 512 * NODES + "MiB", "request.timeout=5s",
+        "request.script-timeout=500ms")) {
       var commands = commands(cluster);
       for (int seed = FIRST; seed < FIRST + Math.max(1, SEEDS); seed++) {
         for (var command : commands) {

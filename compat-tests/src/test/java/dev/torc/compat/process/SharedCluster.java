@@ -12,7 +12,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 public final class SharedCluster implements BeforeAllCallback, AfterAllCallback {
   private static final ExtensionContext.Namespace SPACE = ExtensionContext.Namespace.create(SharedCluster.class);
   /** None of these tests is about time, and other tests use the machine too. */
-  private static final String[] PATIENCE = {"request.timeout=10s", "client.unread-timeout=10m"};
+  private static final String[] PATIENCE = {"request.timeout=10s", "client.unread-timeout=10m",
+      "request.script-timeout=1s"};
   private static volatile Cluster cluster;
 
   @Override

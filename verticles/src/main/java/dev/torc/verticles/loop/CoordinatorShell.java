@@ -1,6 +1,7 @@
 package dev.torc.verticles.loop;
 
 import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
@@ -103,8 +104,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     perform(() -> coordinator.onRoundDue(clock.now()));
   }
 
-  private void onRound(Optional<String> fault) {
-    perform(() -> coordinator.onRound(fault, clock.now()));
+  private void onRound(Round<?> round, Optional<String> fault) {
+    perform(() -> coordinator.onRound(round, fault, clock.now()));
     turn.finish();
   }
 
@@ -238,7 +239,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
         case Effect.Store store -> stores.add(store);
         case Effect.Reply reply -> waiting.end((int) reply.request(), reply.outcome());
         case Effect.Execute execute ->
-          executor.run(execute.round(), fault -> LoopTurn.later(context, () -> onRound(fault)));
+          executor.run(execute.round(), fault -> LoopTurn.later(context, () -> onRound(execute.round(), fault)));
         case Effect.Send send when send.to().equals(self) -> relay.send(number, send.message(), undelivered);
         case Effect.Answer answer when LoopRelay.isOfLoop(answer.origin()) ->
           relay.answer(answer.origin(), answer.message());

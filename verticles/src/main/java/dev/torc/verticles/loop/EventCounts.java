@@ -43,6 +43,9 @@ public final class EventCounts {
       }
       mergedNanos = OptionalLong.of(SystemClock.nanos());
     }
+    if (event == Effect.Event.SCRIPT_OVERDUE) {
+      LOG.warn("a long script was not committed in time: raise request.script-timeout, or its deadline in KV.ONCE");
+    }
     count.increment();
   }
 

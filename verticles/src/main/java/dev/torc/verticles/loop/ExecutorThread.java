@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,34 +17,34 @@ import org.slf4j.LoggerFactory;
 final class ExecutorThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ExecutorThread.class);
 
-  /** After this time, a round takes no further request. Those that have run wait for their commit meanwhile. */
-  private static final long ROUND_NANOS = 20_000_000;
-
   private final RocksEngine engine;
   private final Interpreter interpreter;
   private final ExecutorService thread;
+  /** The executor limits the number of its long scripts. */
+  private final ExecutorService aside;
 
   ExecutorThread(int number, RocksEngine engine, Interpreter interpreter) {
     this.engine = engine;
     this.interpreter = interpreter;
     this.thread = Executors
         .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("torc-executor-" + number).factory());
+    this.aside = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("torc-aside-" + number).factory());
   }
 
   /** @param ended gets the fault that has ended the round, if any, on the executor's thread */
   void run(Round<?> round, Consumer<Optional<String>> ended) {
     // A node that is halted still has requests in its last turn.
     if (!thread.isShutdown()) {
-      thread.execute(() -> ended.accept(run(round)));
+      (round.lane().isAside() ? aside : thread).execute(() -> ended.accept(run(round)));
     }
   }
 
   private Optional<String> run(Round<?> round) {
     try {
       engine.ledger().performWaiting();
-      long endNanos = SystemClock.nanos() + ROUND_NANOS;
+      long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(round.lane().mostMillis());
       round.run(interpreter, look -> engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
-          () -> SystemClock.nanos() - endNanos > 0);
+          () -> SystemClock.nanos() - endNanos > 0 || thread.isShutdown());
       return Optional.empty();
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a round of ordered commands ended with an exception, and wrote nothing", fault);
@@ -54,5 +55,6 @@ final class ExecutorThread implements AutoCloseable {
   @Override
   public void close() {
     thread.shutdown();
+    aside.shutdown();
   }
 }

@@ -21,7 +21,7 @@ class ScriptTest extends SharedNode {
 
   @BeforeAll
   static void start() {
-    node = OneNode.start(directory, Map.of("request.timeout", "10 s"));
+    node = OneNode.start(directory, Map.of("request.timeout", "10 s", "request.script-timeout", "500 ms"));
   }
 
   private static String eval(String script, String rest) {
@@ -101,10 +101,6 @@ class ScriptTest extends SharedNode {
   /** Strong operations that wait for a key are decided together. */
   @Test
   void anEndlessScriptLeavesOthersOnItsKeyAlone() {
-    for (int i = 0; i < 20; i++) {
-      // Later scripts have less time.
-      client.ask(eval("return 1", "0"));
-    }
     var endless = eval("redis.call('set',KEYS[1],'x') while true do end", "1 shared");
     var replies = new ArrayList<CompletableFuture<String>>();
     for (int i = 0; i < 9; i++) {

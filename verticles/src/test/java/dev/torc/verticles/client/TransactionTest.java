@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class TransactionTest extends SharedNode {
   @BeforeAll
   static void start() {
-    node = OneNode.start(directory, Map.of("request.timeout", "10 s"));
+    node = OneNode.start(directory, Map.of("request.timeout", "10 s", "request.script-timeout", "500 ms"));
   }
 
   @Test

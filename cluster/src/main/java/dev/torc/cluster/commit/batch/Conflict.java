@@ -13,7 +13,9 @@ public record Conflict(Key key, Kind kind, int anchor) {
     /** Another batch locks the key, or the replica keeps the key for another executor. */
     BUSY,
     /** The replica holds another state than the executor has read. */
-    DIFFERS
+    DIFFERS,
+    /** A long script claims or locks the key. From format 4 on. */
+    LONG
   }
 
   public boolean differs() {

@@ -21,12 +21,15 @@ import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.ListCommand.Side;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntConsumer;
@@ -40,6 +43,19 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** One command deletes no more expired fields. The next one deletes the rest. */
   private static final int MOST_EXPIRED = 50_000;
+
+  /** A script that reads or writes more records, or writes more bytes, moves aside. */
+  private static final int SHORT_RECORDS = 2_000;
+  private static final long SHORT_BYTES = 4 << 20;
+  /**
+   * A long script keeps so many of its first keys, and of its latest ones. It packs the others unless it writes them.
+   */
+  private static final int KEPT_KEYS = 1_000;
+
+  // The objects of a key and of a written element, and the hashes of a packed key.
+  private static final long KEY_BYTES = 1_200;
+  private static final long ELEMENT_BYTES = 300;
+  private static final long PACKED_BYTES = 48;
 
   private record Savepoint(int undos, long bytes, long elements) {}
 
@@ -58,6 +74,12 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private int epoch;
   private long bytes;
   private long elements;
+  private long readElements;
+  /** With more {@link #records}, its script is long. Empty before its first script. */
+  private OptionalLong shortRecords = OptionalLong.empty();
+  private final Deque<KeyName> latest = new ArrayDeque<>(0);
+  /** Those that are not in {@link #touched}. */
+  private long furtherKeys;
 
   // Most calls are about the key of the call before.
   private KeyName lastName;
@@ -90,10 +112,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     bytes = 0;
     elements = 0;
     lastName = null;
+    shortRecords = OptionalLong.empty();
     savepoint();
   }
 
-  /** The keys of the present request, in the order of their first use. */
+  /** The keys of the present request, in the order of their first use. Of a batch in pieces, only the first. */
   List<KeyState> touched() {
     return touched;
   }
@@ -116,6 +139,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     }
     var state = states.get(name);
     if (state == null) {
+      checkpoint(false);
       state = new KeyState(reads.copy(Key.of(name.database(), name.name())), this, nowMillis, leastHlc);
       states.put(name, state);
     }
@@ -124,11 +148,29 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
         sharesWith.accept(state.lastUser);
       }
       state.lastUser = user;
-      touched.add(state);
+      touch(name, state);
     }
     lastName = name;
     lastState = state;
     return state;
+  }
+
+  private void touch(KeyName name, KeyState state) {
+    var pieces = reads.lane().pieces();
+    if (touched.size() < KEPT_KEYS || pieces.isEmpty()) {
+      touched.add(state);
+      return;
+    }
+    furtherKeys++;
+    latest.add(name);
+    if (latest.size() > KEPT_KEYS) {
+      var eldest = latest.poll();
+      if (states.get(eldest).isWritten()) {
+        states.get(eldest).copy.dropParts();
+      } else {
+        pieces.get().addRead(states.remove(eldest).copy);
+      }
+    }
   }
 
   /** The record of the key with its values. A large value of the own store is read again, and is not kept. */
@@ -263,7 +305,13 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   StoreAnswer.Seen part(KeyState state, Selected selected) {
     var known = selected instanceof Selected.Ids ? null : state.copy.page(selected);
-    return known != null ? known : reads.look(state.copy, selected).orElseThrow(Unavailable::new);
+    if (known != null) {
+      return known;
+    }
+    checkpoint(false);
+    var seen = reads.look(state.copy, selected).orElseThrow(Unavailable::new);
+    readElements += (long) seen.record().elements().size() + seen.survey().listed().size();
+    return seen;
   }
 
   /** An item that the copy does not know has a new name, so it is not read. */
@@ -397,6 +445,38 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     return state(key).tick();
   }
 
+  // ---- Long scripts.
+
+  @Override
+  public boolean isAside() { return reads.lane().isAside(); }
+
+  @Override
+  public void onScript() {
+    shortRecords = OptionalLong.of(records() + SHORT_RECORDS);
+  }
+
+  @Override
+  public void checkpoint(boolean isLong) {
+    if (shortRecords.isPresent()) {
+      reads.checkpoint(isLong || records() > shortRecords.getAsLong() || bytes > SHORT_BYTES);
+    }
+  }
+
+  private long records() {
+    return writtenRecords() + readElements;
+  }
+
+  /** Whether one step with all its keys would hold up a replica. */
+  boolean isLarge() {
+    return furtherKeys > 0 || elements > KEPT_KEYS || bytes > SHORT_BYTES;
+  }
+
+  @Override
+  public long heldBytes() {
+    return 2 * writtenBytes() + KEY_BYTES * states.size() + ELEMENT_BYTES * elements + PACKED_BYTES * furtherKeys
+        + reads.lane().pieces().map(PieceWriter::bytes).orElse(0L);
+  }
+
   // ---- Savepoints.
 
   @Override
@@ -426,7 +506,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   /** A key that is only read counts too, because the batch locks it. */
   @Override
   public long writtenRecords() {
-    return touched.size() + elements;
+    return touched.size() + furtherKeys + elements;
   }
 
   @Override

@@ -97,10 +97,7 @@ final class KeyCopy {
 
   void add(Selected selected, StoreAnswer.Seen seen) {
     if (origin == Origin.LOCAL && bytes > MOST_LOCAL_BYTES) {
-      elements.clear();
-      pages.clear();
-      live = 0;
-      bytes = 0;
+      dropParts();
     }
     summary = seen.summary();
     bytes += bytes(seen);
@@ -110,6 +107,16 @@ final class KeyCopy {
       pages.put(selected, seen);
       seen.record().elements().forEach(element -> learn(element.id(), element.record()));
       seen.survey().listed().forEach(element -> learn(element.id(), element.record()));
+    }
+  }
+
+  /** Only a copy of the own store drops its elements and pages. */
+  void dropParts() {
+    if (origin == Origin.LOCAL) {
+      elements.clear();
+      pages.clear();
+      live = 0;
+      bytes = 0;
     }
   }
 

@@ -24,4 +24,11 @@ interface Reads {
 
   /** For the request that runs now. */
   Fetched fetched();
+
+  default Lane lane() {
+    return Lane.UNLIMITED;
+  }
+
+  /** As {@link Keyspace#checkpoint}. */
+  default void checkpoint(boolean isLong) {}
 }

@@ -1,5 +1,7 @@
 package dev.torc.cluster.commit.execution;
 
+import dev.torc.cluster.commit.batch.Piece;
+import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -13,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -35,6 +39,7 @@ public final class Round<J> {
 
   /** A run that lacks more ends, because a wrong guess could cause an endless loop. */
   private static final int MOST_NEEDS = 20_000;
+  private static final int MOST_NEEDS_ASIDE = 400_000;
 
   /** A larger value of the own store is not kept while the round runs. */
   private static final int LARGE_BYTES = 64 << 10;
@@ -54,8 +59,23 @@ public final class Round<J> {
   /**
    * @param needs if there are any, the run does not count
    * @param torn keys that have changed while they were read. If there are any, the run does not count
+   * @param overlong requests that need another {@link Lane}. If there are any, the run does not count
+   * @param packed in place of the keys, if the batch is large
    */
-  public record Group<J>(List<Done<J>> jobs, List<KeyResult> keys, List<Need> needs, List<Key> torn) {}
+  public record Group<J>(List<Done<J>> jobs, List<KeyResult> keys, List<Need> needs, List<Key> torn, List<J> overlong,
+      Packed packed) {
+    public boolean counts() {
+      return needs.isEmpty() && torn.isEmpty() && overlong.isEmpty();
+    }
+  }
+
+  /**
+   * @param places of the keys in the pieces, each once
+   * @param quorums one of these places for each list of replicas
+   */
+  public record Packed(List<Piece> pieces, List<Place> places, List<Place> quorums) {
+    static final Packed NONE = new Packed(List.of(), List.of(), List.of());
+  }
 
   /**
    * @param leastHlc all dots are above it
@@ -66,6 +86,7 @@ public final class Round<J> {
 
   private final List<Job<J>> jobs;
   private final Setting setting;
+  private final Lane lane;
   private final CopyCache cache;
   private final List<CopyCache.Change> changes;
   private final List<Done<J>> done = new ArrayList<>();
@@ -74,9 +95,16 @@ public final class Round<J> {
   private final int[] joined;
   private final Map<Integer, List<Need>> needs = new TreeMap<>();
   private final Map<Integer, List<Key>> torn = new TreeMap<>();
+  private final Set<Integer> overlong = new TreeSet<>();
   private List<Group<J>> groups = List.of();
 
   public Round(List<Job<J>> jobs, Setting setting, CopyCache cache) {
+    this(jobs, setting, cache, Lane.UNLIMITED);
+  }
+
+  /** @param jobs only one if the lane has pieces */
+  public Round(List<Job<J>> jobs, Setting setting, CopyCache cache, Lane lane) {
+    this.lane = lane;
     this.jobs = jobs;
     this.setting = setting;
     this.cache = cache;
@@ -86,11 +114,11 @@ public final class Round<J> {
 
   /**
    * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it
-   * @param isOver whether the round has taken long, so that further requests are left to the next one
+   * @param isOver whether the time of the lane has passed
    */
   public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
     cache.apply(changes);
-    var reads = new StoreReads(store);
+    var reads = new StoreReads(store, isOver);
     var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
     long bytes = 0;
     while (done.size() < jobs.size() && (done.isEmpty() || bytes < ENOUGH_BYTES && !isOver.getAsBoolean())) {
@@ -105,7 +133,9 @@ public final class Round<J> {
       done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
       bytes += job.work instanceof Work.Publish ? ENOUGH_BYTES : keyspace.writtenBytes() + reply.size();
     }
-    groups = groups(keyspace);
+    groups = lane.pieces().isPresent() && keyspace.isLarge()
+        ? List.of(packed(keyspace, lane.pieces().get()))
+        : groups(keyspace);
   }
 
   private Bytes run(Job<J> job, Interpreter interpreter, BatchKeyspace keyspace, StoreReads reads) {
@@ -144,8 +174,12 @@ public final class Round<J> {
   }
 
   private boolean isTainted(int number) {
-    return Stream.concat(needs.keySet().stream(), torn.keySet().stream())
+    return Stream.of(needs.keySet(), torn.keySet(), overlong).flatMap(Set::stream)
         .anyMatch(other -> first(other) == first(number));
+  }
+
+  public Lane lane() {
+    return lane;
   }
 
   /** The groups, in the order of their first requests. */
@@ -181,7 +215,8 @@ public final class Round<J> {
     var ofJob = new ArrayList<Group<J>>(done.size());
     for (int i = 0; i < done.size(); i++) {
       if (first(i) == i) {
-        all.add(new Group<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(0), new ArrayList<>(0)));
+        all.add(new Group<>(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(0), new ArrayList<>(0),
+            new ArrayList<>(0), Packed.NONE));
       }
       var group = first(i) == i ? all.getLast() : ofJob.get(first(i));
       ofJob.add(group);
@@ -189,13 +224,30 @@ public final class Round<J> {
     }
     needs.forEach((number, lacked) -> ofJob.get(number).needs.addAll(lacked));
     torn.forEach((number, keys) -> ofJob.get(number).torn.addAll(keys));
+    overlong.forEach(number -> ofJob.get(number).overlong.add(jobs.get(number).id));
     keyspace.states().forEach(state -> ofJob.get(state.lastUser).keys.add(state.result(setting.rankLagMillis)));
     return all;
+  }
+
+  /** Each key frees its memory when it is packed. */
+  private Group<J> packed(BatchKeyspace keyspace, PieceWriter pieces) {
+    if (isTainted(0)) {
+      return new Group<>(done, List.of(), Need.together(needs.getOrDefault(0, List.of())),
+          torn.getOrDefault(0, List.of()),
+          overlong.isEmpty() ? List.of() : all(), Packed.NONE);
+    }
+    // This drops the references of the savepoints.
+    keyspace.begin(1, earlier -> {});
+    for (var states = keyspace.states().iterator(); states.hasNext(); states.remove()) {
+      pieces.add(states.next().result(setting.rankLagMillis));
+    }
+    return new Group<>(done, List.of(), List.of(), List.of(), List.of(), pieces.finish());
   }
 
   /** Reads from the own store, or from what was fetched. */
   private final class StoreReads implements Reads {
     private final Function<StoreStep.Look, StoreAnswer> store;
+    private final BooleanSupplier isOver;
     private Fetched fetched;
     private boolean guesses;
 
@@ -203,8 +255,9 @@ public final class Round<J> {
     private StoreAnswer.Seen large;
     private KeyCopy largeCopy;
 
-    private StoreReads(Function<StoreStep.Look, StoreAnswer> store) {
+    private StoreReads(Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
       this.store = store;
+      this.isOver = isOver;
     }
 
     private void begin(Fetched next) {
@@ -216,7 +269,29 @@ public final class Round<J> {
     }
 
     @Override
+    public Lane lane() {
+      return lane;
+    }
+
+    @Override
+    public void checkpoint(boolean isLong) {
+      if (lane.isAside() ? isOver.getAsBoolean() : isLong) {
+        overlong.add(done.size());
+        throw new Unavailable();
+      }
+    }
+
+    @Override
     public KeyCopy copy(Key key) {
+      var copy = find(key);
+      if (lane.pieces().isPresent() && lane.pieces().get().contradicts(copy)) {
+        onTorn(key);
+        throw new Unavailable();
+      }
+      return copy;
+    }
+
+    private KeyCopy find(Key key) {
       var known = fetched.copies().get(key);
       if (known == null && setting.isLocal.test(key)
           && store.apply(new StoreStep.Look(key, Selected.NONE)) instanceof StoreAnswer.Seen seen) {
@@ -273,7 +348,7 @@ public final class Round<J> {
     private void note(Need need) {
       var lacked = needs.computeIfAbsent(done.size(), number -> new ArrayList<>());
       lacked.add(need);
-      if (lacked.size() > MOST_NEEDS) {
+      if (lacked.size() > (lane.isAside() ? MOST_NEEDS_ASIDE : MOST_NEEDS)) {
         throw new Unavailable();
       }
     }

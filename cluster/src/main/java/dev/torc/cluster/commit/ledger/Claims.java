@@ -33,6 +33,13 @@ final class Claims {
     }
   }
 
+  /** Whether this executor claims the key. */
+  boolean hasAny(int executor, Key key, Moment now) {
+    return !held.isEmpty()
+        && held.stream().anyMatch(it -> it.untilMillis > now.steadyMillis() && it.claim.executor() == executor
+            && it.claim.keys().contains(key));
+  }
+
   /** Whether another executor claims the key, for an older request than any for which this one has a claim. */
   boolean keepFrom(int executor, Key key, Moment now) {
     for (int i = 0; i < held.size(); i++) {

@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.commit.batch.HashedKeys;
 import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotRange;
@@ -9,6 +10,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +36,17 @@ public final class KeyLocks {
   private static final int MOST_CONTENDED = 1_024;
 
   /** Immutable. Several batches hold a key only if all of them just read it, at one fingerprint. */
-  public record Lock(List<Long> batches, boolean isShared, long fingerprint) {}
+  public record Lock(List<Long> batches, boolean isShared, long fingerprint, List<Wide> wide) {
+    Lock(List<Long> batches, boolean isShared, long fingerprint) {
+      this(batches, isShared, fingerprint, List.of());
+    }
+  }
+
+  /** The locks of a batch in pieces. None is shared. Another key with the same hash only waits in vain. */
+  record Wide(long batch, HashedKeys keys, BitSet writtenSlots) {}
+
+  /** Its lock holds all {@link Wide} ones, so the map publishes them to other threads. */
+  private static final Key WIDE_KEY = Key.of(Key.LAST_DATABASE, Bytes.of("wide"));
 
   /** Marks a ledger that is not loaded. It is in a map, because only the maps are safe for other threads. */
   private static final Key ANY_KEY = Key.of(Key.LAST_DATABASE, Bytes.EMPTY);
@@ -108,14 +120,36 @@ public final class KeyLocks {
 
   private List<Long> batches(Key key) {
     var lock = locks.getOrDefault(key, locks.get(ANY_KEY));
-    return lock == null ? List.of() : lock.batches();
+    return lock == null ? wideBatches(key) : lock.batches();
   }
 
   private List<Long> batches(List<SlotRange> ranges) {
     return locks.containsKey(ANY_KEY)
         ? UNKNOWN
-        : locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
-            .flatMap(it -> it.getValue().batches().stream()).distinct().sorted().toList();
+        : Stream.concat(
+            locks.entrySet().stream().filter(it -> ranges.stream().anyMatch(range -> range.covers(it.getKey().slot())))
+                .flatMap(it -> it.getValue().batches().stream()),
+            wide().stream()
+                .filter(it -> ranges.stream().anyMatch(range -> range.covers(it.writtenSlots.nextSetBit(range.from()))))
+                .map(Wide::batch))
+            .distinct().sorted().toList();
+  }
+
+  private List<Wide> wide() {
+    var holder = locks.get(WIDE_KEY);
+    return holder == null ? List.of() : holder.wide;
+  }
+
+  /** The batches in pieces that lock the key. */
+  List<Long> wideBatches(Key key) {
+    var all = wide();
+    return all.isEmpty()
+        ? List.of()
+        : all.stream().filter(it -> it.keys.contains(HashedKeys.hash(key))).map(Wide::batch).toList();
+  }
+
+  void publish(List<Wide> all) {
+    locks.compute(WIDE_KEY, (key, before) -> all.isEmpty() ? null : new Lock(List.of(), false, 0, all));
   }
 
   private boolean isContended(Key key, Moment now) {

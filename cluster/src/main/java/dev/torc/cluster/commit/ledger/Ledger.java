@@ -14,6 +14,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
@@ -40,6 +40,9 @@ import java.util.stream.IntStream;
  * </ol>
  *
  * <p>
+ * <b>A large batch</b> arrives in pieces before its vote: {@link StagedPieces}.
+ *
+ * <p>
  * <b>Lost disks and moving slots.</b> A replica that copies a slot first fences its sources, waits for their locks, and
  * adopts their outcomes. So an older batch of which it knows no outcome is aborted.
  *
@@ -50,15 +53,21 @@ import java.util.stream.IntStream;
  */
 public final class Ledger<T> {
   private static final int MOST_CONFLICTS = 64;
+  private static final long NO_BATCH = 0;
   private static final int PAGE_BYTES = 1 << 20;
   private static final int MOST_WAITING = 100_000;
   private static final long FENCE_WAIT_MILLIS = 5_000;
+  /** A wait for a batch in pieces is answered so often, so that the replica does not seem silent. */
+  private static final long LONG_WAIT_MILLIS = 50;
+  private static final StoreAnswer LOCKED_FOR_LONG = new BatchAnswer.Conflicting(List.of());
   private static final StoreAnswer YES = new BatchAnswer.Yes();
   private static final StoreAnswer CONFIRMED = new StoreAnswer.Confirmed(true);
   private static final StoreAnswer LATE = new StoreAnswer.Failed(StoreAnswer.Cause.LATE,
       "the batch arrived after its deadline, or the clocks differ too much");
   private static final StoreAnswer DECIDING = busy("the batch, or another one with its request, is being decided");
   private static final StoreAnswer INCOMPLETE = busy("the replica is catching up");
+  private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
+  private static final StoreAnswer MERGING = busy("the pieces of the batch are being merged");
   private static final StoreAnswer HELD_BACK = busy("a backup is being taken");
   private static final StoreAnswer UNREADABLE = busy("the replica cannot read the outcome of a batch");
   private static final StoreAnswer STILL_LOCKED = busy("a batch that locks the key is not decided yet");
@@ -77,6 +86,8 @@ public final class Ledger<T> {
   private final Entries entries;
   private final KeyAnchors anchors = new KeyAnchors();
   private final Claims claims = new Claims();
+  private final Claims longClaims = new Claims();
+  private final StagedPieces staged;
   private final List<Waiting<T>> waiting = new ArrayList<>();
 
   private final Forgetting forgetting;
@@ -93,13 +104,18 @@ public final class Ledger<T> {
     this.maxSkewMillis = maxSkewMillis;
     this.entries = new Entries(store, locks);
     this.forgetting = new Forgetting(entries, store, maxSkewMillis);
+    this.staged = new StagedPieces(store, locks, entries);
     this.room = new DiskRoom(store);
     locks.clear();
   }
 
   /** @throws dev.torc.protocol.binary.MalformedException if the row is damaged */
   public void load(Bytes name, Bytes value, Moment now) {
-    entries.load(name, value, now);
+    if (StagedPieces.isRow(name)) {
+      staged.load(name, value);
+    } else {
+      entries.load(name, value, now);
+    }
   }
 
   /** As {@link LedgerState#overdueAtMillis}. */
@@ -113,7 +129,12 @@ public final class Ledger<T> {
 
   /** Whether a step waits. Then {@link #perform} must be called now and then, also without steps. */
   public boolean isAwaited() {
-    return !waiting.isEmpty() || !stalled.isEmpty();
+    return !waiting.isEmpty() || !stalled.isEmpty() || !staged.isEmpty();
+  }
+
+  /** Whether {@link #perform} should be called again at once, because it merges one piece each time. */
+  public boolean isMerging() {
+    return stalled.keySet().stream().anyMatch(staged::isMerging);
   }
 
   public LedgerFigures figures() {
@@ -158,6 +179,9 @@ public final class Ledger<T> {
         stalled.put(end.id(), end);
       }
     }
+    if (!staged.isEmpty()) {
+      staged.dropUnneeded(now);
+    }
     wake(answered, now);
     return answered;
   }
@@ -168,7 +192,8 @@ public final class Ledger<T> {
   }
 
   private static boolean needsSync(BatchStep step, StoreAnswer answer) {
-    return step instanceof BatchStep.Prepare && answer instanceof BatchAnswer.Yes
+    return (step instanceof BatchStep.Prepare || step instanceof BatchStep.PrepareStaged)
+        && answer instanceof BatchAnswer.Yes
         || answer instanceof BatchAnswer.Promised || answer instanceof BatchAnswer.Accepted
         || answer instanceof BatchAnswer.Watermark;
   }
@@ -176,7 +201,14 @@ public final class Ledger<T> {
   /** Null if the step waits, or is answered already. */
   private StoreAnswer answer(Asked<T> asked, Moment now) {
     return switch (asked.step()) {
-      case BatchStep.Prepare prepare -> vote(prepare, now);
+      case BatchStep.Prepare prepare -> vote(prepare, 0, now);
+      case BatchStep.PrepareStaged it -> vote(it.prepare(), it.pieces(), now);
+      case BatchStep.Stage piece -> stage(piece, now);
+      case BatchStep.LongClaim(var claim) -> {
+        longClaims.put(claim, now);
+        claim.keys().forEach(key -> locks.onContended(key, now));
+        yield CONFIRMED;
+      }
       case BatchStep.Check check -> check(check, now);
       case BatchStep.Claim claim -> {
         claims.put(claim, now);
@@ -201,7 +233,7 @@ public final class Ledger<T> {
 
   // ---- Step 1: vote.
 
-  private StoreAnswer vote(BatchStep.Prepare prepare, Moment now) {
+  private StoreAnswer vote(BatchStep.Prepare prepare, int pieces, Moment now) {
     var batch = prepare.batch();
     long id = batch.header().id();
     var known = entries.find(id);
@@ -210,8 +242,8 @@ public final class Ledger<T> {
           ? forgetting.yes()
           : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING);
     }
-    var objection = refusal(batch, now).or(() -> duplicate(batch)).or(() -> lockedByOthers(batch.keys(),
-        part -> part.isWritten() && claims.keepFrom(BatchHeader.executor(id), part.key(), now), now));
+    var objection = refusal(batch, now).or(() -> duplicate(batch)).or(() -> lockedByOthers(batch.keys(), id, now))
+        .or(() -> staged.count(id, now) == pieces ? Optional.empty() : Optional.of(UNSTAGED));
     if (objection.isPresent()) {
       return objection.get();
     }
@@ -226,8 +258,32 @@ public final class Ledger<T> {
     return forgetting.yes();
   }
 
+  /** The vote repeats the tests of the slots, and its sync covers the piece. */
+  private StoreAnswer stage(BatchStep.Stage piece, Moment now) {
+    List<KeyPart> parts;
+    try {
+      parts = BatchCodec.readPiece(piece.parts());
+    } catch (MalformedException damaged) {
+      return UNSTAGED;
+    }
+    if (!staged.admits(piece.batch(), now)) {
+      return UNSTAGED;
+    }
+    var objection = unfit(slots(parts).toArray(), piece.epoch()).or(() -> room.refusal(parts))
+        .or(() -> lockedByOthers(parts, piece.batch(), now));
+    if (objection.isPresent() || parts.isEmpty()) {
+      return objection.orElse(CONFIRMED);
+    }
+    staged.lock(piece.batch(), parts);
+    return difference(parts, piece.isRepeated(), now).or(() -> staged.write(piece)).orElse(CONFIRMED);
+  }
+
+  private static IntStream slots(List<KeyPart> parts) {
+    return parts.stream().mapToInt(part -> part.key().slot());
+  }
+
   private StoreAnswer check(BatchStep.Check check, Moment now) {
-    return unfit(check.keys(), check.epoch()).or(() -> lockedByOthers(check.keys(), part -> false, now))
+    return unfit(slots(check.keys()).toArray(), check.epoch()).or(() -> lockedByOthers(check.keys(), NO_BATCH, now))
         .or(() -> difference(check.keys(), check.isRepeated(), now)).orElse(YES);
   }
 
@@ -241,8 +297,11 @@ public final class Ledger<T> {
       return Optional.of(LATE);
     }
     long fence = entries.fenceMillis();
-    for (var part : batch.keys()) {
-      fence = Math.max(fence, entries.copiedUpToMillis(part.key().slot()));
+    int[] slots = (staged.has(header.id())
+        ? IntStream.concat(slots(batch.keys()), staged.slots(header.id()))
+        : slots(batch.keys())).toArray();
+    for (int slot : slots) {
+      fence = Math.max(fence, entries.copiedUpToMillis(slot));
     }
     if (header.stampMillis() <= fence) {
       return Optional.of(new BatchAnswer.Fenced(fence));
@@ -254,16 +313,16 @@ public final class Ledger<T> {
       return Optional
           .of(busy("the ledger of a replica has more than " + store.budgetBytes() + " bytes (engine.queue-limit)"));
     }
-    return unfit(batch.keys(), header.epoch()).or(() -> room.refusal(batch.keys()));
+    return unfit(slots, header.epoch()).or(() -> room.refusal(batch.keys()));
   }
 
-  private Optional<StoreAnswer> unfit(List<KeyPart> parts, long epoch) {
+  private Optional<StoreAnswer> unfit(int[] slots, long epoch) {
     var ring = store.ring();
-    for (var part : parts) {
-      if (ring.since(part.key().slot()) > epoch) {
+    for (int slot : slots) {
+      if (ring.since(slot) > epoch) {
         return Optional.of(new StoreAnswer.Moved(ring.epoch()));
       }
-      if (!store.wholeness(part.key().slot()).isWhole()) {
+      if (!store.wholeness(slot).isWhole()) {
         return Optional.of(new StoreAnswer.CatchingUp(INCOMPLETE));
       }
     }
@@ -292,10 +351,17 @@ public final class Ledger<T> {
     return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places)));
   }
 
-  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, Predicate<KeyPart> isClaimed, Moment now) {
+  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, long batch, Moment now) {
     var conflicts = new ArrayList<Conflict>(0);
-    for (var part : parts) {
-      if (conflicts.size() < MOST_CONFLICTS && (!locks.isFreeFor(part) || isClaimed.test(part))) {
+    int executor = BatchHeader.executor(batch);
+    for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
+      var part = parts.get(i);
+      var wide = locks.wideBatches(part.key());
+      if (wide.size() > (wide.contains(batch) ? 1 : 0)
+          || (part.isWritten() && longClaims.keepFrom(executor, part.key(), now))) {
+        conflicts.add(new Conflict(part.key(), Conflict.Kind.LONG, part.anchor()));
+      } else if (!locks.isFreeFor(part) || (part.isWritten() && claims.keepFrom(executor, part.key(), now)
+          && !longClaims.hasAny(executor, part.key(), now))) {
         conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
       }
     }
@@ -418,6 +484,10 @@ public final class Ledger<T> {
       if (end.verdict() == Verdict.COMMITTED && !entries.isLocking(end.id()) && !keys(end).isEmpty()) {
         room.refusal(keys(end)).ifPresent(full -> failures.put(end.id(), full));
       }
+      if (end.verdict() == Verdict.COMMITTED && entries.isLocking(end.id()) && staged.hasUnmerged(end.id())) {
+        staged.mergeNext(end.id()).or(() -> Optional.of(MERGING).filter(it -> staged.hasUnmerged(end.id())))
+            .ifPresent(unfinished -> failures.put(end.id(), unfinished));
+      }
       if (end.verdict() == Verdict.COMMITTED && !failures.containsKey(end.id())) {
         for (var part : keys(end)) {
           if (part.isWritten()) {
@@ -456,17 +526,23 @@ public final class Ledger<T> {
     if (waiting.size() >= MOST_WAITING) {
       return STILL_LOCKED;
     }
-    waiting.add(new Waiting<>(asked, batches, now.steadyMillis() + mostMillis));
+    waiting.add(new Waiting<>(asked, batches,
+        now.steadyMillis() + (awaitsPieces(asked, batches) ? Math.min(mostMillis, LONG_WAIT_MILLIS) : mostMillis)));
     return null;
+  }
+
+  private boolean awaitsPieces(Asked<T> asked, List<Long> batches) {
+    return !staged.isEmpty() && asked.step() instanceof BatchStep.Await && batches.stream().anyMatch(staged::has);
   }
 
   private void wake(List<Answered<T>> answered, Moment now) {
     waiting.removeIf(it -> {
-      boolean isFree = it.batches().stream().noneMatch(entries::isLocking);
+      boolean isFree = it.batches().stream().noneMatch(id -> entries.isLocking(id) || staged.has(id));
       if (isFree && it.asked().step() instanceof BatchStep.Fence fence) {
         answered.add(new Answered<>(it.asked().by(), ended(fence), true));
       } else if (isFree || now.steadyMillis() >= it.untilMillis()) {
-        answered.add(new Answered<>(it.asked().by(), isFree ? CONFIRMED : STILL_LOCKED, false));
+        answered.add(new Answered<>(it.asked().by(),
+            isFree ? CONFIRMED : awaitsPieces(it.asked(), it.batches()) ? LOCKED_FOR_LONG : STILL_LOCKED, false));
       }
       return isFree || now.steadyMillis() >= it.untilMillis();
     });
@@ -476,7 +552,8 @@ public final class Ledger<T> {
 
   private StoreAnswer review(BatchStep.Review review, Moment now) {
     locks.dropExpired(now);
-    var overdue = entries.locking().stream().filter(it -> it.overdueAtMillis() <= now.steadyMillis())
+    var overdue = entries.locking().stream()
+        .filter(it -> it.overdueAtMillis() <= now.steadyMillis() && !staged.isMerging(it.header().id()))
         .map(Entries.Locking::header).toList();
     return new BatchAnswer.Reviewed(overdue, review.withVoters() ? forgetting.voters(now) : List.of());
   }

@@ -21,6 +21,7 @@ import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -71,12 +72,16 @@ final class CommitCoordination extends Coordination {
   /** The replicas that have got the writes with the outcome, and have not confirmed them. */
   private final List<NodeId> unconfirmed = new ArrayList<>(0);
 
-  CommitCoordination(Draft draft, BatchHeader header, Executor executor, long timeoutMillis) {
+  /** @param refusals of the voters that have not taken the pieces */
+  CommitCoordination(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, Executor executor,
+      long timeoutMillis) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.draft = draft;
     this.header = header;
     this.executor = executor;
-    this.votes = new Votes(draft.places);
+    this.votes = new Votes(draft.quorums);
+    header.voters().forEach(votes::onAsked);
+    refusals.forEach(votes::onAnswer);
   }
 
   @Override
@@ -84,15 +89,18 @@ final class CommitCoordination extends Coordination {
     boolean isRepeated = false;
     for (var job : draft.jobs) {
       isRepeated |= job.id().differences > 0;
-      if (!job.id().request.onlyReads() && (job.hasWritten() || job.id().needsBatch())) {
-        job.id().stage = Execution.Stage.IN_BATCH;
+      if (job.id().keepsReply(job)) {
         replies.add(KeptReply.of(job.id().request.id(), job.reply()));
       }
     }
     begunMillis = context.now().steadyMillis();
-    for (var voter : header.voters()) {
-      votes.onAsked(voter);
-      context.ask(this, voter, new BatchStep.Prepare(batchOf(voter), isRepeated));
+    for (var voter : votes.awaited()) {
+      var prepare = new BatchStep.Prepare(batchOf(voter), isRepeated);
+      context.ask(this, voter,
+          draft.pieces.isEmpty() ? prepare : new BatchStep.PrepareStaged(prepare, draft.piecesOf(voter).size()));
+    }
+    if (votes.hasNo()) {
+      goOn(false, context);
     }
     if (header.voters().size() < draft.replicas.size()) {
       context.wakeAfter(this, header.patienceMillis());
@@ -177,6 +185,11 @@ final class CommitCoordination extends Coordination {
 
   /** Whether a missing vote is worth a short wait. One of a replica that is known to be late or unfit is not. */
   private boolean awaitsVotes(boolean isLate, EventContext context) {
+    if (!draft.pieces.isEmpty()) {
+      // A voter that is passed over needs all pieces again, as hints.
+      context.lateAfter(this, header.patienceMillis() / 2);
+      return !isLate && !votes.awaited().isEmpty();
+    }
     var routes = executor.routes();
     if (isLate) {
       votes.awaited().forEach(node -> routes.onLate(node, begunMillis));
@@ -252,6 +265,9 @@ final class CommitCoordination extends Coordination {
         context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
       } else if (verdict == Verdict.ABORTED && isVoter) {
         context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
+      } else if (verdict == Verdict.COMMITTED && !draft.pieces.isEmpty()) {
+        // It must not record the outcome, or a repeated request would count it as a holder of the writes.
+        context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
       } else if (verdict == Verdict.COMMITTED && isVoter) {
         unconfirmed.add(replica);
         context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
@@ -272,10 +288,20 @@ final class CommitCoordination extends Coordination {
       votes.awaited().forEach(voter -> executor.voters.onTimed(voter, true));
       executor.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
       draft.jobs.forEach(job -> job.id().spend(spent()));
-      executor.onCommitted(draft, votes, context);
+      onCommitted(context);
     } else {
       context.announce(votes.cause());
       executor.onAborted(draft, votes, context);
+    }
+  }
+
+  private void onCommitted(EventContext context) {
+    if (draft.pieces.isEmpty()) {
+      executor.onCommitted(draft, votes, context);
+    } else {
+      context.open(
+          new MergeWait(header.id(), header.voters().stream().filter(votes::isYes).filter(context::isLive).toList(),
+              Math.ceilDiv(draft.leftMillis(context), 2), later -> executor.onCommitted(draft, votes, later)));
     }
   }
 
@@ -291,7 +317,7 @@ final class CommitCoordination extends Coordination {
   /**
    * The executor may be far from the replicas of a key, or be the owner of the hint. Then one of them holds the hint.
    */
-  private static Optional<NodeId> keeperOf(Key key, NodeId owner, EventContext context) {
+  static Optional<NodeId> keeperOf(Key key, NodeId owner, EventContext context) {
     return !owner.equals(context.self()) && context.ring().isKeeper(context.self(), key.slot(), 0)
         ? Optional.of(context.self())
         : context.ring().preferenceList(key.slot()).nodes().stream()

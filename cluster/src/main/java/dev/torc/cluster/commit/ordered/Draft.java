@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Piece;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.execution.KeyResult;
 import dev.torc.cluster.commit.execution.Round;
@@ -33,12 +34,17 @@ final class Draft {
 
   /** Of each of the {@link #parts}. */
   private final List<Place> placeOf = new ArrayList<>();
+  /** In place of keys and parts, if the batch is large. */
+  final List<Piece> pieces;
+  /** Enough of the places to decide on majorities. A large batch has thousands with the same replicas. */
+  final List<Place> quorums;
   final List<NodeId> replicas;
   long bytes;
 
   Draft(Round.Group<Execution> group, Function<Key, Place> placed, NodeId self) {
     jobs.addAll(group.jobs());
     keys.addAll(group.keys());
+    pieces = group.packed().pieces();
     int anchor = Slot.COUNT - 1;
     for (var job : jobs) {
       anchor = Math.min(anchor, job.id().request.anchor());
@@ -51,11 +57,12 @@ final class Draft {
       distinct.add(placeOf.getLast());
       bytes += parts.getLast().bytes() + Executor.BYTES_OF_A_KEY * (1L + key.writes().elements().size());
     }
-    places.addAll(distinct);
+    places.addAll(pieces.isEmpty() ? distinct : group.packed().places());
     for (int i = 0; i < places.size() && !places.getFirst().nodes().contains(self); i++) {
       Collections.swap(places, 0, i);
     }
-    replicas = BatchHeader.replicas(places);
+    quorums = pieces.isEmpty() ? places : group.packed().quorums();
+    replicas = BatchHeader.replicas(quorums);
   }
 
   /** Whether it needs locks and a sync. Otherwise a check is enough. */
@@ -65,7 +72,16 @@ final class Draft {
         return true;
       }
     }
-    return false;
+    return !pieces.isEmpty();
+  }
+
+  /** Whether it is of a long script. Its keys and its memory then concern no other request. */
+  boolean isAside() {
+    return jobs.getFirst().id().isAside;
+  }
+
+  List<Piece> piecesOf(NodeId node) {
+    return pieces.stream().filter(piece -> piece.replicas().contains(node)).toList();
   }
 
   /** Whether a level, or a batch that has failed without them, needs the unfit replicas too. */
@@ -79,12 +95,12 @@ final class Draft {
   }
 
   boolean hasMajorities(Predicate<NodeId> among) {
-    return places.stream().allMatch(place -> place.hasMajority(among));
+    return quorums.stream().allMatch(place -> place.hasMajority(among));
   }
 
   /** Whether a request of a committed batch waits for further replicas. */
   boolean awaitsLevel() {
-    return jobs.stream().anyMatch(job -> job.id().stage != Execution.Stage.ANSWERED);
+    return pieces.isEmpty() && jobs.stream().anyMatch(job -> job.id().stage != Execution.Stage.ANSWERED);
   }
 
   /** The most failures of its requests. */
@@ -136,8 +152,8 @@ final class Draft {
         continue;
       }
       var versions = new ArrayList<Outcome.Executed.Version>();
-      boolean isWhole = true;
-      for (var key : job.keys()) {
+      boolean isWhole = pieces.isEmpty();
+      for (var key : isWhole ? job.keys() : List.<Key>of()) {
         var result = byKey.get(key);
         boolean isWritten = job.hasWritten() && !result.writes().isEmpty();
         boolean isWanted = isWritten || job.id().request.wantsVersions();
@@ -154,6 +170,9 @@ final class Draft {
     var level = job.id().request.commitLevel();
     if (level.isMajority()) {
       return true;
+    }
+    if (!pieces.isEmpty()) {
+      return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::isYes, context.ring()));
     }
     var own = new LinkedHashSet<>(job.keys());
     return IntStream.range(0, parts.size()).filter(i -> parts.get(i).isWritten() && own.contains(parts.get(i).key()))

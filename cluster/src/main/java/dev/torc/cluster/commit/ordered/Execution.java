@@ -1,6 +1,5 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.execution.Fetched;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
@@ -68,6 +67,15 @@ final class Execution extends CompositeCoordination {
   /** Whether its last batch has found replicas that differ, and their repair has not ended. */
   boolean awaitsRepair;
 
+  /** Whether it is among the {@link LongScripts}. */
+  boolean isAside;
+
+  /** Whether it has waited for such a script. Another executor would do the same. */
+  private boolean hasMetLongScript;
+
+  /** The keys at which its runs aside were overtaken, the latest first. */
+  List<Key> contested = List.of();
+
   /** Why its last batch has failed. */
   Outcome.Refused trouble;
 
@@ -95,6 +103,11 @@ final class Execution extends CompositeCoordination {
     return !request.onlyReads() && (request.sending().isAgain() || mayBeApplied);
   }
 
+  /** Whether the batch of this run keeps its reply. */
+  boolean keepsReply(Round.Done<Execution> run) {
+    return !request.onlyReads() && (run.hasWritten() || needsBatch());
+  }
+
   /** Whether its client's node may send it again with a later deadline. */
   boolean mayTakeLonger() {
     return request.mayTakeLonger() && !mayBeApplied;
@@ -105,7 +118,7 @@ final class Execution extends CompositeCoordination {
         ? BYTES_AFTER_LOSS + 4 * request.work().bytes()
         : Long.MAX_VALUE;
     return new Round.Job<>(this, request.work(), keys, request.key(), needsBatch(), mostBytes, fetched,
-        failures == 0 && executor.absence.isWorthIt());
+        failures == 0 && !isAside && executor.absence.isWorthIt());
   }
 
   @Override
@@ -135,7 +148,9 @@ final class Execution extends CompositeCoordination {
   void onOvertaken(List<Key> lost, EventContext context) {
     long tookMillis = context.now().steadyMillis() - triedSinceMillis;
     triedSinceMillis += tookMillis;
-    if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
+    if (isAside) {
+      contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
+    } else if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
       claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
       claim(claimed, Math.min(leftMillis(context), 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
     }
@@ -144,8 +159,15 @@ final class Execution extends CompositeCoordination {
   private void claim(List<Key> wanted, long millis, EventContext context) {
     var claim = new BatchStep.Claim(request.id(), request.deadlineMillis(), executor.name(), wanted,
         Math.max(0, millis));
-    BatchHeader.replicas(claimed.stream().map(key -> executor.place(key, context)).toList()).stream()
-        .filter(context::isLive).forEach(replica -> context.tell(replica, claim));
+    executor.tellReplicas(claimed, claim, context);
+  }
+
+  /** It waits for a long script, or for a lane. */
+  void onLongWait(EventContext context) {
+    hasMetLongScript = true;
+    if (mayTakeLonger() && ageMillis(context) > LongScripts.TRIAL_MILLIS) {
+      onRanTooLong(context);
+    }
   }
 
   void onApplied() {
@@ -156,7 +178,7 @@ final class Execution extends CompositeCoordination {
   /** Whether half of its time has passed in waits that another executor may not have. */
   boolean isOverdue(EventContext context) {
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
-    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && !isApplied;
+    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && !isApplied && !isAside && !hasMetLongScript;
   }
 
   long ageMillis(EventContext context) {
@@ -185,7 +207,7 @@ final class Execution extends CompositeCoordination {
   void answer(Outcome outcome, EventContext context) {
     if (stage != Stage.ANSWERED) {
       stage = Stage.ANSWERED;
-      executor.onAnswered(this);
+      executor.onAnswered(this, context);
       if (!claimed.isEmpty()) {
         claim(List.of(), 0, context);
       }
@@ -217,8 +239,9 @@ final class Execution extends CompositeCoordination {
 
   @Override
   public void onTimeout(EventContext context) {
-    if (stage == Stage.UNDER_WAY && trouble == null && failures == 0
-        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2) {
+    boolean hasRunLong = stage == Stage.UNDER_WAY && trouble == null && failures == 0
+        && executor.ranMillis(context) - ranBeforeMillis > request.leftMillis() / 2;
+    if (hasRunLong || isAside || hasMetLongScript) {
       onRanTooLong(context);
       return;
     }
@@ -233,10 +256,13 @@ final class Execution extends CompositeCoordination {
   }
 
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */
-  private void onRanTooLong(EventContext context) {
-    if (mayTakeLonger()) {
-      answer(new Outcome.LacksTime(ANY_BYTES), context);
+  void onRanTooLong(EventContext context) {
+    if (mayTakeLonger() && stage != Stage.IN_BATCH) {
+      answer(isAside || hasMetLongScript ? Outcome.LacksTime.FOR_SCRIPT : new Outcome.LacksTime(ANY_BYTES), context);
     } else {
+      if (isAside) {
+        context.announce(Effect.Event.SCRIPT_OVERDUE);
+      }
       refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),
           context);
     }

@@ -4,6 +4,8 @@ import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.commit.execution.CopyCache;
 import dev.torc.cluster.commit.execution.KeyResult;
+import dev.torc.cluster.commit.execution.Lane;
+import dev.torc.cluster.commit.execution.PieceWriter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
@@ -12,8 +14,13 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.CommitLevel;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
@@ -42,6 +49,9 @@ import java.util.stream.Stream;
  * <p>
  * <b>Requests without a common key</b> are independent. Those with the same replicas still share a batch at first,
  * because that costs less. If it fails, each group tries alone.
+ *
+ * <p>
+ * <b>A long script</b> leaves its round, and runs on another thread: {@link LongScripts}.
  */
 public final class Executor {
 
@@ -56,6 +66,8 @@ public final class Executor {
   /** No round begins while the open batches have more bytes. */
   private static final long MOST_OPEN_BYTES = 16 << 20;
   private static final long MOST_COMBINED_BYTES = 256 << 10;
+  /** A long script may fetch so many times as much as another request. */
+  private static final int FETCHES_ASIDE = 2;
   private static final long LEAST_PATIENCE_MILLIS = 150;
 
   /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
@@ -63,6 +75,7 @@ public final class Executor {
 
   final Retries retries;
   final Voters voters = new Voters();
+  private final LongScripts longScripts = new LongScripts(this);
   private final Routes routes = new Routes();
   final AbsenceGuess absence = new AbsenceGuess();
   private final CopyCache cache = new CopyCache();
@@ -70,6 +83,7 @@ public final class Executor {
   private int number;
   private int count = 1;
   private long mostFetchedBytes = 64 << 20;
+  private long scriptRequestMillis;
   private long nextId;
   private long fenceMillis;
 
@@ -86,7 +100,9 @@ public final class Executor {
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
 
-  /** Null while no round runs. */
+  private boolean hasNewsAside;
+
+  /** Null while no round runs on the executor's own thread. */
   private Round<Execution> round;
 
   private long roundBegunMillis;
@@ -116,6 +132,15 @@ public final class Executor {
     mostFetchedBytes = fetchedBytes;
   }
 
+  /** @param millis the time of a request that runs a long script or waits for one */
+  public void allowForScripts(long millis) {
+    scriptRequestMillis = millis;
+  }
+
+  long scriptRequestMillis() {
+    return scriptRequestMillis;
+  }
+
   public Routes routes() {
     return routes;
   }
@@ -129,18 +154,22 @@ public final class Executor {
     return BatchHeader.executor(nextId);
   }
 
-  long mostFetchedBytes() {
-    return mostFetchedBytes;
-  }
-
   /** The disk of this node has refused a step, or has failed. */
   public void onDiskFailed(Moment now) {
     retries.onDiskFailed(now);
   }
 
   public Place place(Key key, EventContext context) {
-    int replicas = replicasOf.applyAsInt(key);
-    return new Place(key.slot(), replicas, context.ring().preferenceList(key.slot(), replicas));
+    return place(key, replicasOf.applyAsInt(key), context.ring());
+  }
+
+  private static Place place(Key key, int replicas, Ring ring) {
+    return new Place(key.slot(), replicas, ring.preferenceList(key.slot(), replicas));
+  }
+
+  void tellReplicas(List<Key> keys, BatchStep step, EventContext context) {
+    BatchHeader.replicas(keys.stream().map(key -> place(key, context)).toList()).stream().filter(context::isLive)
+        .forEach(replica -> context.tell(replica, step));
   }
 
   // ---- The queue.
@@ -164,7 +193,9 @@ public final class Executor {
     hasNews = true;
   }
 
-  void onAnswered(Execution execution) {
+  void onAnswered(Execution execution, EventContext context) {
+    longScripts.onAnswered(execution, context);
+    hasNews |= execution.isAside;
     byId.remove(execution.request.id());
   }
 
@@ -173,16 +204,21 @@ public final class Executor {
     for (var execution : executions.reversed()) {
       if (execution.stage != Execution.Stage.ANSWERED) {
         execution.stage = Execution.Stage.UNDER_WAY;
-        waiting.addFirst(execution);
-        hasNews = true;
+        if (execution.isAside) {
+          longScripts.add(execution);
+          hasNewsAside = true;
+        } else {
+          waiting.addFirst(execution);
+          hasNews = true;
+        }
       }
     }
   }
 
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
-    return hasNews && round == null && openBytes < MOST_OPEN_BYTES
-        && !waiting.isEmpty() && !gathering.holdsBack(waiting.size());
+    return hasNewsAside || (hasNews && round == null && openBytes < MOST_OPEN_BYTES
+        && !waiting.isEmpty() && !gathering.holdsBack(waiting.size()));
   }
 
   public void pauseBy(Gathering timed) {
@@ -194,6 +230,10 @@ public final class Executor {
    * before their time is over.
    */
   public void onTick(EventContext context) {
+    hasNewsAside |= longScripts.onTick(Math.min(2 * voteMillis, LEAST_PATIENCE_MILLIS), context);
+    if (!longScripts.keys().isEmpty()) {
+      waiting.stream().filter(it -> hasAny(longScripts.keys(), it.keys)).toList().forEach(it -> it.onLongWait(context));
+    }
     gathering.awaitGroup(false);
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
@@ -204,9 +244,10 @@ public final class Executor {
     long limitMillis = Math.clamp(2 * voteMillis, Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
         + ByteTime.millis(openBytes);
     var stuck = byId.values().stream().takeWhile(it -> it.ageMillis(context) > limitMillis)
-        .filter(it -> it.request.mayBeGivenBack() && (it.isOverdue(context) || !place(it.request.key(), context)
-            .hasMajority(node -> node.equals(context.self())
-                || (context.isLive(node) && context.silentMillis(node) <= limitMillis))))
+        .filter(it -> it.request.mayBeGivenBack() && !it.isAside
+            && (it.isOverdue(context) || !place(it.request.key(), context)
+                .hasMajority(node -> node.equals(context.self())
+                    || (context.isLive(node) && context.silentMillis(node) <= limitMillis))))
         .toList();
     stuck.forEach(it -> it.refuse(UNANSWERED, context));
   }
@@ -215,6 +256,22 @@ public final class Executor {
    * Takes the requests whose keys are free. One that must wait keeps its keys from later ones, so it does not starve.
    */
   public Optional<Round<?>> beginRound(EventContext context) {
+    var script = longScripts.next(keys -> !hasAny(held, keys), context);
+    hasNewsAside = script.isPresent();
+    return script.isPresent() ? Optional.of(roundAside(script.get(), context)) : shortRound(context);
+  }
+
+  private Round<Execution> roundAside(Execution script, EventContext context) {
+    var ring = context.ring();
+    var replicas = replicasOf;
+    var pieces = Optional
+        .of(new PieceWriter(key -> place(key, replicas.applyAsInt(key), ring), script.request.anchor()))
+        .filter(any -> context.format() > Format.THIRD);
+    return new Round<>(List.of(script.job()), setting(context), new CopyCache(),
+        new Lane(true, script.mayTakeLonger() ? LongScripts.TRIAL_MILLIS : script.leftMillis(context), pieces));
+  }
+
+  private Optional<Round<?>> shortRound(EventContext context) {
     gathering.onBegun();
     if (!wantsRound()) {
       return Optional.empty();
@@ -228,7 +285,9 @@ public final class Executor {
         continue;
       }
       var keys = execution.keys;
-      if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
+      if (hasAny(longScripts.keys(), keys)) {
+        left.add(execution);
+      } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
           || !execution.hasFetched && hasAny(fetchedFor, keys)
           || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
         left.add(execution);
@@ -241,7 +300,7 @@ public final class Executor {
     }
     waiting = left;
     hasNews = !jobs.isEmpty();
-    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache);
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
     roundBegunMillis = context.now().steadyMillis();
     return Optional.ofNullable(round);
   }
@@ -289,10 +348,13 @@ public final class Executor {
   // ---- After a round.
 
   /** @param fault the exception that has ended the round, if any. Then nothing of it counts */
-  public void onRound(Optional<String> fault, EventContext context) {
-    var ended = round;
-    round = null;
-    ranMillis += context.now().steadyMillis() - roundBegunMillis;
+  public void onRound(Round<?> begun, Optional<String> fault, EventContext context) {
+    @SuppressWarnings("unchecked")
+    var ended = (Round<Execution>) begun;
+    if (!ended.lane().isAside()) {
+      round = null;
+      ranMillis += context.now().steadyMillis() - roundBegunMillis;
+    }
     if (fault.isPresent()) {
       ended.all().forEach(
           it -> it.refuse(new Outcome.Refused(Outcome.Reason.BAD_LEVEL, "fault of the node: " + fault.get()), context));
@@ -302,7 +364,9 @@ public final class Executor {
       ended.groups().forEach(group -> take(group, drafts, context));
       drafts.forEach(draft -> send(draft, context));
     }
-    releasedInRound.clear();
+    if (round == null) {
+      releasedInRound.clear();
+    }
   }
 
   private void take(Round.Group<Execution> group, List<Draft> drafts, EventContext context) {
@@ -311,17 +375,17 @@ public final class Executor {
     for (var job : group.jobs()) {
       var execution = job.id();
       executions.add(execution);
-      execution.onRan(roundBegunMillis, context.now().steadyMillis());
-      execution.keys = group.needs().isEmpty() && group.torn().isEmpty()
+      isStale |= !onRan(job, context);
+      execution.keys = group.counts()
           ? job.keys()
           : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
-      isStale |= hasAny(held, job.keys()) || hasAny(releasedInRound, job.keys())
-          || execution.stage == Execution.Stage.ANSWERED;
     }
     if (isStale) {
       executions.forEach(Execution::forgetFetched);
       repeat(executions);
-    } else if (group.keys().isEmpty() && group.needs().isEmpty()) {
+    } else if (!group.overlong().isEmpty()) {
+      moveAside(group.overlong().getFirst(), executions, context);
+    } else if (group.keys().isEmpty() && group.counts() && group.packed().pieces().isEmpty()) {
       group.jobs().forEach(job -> job.id().answer(new Outcome.Executed(job.reply(), List.of(), true, 0), context));
     } else if (refusesAny(group, context)) {
       repeat(executions);
@@ -339,10 +403,37 @@ public final class Executor {
     }
   }
 
+  /** Returns whether the run is worth a vote. */
+  private boolean onRan(Round.Done<Execution> job, EventContext context) {
+    if (job.id().isAside) {
+      return longScripts.onRan(job.id(), context);
+    }
+    job.id().onRan(roundBegunMillis, context.now().steadyMillis());
+    return job.id().stage != Execution.Stage.ANSWERED && !hasAny(held, job.keys())
+        && !hasAny(releasedInRound, job.keys())
+        && !hasAny(longScripts.keys(), job.keys());
+  }
+
+  /** What was fetched belongs to the executor's own thread. */
+  private void moveAside(Execution script, List<Execution> group, EventContext context) {
+    if (script.isAside) {
+      script.onRanTooLong(context);
+    } else {
+      context.announce(Effect.Event.SCRIPT_ASIDE);
+      script.isAside = true;
+      group.forEach(Execution::forgetFetched);
+      repeat(group);
+    }
+  }
+
   /** A short request may write much. Its client's node then sends it again, with the time for that. */
   private static boolean lacksTime(Draft draft, EventContext context) {
     long millis = ByteTime.millis(draft.bytes);
     var execution = draft.jobs.getLast().id();
+    if (!draft.pieces.isEmpty() && execution.mayTakeLonger()) {
+      execution.onRanTooLong(context);
+      return true;
+    }
     boolean lacks = millis > context.config().timeoutMillis() / 2 && millis > execution.leftMillis(context)
         && execution.mayTakeLonger() && draft.needsBatch();
     if (lacks) {
@@ -364,6 +455,10 @@ public final class Executor {
         refusal = LevelCheck.unreachable(place(job.keys().get(i), context), CommitLevel.MAJORITY,
             job.id().request.onlyReads(), context);
       }
+      for (var place : group.packed().quorums()) {
+        refusal = refusal
+            .or(() -> LevelCheck.unreachable(place, CommitLevel.MAJORITY, job.id().request.onlyReads(), context));
+      }
       refusal.ifPresent(refused -> job.id().refuse(refused, context));
       any |= refusal.isPresent();
     }
@@ -373,6 +468,7 @@ public final class Executor {
   /** If a key keeps changing while it is read, a check finds the executor that writes it. */
   private void onTorn(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
     group.torn().forEach(cache::drop);
+    executions.stream().filter(it -> it.isAside).forEach(it -> it.onOvertaken(group.torn(), context));
     executions.forEach(Execution::forgetFetched);
     if (executions.getFirst().differences++ == 0 || group.keys().isEmpty()) {
       repeat(executions);
@@ -384,24 +480,27 @@ public final class Executor {
 
   private void fetch(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
     var fetched = executions.getFirst().fetched;
-    hold(group.keys());
+    boolean isAside = executions.getFirst().isAside;
+    var keys = isAside ? List.<KeyResult>of() : group.keys();
+    hold(keys);
     long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
-    context.open(new FetchCoordination(group.needs(), fetched, this, left, (failure, later) -> {
-      release(group.keys());
-      for (var execution : executions) {
-        execution.fetched = fetched;
-        execution.hasFetched = true;
-      }
-      if (failure.isEmpty()) {
-        repeat(executions);
-      } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
-        executions.forEach(Execution::forgetFetched);
-        executions.getFirst().refuse(failure.get(), later);
-        repeat(executions);
-      } else {
-        executions.forEach(it -> retries.pause(it, failure.get(), later));
-      }
-    }));
+    context.open(new FetchCoordination(group.needs(), fetched, (isAside ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
+        left, (failure, later) -> {
+          release(keys);
+          for (var execution : executions) {
+            execution.fetched = fetched;
+            execution.hasFetched = true;
+          }
+          if (failure.isEmpty()) {
+            repeat(executions);
+          } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
+            executions.forEach(Execution::forgetFetched);
+            executions.getFirst().refuse(failure.get(), later);
+            repeat(executions);
+          } else {
+            executions.forEach(it -> retries.pause(it, failure.get(), later));
+          }
+        }));
   }
 
   private static void combine(Draft draft, List<Draft> drafts) {
@@ -419,21 +518,34 @@ public final class Executor {
   private void send(Draft draft, EventContext context) {
     for (var job : draft.jobs) {
       job.id().forgetFetched();
+      job.id().stage = job.id().keepsReply(job) ? Execution.Stage.IN_BATCH : job.id().stage;
     }
     if (!draft.needsBatch()) {
       context.open(new CheckCoordination(draft, false, this, draft.leftMillis(context)));
       return;
     }
-    hold(draft.keys);
-    openBytes += draft.bytes;
-    gathering.awaitGroup(true);
+    if (!draft.isAside()) {
+      hold(draft.keys);
+      openBytes += draft.bytes;
+      gathering.awaitGroup(true);
+    }
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
     }
     var header = header(draft, context);
+    if (draft.pieces.isEmpty()) {
+      commit(draft, header, Collections.emptyMap(), context);
+    } else {
+      context.open(new StagingCoordination(draft, header, draft.leftMillis(context),
+          (refusals, later) -> commit(draft, header, refusals, later)));
+    }
+  }
+
+  private void commit(Draft draft, BatchHeader header, Map<NodeId, StoreAnswer> refusals, EventContext context) {
     // A batch that ended with its requests would lock its keys until a recovery.
     long leastMillis = Math.min(header.patienceMillis(), context.config().timeoutMillis());
-    context.open(new CommitCoordination(draft, header, this, Math.max(leastMillis, draft.leftMillis(context))));
+    context
+        .open(new CommitCoordination(draft, header, refusals, this, Math.max(leastMillis, draft.leftMillis(context))));
   }
 
   /** A recovery aborts a batch that has not reached all replicas. So large, slow and repeated batches get more time. */
@@ -445,6 +557,7 @@ public final class Executor {
       keep = Math.max(keep, job.id().request.deadlineMillis());
     }
     long patience = Math.max(LEAST_PATIENCE_MILLIS, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
+    patience = draft.pieces.isEmpty() ? patience : StagingCoordination.SILENT_MILLIS;
     patience <<= Math.clamp(draft.failures() - QUICK_FAILURES, 0, 2);
     return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1),
         deadline,
@@ -489,9 +602,11 @@ public final class Executor {
   }
 
   private void end(Draft draft) {
-    release(draft.keys);
-    openBytes -= draft.bytes;
-    gathering.awaitGroup(false);
+    if (!draft.isAside()) {
+      release(draft.keys);
+      openBytes -= draft.bytes;
+      gathering.awaitGroup(false);
+    }
   }
 
   private void learnFence(Votes votes, EventContext context) {

@@ -41,14 +41,17 @@ final class FetchCoordination extends CompositeCoordination {
   private final Deque<Need> waiting;
   private final List<Need> asked = new ArrayList<>();
   private final Fetched into;
+  private final long mostBytes;
   private final Executor executor;
   private final Ended ended;
   private int open;
 
-  FetchCoordination(List<Need> needs, Fetched into, Executor executor, long timeoutMillis, Ended ended) {
+  FetchCoordination(List<Need> needs, Fetched into, long mostBytes, Executor executor, long timeoutMillis,
+      Ended ended) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.waiting = new ArrayDeque<>(Need.together(needs));
     this.into = into;
+    this.mostBytes = mostBytes;
     this.executor = executor;
     this.ended = ended;
   }
@@ -57,9 +60,9 @@ final class FetchCoordination extends CompositeCoordination {
   public void start(EventContext context) {
     long each = into.bytes() / Math.max(1, asked.size() - open);
     long atOnce = asked.size() == open ? FIRST_AT_ONCE : Math.clamp((1 << 20) / Math.max(1, each), 2, MOST_AT_ONCE);
-    if (into.bytes() > executor.mostFetchedBytes()) {
+    if (into.bytes() > mostBytes) {
       finish(Optional.of(new Outcome.Refused(Outcome.Reason.TOO_LARGE, "the command reads more than "
-          + executor.mostFetchedBytes() + " bytes from other nodes (client.reply-limit)")), context);
+          + mostBytes + " bytes from other nodes (client.reply-limit)")), context);
     } else if (open == 0 && waiting.isEmpty()) {
       finish(Optional.empty(), context);
     }

@@ -212,7 +212,7 @@ public final class OrderedCoordination extends Coordination {
     executor = staysHere ? context.self() : routes.choose(anchor, passedOver, context);
     long left = Math.min(leftMillis(context),
         once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
-    mayBeGivenBack = passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
+    mayBeGivenBack = !isProlonged && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack);
@@ -239,12 +239,19 @@ public final class OrderedCoordination extends Coordination {
     if (executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
       return;
     }
-    if (isProbing && routes.silentMillis(executor, context.now()) > 0) {
+    if (isProbing && isProlonged && now - askedMillis < StagingCoordination.SILENT_MILLIS) {
+      // Another executor would have to begin the long work again.
+      context.lateAfter(this, PROBE_MILLIS);
+      return;
+    }
+    if (isProbing && (isProlonged || routes.silentMillis(executor, context.now()) > 0)) {
       passOver(Request.Sending.AGAIN, context);
       return;
     }
     isProbing = true;
-    routes.onLate(executor, now - PROBE_MILLIS);
+    if (!isProlonged) {
+      routes.onLate(executor, now - PROBE_MILLIS);
+    }
     askedMillis = now;
     context.ask(this, executor, new BatchStep.Await(List.of(), 0));
     context.lateAfter(this, PROBE_MILLIS);
@@ -292,7 +299,7 @@ public final class OrderedCoordination extends Coordination {
       }
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
-      case Outcome.LacksTime it -> prolong(it.bytes(), context);
+      case Outcome.LacksTime it -> prolong(it, context);
       case Outcome.Redirected it -> follow(it, context);
       case Outcome.Refused it when it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK
           && mayPassOver ->
@@ -310,10 +317,18 @@ public final class OrderedCoordination extends Coordination {
     return sending.isAgain() && !onlyReads;
   }
 
-  /** Replicas keep a reply until the deadline. That of a node may move, because no batch has had the request. */
-  private void prolong(long bytes, EventContext context) {
+  /**
+   * Replicas keep a reply until the deadline of its id, so that never moves. No batch has the request, so it can begin
+   * again under a new id. It goes to its anchor, where the other requests for its keys wait without attempts.
+   */
+  private void prolong(Outcome.LacksTime lack, EventContext context) {
+    requestId = once == null ? own.nextId() : requestId;
+    isNearby &= keys.isEmpty();
     isProlonged = true;
-    allowFor(bytes, context.config());
+    allowFor(lack.bytes(), context.config());
+    if (lack.equals(Outcome.LacksTime.FOR_SCRIPT)) {
+      allowUpTo(own.scriptRequestMillis(), context.config());
+    }
     deadlineMillis = deadlineMillis(context);
     send(context);
   }

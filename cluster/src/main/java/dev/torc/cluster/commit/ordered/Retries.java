@@ -125,7 +125,12 @@ final class Retries {
 
   /** Whether the request goes to another executor, or waits here before it runs again. */
   private boolean waits(Execution execution, List<Key> keys, Votes votes, EventContext context) {
-    var own = votes.conflicts.stream().filter(conflict -> keys.contains(conflict.key())).toList();
+    var own = votes.conflicts.stream().filter(conflict -> execution.isAside || keys.contains(conflict.key())).toList();
+    if (own.stream().anyMatch(conflict -> conflict.kind() == Conflict.Kind.LONG)) {
+      execution.pause(random.nextLong(), context);
+      execution.onLongWait(context);
+      return true;
+    }
     int anchor = execution.request.anchor();
     int least = own.stream().mapToInt(Conflict::anchor).min().orElse(anchor);
     boolean isNearby = execution.request.sending() == Request.Sending.NEARBY;

@@ -152,6 +152,23 @@ public abstract class Coordination {
     }
   }
 
+  /** Raises the timeout to this time, also beyond the longest one for values. */
+  protected final void allowUpTo(long millis, CoordinatorConfig config) {
+    long more = Math.max(0, millis - timeoutMillis(config));
+    extraMillis += more;
+    endsAtMillis += more;
+  }
+
+  /** The operation waits for the commit of a long script, and so does the one whose part it is. */
+  public final void allowForLongScript(CoordinatorConfig config) {
+    if (timeoutMillis == 0) {
+      allowUpTo(config.maxTimeoutMillis(), config);
+    }
+    if (target instanceof ReplyTarget.Part part) {
+      part.whole().allowForLongScript(config);
+    }
+  }
+
   /** The timeout as the end of an error text. */
   public final String within(EventContext context) {
     return " in " + timeoutMillis(context.config()) + " ms";

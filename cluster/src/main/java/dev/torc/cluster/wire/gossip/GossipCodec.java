@@ -261,7 +261,7 @@ public final class GossipCodec {
           .varint(access.certificateEndSeconds()).bool(access.isCutOff());
     }
     if (out.format() >= 4) {
-      out.varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
+      out.varint(room.batchBytes()).varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
     }
   }
 
@@ -293,7 +293,7 @@ public final class GossipCodec {
         : NodeLoad.Room.UNKNOWN;
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     var access = access(in);
-    var load = new NodeLoad(keys, diskBytes, startedAtMillis, room,
+    var load = new NodeLoad(keys, diskBytes, startedAtMillis, room.withBatchBytes(in.format() >= 4 ? in.varint() : 0),
         in.format() >= 4 ? new Fitness(in.intVarint(), in.u8()) : Fitness.FIT);
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,
         peerPort, zone, dataCenter, weight,

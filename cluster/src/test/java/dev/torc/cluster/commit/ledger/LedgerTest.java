@@ -18,6 +18,7 @@ import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -26,7 +27,9 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -43,6 +46,81 @@ class LedgerTest {
 
   private final MemoryLedger ledger = new MemoryLedger();
   private long ids;
+
+  // ---- Batches in pieces.
+
+  @Test
+  void piecesSurviveAPowerCutAfterTheVoteAndAreLockedUntilTheLastIsMerged() {
+    long before = fingerprint();
+    var batch = staged(reading(), writing());
+    assertThat(ledger.ask(voteOn(batch, 2))).isEqualTo(YES);
+    ledger.losePower();
+    ledger.nowMillis += 60_000;
+    end(batch, Verdict.COMMITTED);
+    assertThat(fingerprint()).isEqualTo(before);
+    assertThat(ledger.locks.beside(new StoreStep.Look(KEY, Selected.NONE), YES, ledger.now()))
+        .isInstanceOf(StoreAnswer.Locked.class);
+    ledger.ask(new BatchStep.Review(false));
+    assertThat(fingerprint()).isNotEqualTo(before);
+    voted(writing());
+  }
+
+  @Test
+  void aReplicaThatLacksAPieceVotesNo() {
+    assertThat(ledger.ask(voteOn(staged(writing()), 2))).isInstanceOf(StoreAnswer.Failed.class);
+  }
+
+  @Test
+  void piecesWithoutAVoteDoNotCountAfterARestart() {
+    var batch = staged(writing());
+    ledger.ask(new BatchStep.AskWatermark());
+    ledger.losePower();
+    assertThat(ledger.ask(voteOn(batch, 1))).isInstanceOf(StoreAnswer.Failed.class);
+    voted(writing());
+  }
+
+  @Test
+  void thePiecesOfASilentExecutorReleaseTheirKeys() {
+    staged(reading());
+    assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.LONG);
+    ledger.nowMillis += 5_000;
+    ledger.ask(new BatchStep.Review(false));
+    voted(writing());
+  }
+
+  @Test
+  void aPieceIsRefusedIfItsKeyIsLockedOrHasChanged() {
+    var outdated = reading();
+    var other = voted(writing());
+    assertThat(conflict(stage(99, 0, outdated))).isEqualTo(Conflict.Kind.BUSY);
+    end(other, Verdict.COMMITTED);
+    assertThat(conflict(stage(99, 0, outdated))).isEqualTo(Conflict.Kind.DIFFERS);
+  }
+
+  @Test
+  void theVoteTestsTheSlotsOfThePiecesAgain() {
+    var batch = staged(writing());
+    ledger.wholeness = Wholeness.WHOLE.forget(2, true);
+    assertThat(ledger.ask(voteOn(batch, 1))).isInstanceOf(StoreAnswer.CatchingUp.class);
+  }
+
+  private Batch staged(KeyPart... pieces) {
+    var batch = batch(pieces[0]).withoutKeys();
+    for (int number = 0; number < pieces.length; number++) {
+      assertThat(stage(batch.header().id(), number, pieces[number])).isInstanceOf(StoreAnswer.Confirmed.class);
+    }
+    return batch;
+  }
+
+  private StoreAnswer stage(long batch, int number, KeyPart part) {
+    var piece = new ByteWriter(64);
+    BatchCodec.write(part, piece);
+    return ledger.ask(new BatchStep.Stage(batch, 1, number, piece.finish(), false));
+  }
+
+  private static BatchStep voteOn(Batch batch, int pieces) {
+    return new BatchStep.PrepareStaged(new BatchStep.Prepare(batch, false), pieces);
+  }
 
   // ---- Votes.
 

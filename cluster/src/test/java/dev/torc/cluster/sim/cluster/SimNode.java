@@ -526,14 +526,14 @@ public final class SimNode {
     disk.ledger().performWaiting();
     String fault = null;
     try {
-      round.run(SimPrograms::run, disk::performNow, () -> cluster.kernel().happens(0.05));
+      round.run(SimPrograms::run, disk::performNow, () -> !round.lane().isAside() && cluster.kernel().happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
       onThrown(thrown);
       fault = thrown.toString();
     }
     var result = Optional.ofNullable(fault);
-    onOtherThread(() -> turn(loop, coordinator -> coordinator.onRound(result, moment())));
+    onOtherThread(() -> turn(loop, coordinator -> coordinator.onRound(round, result, moment())));
   }
 
   /** It happens a little later, unless the process has ended by then. */

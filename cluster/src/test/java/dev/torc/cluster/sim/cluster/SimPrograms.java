@@ -69,6 +69,10 @@ public final class SimPrograms {
       "transfer", """
           local left = redis.call('HINCRBY', KEYS[1], 'sum', -ARGV[1])
           return {left, redis.call('HINCRBY', KEYS[2], 'sum', ARGV[1])}""",
+      "backlog", """
+          for n = 1, 2500 do redis.call('EXISTS', '{' .. ARGV[1] .. '}' .. n) end
+          for n = 1, 400 do redis.call('RPUSH', ARGV[1], n) end
+          return redis.call('INCR', KEYS[1])""",
       "unlock", "if redis.call('GET', KEYS[1]) then return redis.call('DEL', KEYS[1]) end return 0",
       "skew", "if redis.call('EXISTS', ARGV[1]) == 0 then return redis.call('APPEND', KEYS[1], ARGV[2]) end",
       "fail", "redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[2], 'lost') return redis.call('NO-SUCH-COMMAND')",

@@ -1,7 +1,10 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.ProgramHost;
@@ -19,35 +22,41 @@ import dev.torc.script.Script;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
 import dev.torc.verticles.time.SystemClock;
+import io.vertx.core.Vertx;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs the programs of the executors of a node, with its scripts, users and limits. Any thread may use it. Only as many
- * executors run scripts at the same time as the heap has room for.
+ * executors run scripts at the same time as the heap has room for. Long scripts have places of their own, and one of
+ * them at a time may be large.
  */
 public final class NodeInterpreter implements Interpreter {
   private static final Logger LOG = LoggerFactory.getLogger(NodeInterpreter.class);
   private static final int WARNING = 3;
-  private static final long MOST_MILLIS = 500;
-  /** Java loads and compiles Lua during the first runs of a process. Their time includes their waits. */
-  private static final int FIRST_RUNS = 20;
-  private static final long MOST_MILLIS_AT_FIRST = 5_000;
+  /** Each may take a tenth of the heap. */
+  private static final int MOST_ASIDE = 2;
+  private static final long LOGGED_EVERY_NANOS = 1_000_000_000;
+  private static final Bytes KILLED = Bytes.of("killed");
 
   private final NodeState node;
   private final Scripts scripts;
   private final Functions functions;
   private final ScriptThreads threads;
   private final InfoReport info;
-  private final ProgramRunner firstRunner;
+  private final ProgramRunner asideRunner;
   private final ProgramRunner runner;
-  private final int mostRunning;
+  private final int mostAside;
   private final Semaphore running;
-  private final AtomicLong runs = new AtomicLong();
+  private final Semaphore runningAside;
+  private final Semaphore large = new Semaphore(1, true);
+  private final AtomicLong nextLogNanos = new AtomicLong(SystemClock.nanos());
   private final AtomicLong kills = new AtomicLong();
 
   public NodeInterpreter(NodeState node, Scripts scripts) {
@@ -55,18 +64,20 @@ public final class NodeInterpreter implements Interpreter {
     this.node = node;
     this.scripts = scripts;
     this.functions = new Functions(heap.scriptBytes());
-    this.mostRunning = heap.scriptThreads();
+    int mostRunning = heap.scriptThreads();
     this.running = new Semaphore(mostRunning);
     this.threads = new ScriptThreads(mostRunning);
     this.info = new InfoReport(node);
-    this.firstRunner = runner(MOST_MILLIS_AT_FIRST);
-    this.runner = runner(MOST_MILLIS);
+    this.mostAside = Math.min(MOST_ASIDE, mostRunning);
+    this.runningAside = new Semaphore(mostAside, true);
+    this.asideRunner = runner(heap.longScriptBytes());
+    this.runner = runner(heap.scriptBytes());
   }
 
-  private ProgramRunner runner(long scriptMillis) {
+  private ProgramRunner runner(long scriptBytes) {
     var config = node.config();
     return new ProgramRunner(new ProgramLimits(config.client().maxKeyBytes(), node.commandLimits(),
-        config.memory().heap().scriptBytes(), scriptMillis, config.request().timeoutMillis()));
+        scriptBytes, config.request().scriptMillis(), config.request().timeoutMillis()));
   }
 
   /** The program that removes what has expired of a key. {@link #onFound} takes its result. */
@@ -81,13 +92,11 @@ public final class NodeInterpreter implements Interpreter {
 
   @Override
   public Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
-    var host = new Host();
+    var host = new Host(keyspace.isAside());
     try {
-      return (host.isAmongFirst ? firstRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
+      return (host.isAside ? asideRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
     } finally {
-      if (host.scriptWaits != null) {
-        running.release();
-      }
+      host.permits.forEach(Semaphore::release);
     }
   }
 
@@ -103,24 +112,76 @@ public final class NodeInterpreter implements Interpreter {
     return threads;
   }
 
-  /** SCRIPT KILL: ends the scripts that the executors of this node run now. */
-  RespValue kill() {
+  /** SCRIPT KILL. The client cannot know which node runs a script. */
+  void killEverywhere(Vertx vertx, Consumer<RespValue> reply) {
+    var here = kill();
+    Consumer<List<Bytes>> answer = others -> reply
+        .accept(
+            here.equals(KILLED) || others.contains(KILLED) ? RespValue.OK : RespValue.error(Errors.SCRIPT_NOT_BUSY));
+    if (node.view().format() > Format.THIRD) {
+      node.clients().polls().ask(PeerMessage.Subject.KILL, Bytes.EMPTY, node.shared(), vertx, answer);
+    } else {
+      answer.accept(List.of());
+    }
+  }
+
+  /** Ends the long scripts that this node runs now. The result is empty if there is none. */
+  public Bytes kill() {
     kills.incrementAndGet();
-    return running.availablePermits() < mostRunning ? RespValue.OK : RespValue.error(Errors.SCRIPT_NOT_BUSY);
+    return runningAside.availablePermits() < mostAside ? KILLED : Bytes.EMPTY;
+  }
+
+  /** Any member may have to vote on a script, or to run it after this node. */
+  private long largeBatchBytes() {
+    var view = node.view();
+    return view.format() <= Format.THIRD
+        ? 0
+        : view.members().stream().filter(member -> view.isAlive(member.id()))
+            .mapToLong(member -> member.load().room().batchBytes())
+            .filter(bytes -> bytes > 0).reduce(node.config().memory().heap().largeBatchBytes(), Math::min);
   }
 
   /** For one run of one request. */
   private final class Host implements ProgramHost {
-    private final long killsBefore = kills.get();
-    private final boolean isAmongFirst = runs.get() < FIRST_RUNS;
+    private final boolean isAside;
+    private final List<Semaphore> permits = new ArrayList<>(0);
+    private long killsBefore;
+    private long batchBytes;
     /** Null if the request has no script. */
     private ScriptWaits scriptWaits;
 
+    private Host(boolean isAside) {
+      this.isAside = isAside;
+    }
+
     private void onScript() {
       if (scriptWaits == null) {
-        running.acquireUninterruptibly();
+        acquire(isAside ? runningAside : running);
+        killsBefore = kills.get();
         scriptWaits = new ScriptWaits();
-        runs.incrementAndGet();
+      }
+    }
+
+    private void acquire(Semaphore places) {
+      places.acquireUninterruptibly();
+      permits.add(places);
+    }
+
+    @Override
+    public long reserveLargeBatch() {
+      if (!permits.contains(large)) {
+        acquire(large);
+        batchBytes = largeBatchBytes();
+      }
+      return batchBytes;
+    }
+
+    @Override
+    public void onLimit(String sha1, String error) {
+      node.events().count(Effect.Event.SCRIPT_STOPPED);
+      if (nanos() - nextLogNanos.get() >= 0) {
+        nextLogNanos.set(nanos() + LOGGED_EVERY_NANOS);
+        LOG.warn("the script {} has reached a limit: {}", sha1, error);
       }
     }
 
@@ -131,11 +192,11 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public long waitedNanos() {
-      return scriptWaits == null || isAmongFirst ? 0 : scriptWaits.nanos();
+      return scriptWaits == null ? 0 : scriptWaits.nanos(node.config().request().scriptMillis());
     }
 
     @Override
-    public boolean isKilled() { return kills.get() != killsBefore; }
+    public boolean isKilled() { return isAside && kills.get() != killsBefore; }
 
     @Override
     public Optional<Script> script(String sha1, Optional<Bytes> text) {

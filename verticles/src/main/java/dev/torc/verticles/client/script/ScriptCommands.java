@@ -13,12 +13,14 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import io.vertx.core.Context;
+import io.vertx.core.Vertx;
 import java.util.Map;
 import java.util.function.Consumer;
 
 /** The commands about scripts, functions and transactions. There is one for each event loop. */
 public final class ScriptCommands {
   private final CommandHandler others;
+  private final Vertx vertx;
   private final KeyCommands keys;
   private final NodeInterpreter interpreter;
   private final StoredScripts scripts;
@@ -34,6 +36,7 @@ public final class ScriptCommands {
       Requests requests,
       Context context) {
     this.others = others;
+    this.vertx = context.owner();
     this.keys = keys;
     this.interpreter = interpreter;
     this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.memory(), context);
@@ -49,14 +52,14 @@ public final class ScriptCommands {
       case ScriptCommand.Load load -> scripts.load(load.script(), reply);
       case ScriptCommand.Exists exists -> scripts.exists(exists.shas(), reply);
       case ScriptCommand.Flush flush -> scripts.flush(reply);
-      case ScriptCommand.Kill kill -> reply.accept(interpreter.kill());
+      case ScriptCommand.Kill kill -> interpreter.killEverywhere(vertx, reply);
     }
   }
 
   public void run(FunctionCommand command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
     switch (command) {
       case FunctionCommand.Call call -> call(call, connection, by, reply);
-      case FunctionCommand.Kill kill -> reply.accept(interpreter.kill());
+      case FunctionCommand.Kill kill -> interpreter.killEverywhere(vertx, reply);
       default -> functions.run(command, reply);
     }
   }

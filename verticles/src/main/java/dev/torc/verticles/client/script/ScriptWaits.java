@@ -8,13 +8,17 @@ import dev.torc.verticles.time.SystemClock;
  */
 final class ScriptWaits {
   /** Other commands wait for the script. So it must end also if it gets almost no CPU time. */
-  private static final long MOST_NANOS = 2_500_000_000L;
+  private static final long LEAST_LIMIT_NANOS = 2_500_000_000L;
 
   private final long startCpuNanos = SystemClock.threadCpuNanos();
   private final long startNanos = SystemClock.nanos();
 
-  long nanos() {
+  /** @param scriptMillis a script may wait for as long as it may run */
+  long nanos(long scriptMillis) {
     long ranNanos = SystemClock.threadCpuNanos() - startCpuNanos;
-    return startCpuNanos < 0 ? 0 : Math.clamp(SystemClock.nanos() - startNanos - ranNanos, 0, MOST_NANOS);
+    return startCpuNanos < 0
+        ? 0
+        : Math.clamp(SystemClock.nanos() - startNanos - ranNanos, 0,
+            Math.max(LEAST_LIMIT_NANOS, 1_000_000 * scriptMillis));
   }
 }

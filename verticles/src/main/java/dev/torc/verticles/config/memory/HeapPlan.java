@@ -49,6 +49,16 @@ public record HeapPlan(long bytes, int cores) {
     return Math.min(SCRIPT_BYTES, part(7));
   }
 
+  /** The limit of one script that runs aside. */
+  public long longScriptBytes() {
+    return Math.max(scriptBytes(), part(10));
+  }
+
+  /** The keys and writes of the one script that is larger than a message. It borrows what idle queues leave free. */
+  public long largeBatchBytes() {
+    return part(3);
+  }
+
   public int scriptThreads() {
     return Math.clamp(bytes / 7 / scriptBytes(), 1, cores);
   }

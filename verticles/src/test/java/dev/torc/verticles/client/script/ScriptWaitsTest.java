@@ -22,6 +22,6 @@ class ScriptWaitsTest {
       Thread.onSpinWait();
     }
 
-    assertThat(waits.nanos()).isBetween(NANOS, SystemClock.nanos() - startNanos - NANOS / 2);
+    assertThat(waits.nanos(500)).isBetween(NANOS, SystemClock.nanos() - startNanos - NANOS / 2);
   }
 }

@@ -1,0 +1,125 @@
+package dev.torc.cluster.commit.execution;
+
+import dev.torc.cluster.commit.batch.HashedKeys;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Piece;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.SplitMix64;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Packs the keys of a long script into pieces, each of which a replica handles in a few milliseconds. */
+public final class PieceWriter {
+  private static final int PIECE_BYTES = 48 << 10;
+  /** A key that is only read costs one unit. */
+  private static final int PIECE_UNITS = 512;
+  private static final int UNITS_OF_A_WRITE = 3;
+
+  private final Function<Key, Place> placed;
+  private final int anchor;
+  private final Map<Place, Open> byPlace = new LinkedHashMap<>();
+  private final Map<List<NodeId>, Open> byReplicas = new LinkedHashMap<>();
+  private final List<Piece> pieces = new ArrayList<>();
+  private HashedKeys keys = new HashedKeys();
+  private HashedKeys states = new HashedKeys();
+  private long bytes;
+
+  /** The piece that is being filled for some replicas. */
+  private final class Open {
+    private final List<NodeId> replicas;
+    private final ByteWriter out = new ByteWriter(256);
+    private int units;
+    private boolean writes;
+
+    private Open(List<NodeId> replicas) {
+      this.replicas = replicas;
+    }
+
+    private void add(KeyPart part) {
+      BatchCodec.write(part, out);
+      writes |= part.isWritten();
+      units += part.isWritten() ? UNITS_OF_A_WRITE * (1 + part.writes().elements().size()) : 1;
+      if (units >= PIECE_UNITS || out.size() >= PIECE_BYTES) {
+        end();
+      }
+    }
+
+    private void end() {
+      if (units > 0) {
+        pieces.add(new Piece(replicas, Bytes.of(Arrays.copyOf(out.buffer(), out.size())), writes));
+        bytes += out.size();
+        out.clear();
+        units = 0;
+        writes = false;
+      }
+    }
+  }
+
+  /** @param placed is called on the thread of the script */
+  public PieceWriter(Function<Key, Place> placed, int anchor) {
+    this.placed = placed;
+    this.anchor = anchor;
+  }
+
+  /** Takes a key that was only read so far. The script may read it again. */
+  void addRead(KeyCopy copy) {
+    long hash = HashedKeys.hash(copy.key);
+    if (!keys.contains(hash)) {
+      keys = keys.with(hash);
+      states = states.with(state(hash, copy));
+      open(copy.key).add(new KeyPart(copy.key, copy.fingerprint, anchor, StoredRecord.EMPTY));
+    }
+  }
+
+  /** Whether the key was read in another state before. The votes could miss that, because they test piece by piece. */
+  boolean contradicts(KeyCopy copy) {
+    long hash = HashedKeys.hash(copy.key);
+    return keys.contains(hash) && !states.contains(state(hash, copy));
+  }
+
+  private static long state(long hash, KeyCopy copy) {
+    return SplitMix64.mix(hash) + copy.fingerprint;
+  }
+
+  /** Each part of a collection has the record of its key. */
+  void add(KeyResult key) {
+    var elements = key.writes().elements();
+    int to = 0;
+    do {
+      int from = to;
+      for (long size = 0; to < elements.size() && size < PIECE_BYTES
+          && UNITS_OF_A_WRITE * (to - from) < PIECE_UNITS; to++) {
+        size += elements.get(to).id().size() + elements.get(to).record().valueBytes();
+      }
+      open(key.key()).add(
+          new KeyPart(key.key(), key.fingerprint(), anchor, key.writes().withElements(elements.subList(from, to))));
+    } while (to < elements.size());
+  }
+
+  private Open open(Key key) {
+    return byPlace.computeIfAbsent(placed.apply(key),
+        place -> byReplicas.computeIfAbsent(place.nodes().nodes().stream().sorted().toList(), Open::new));
+  }
+
+  long bytes() {
+    return bytes;
+  }
+
+  Round.Packed finish() {
+    byReplicas.values().forEach(Open::end);
+    var quorums = new LinkedHashMap<PreferenceList, Place>();
+    byPlace.keySet().forEach(place -> quorums.putIfAbsent(place.nodes(), place));
+    return new Round.Packed(pieces, List.copyOf(byPlace.keySet()), List.copyOf(quorums.values()));
+  }
+}

@@ -1,0 +1,31 @@
+package dev.torc.verticles.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.verticles.OneNode;
+import dev.torc.verticles.SharedNode;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+class ScriptKillTest extends SharedNode {
+  @BeforeAll
+  static void start() {
+    node = OneNode.start(directory, Map.of("event-loops", "1", "request.timeout", "1 s"));
+  }
+
+  @Test
+  void anEndlessScriptHoldsUpOnlyItsKeyUntilItIsKilled() {
+    try (var script = node.connect(); var waiter = node.connect()) {
+      script.send("EVAL redis.call('set',KEYS[1],7);while(true)do\tend 1 held");
+      assertThat(client.ask("BLPOP none 0.8")).isEqualTo("nil[]");
+      waiter.send("INCR held");
+      assertThat(client.askAll("INCR free", "BLPOP none 1.2", "EVAL return(1) 0")).containsExactly(":1", "nil[]", ":1");
+      assertThat(client.ask("SCRIPT KILL")).isEqualTo("+OK");
+      assertThat(script.read()).startsWith("-ERR Script killed by user");
+      assertThat(waiter.read()).isEqualTo(":1");
+      assertThat(node.state().events().of(Effect.Event.SCRIPT_STOPPED)).isOne();
+    }
+  }
+}
