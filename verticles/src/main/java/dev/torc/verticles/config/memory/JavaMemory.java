@@ -3,6 +3,7 @@ package dev.torc.verticles.config.memory;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.NotificationEmitter;
 
 /** The memory of the Java that runs this process. */
@@ -10,6 +11,8 @@ public final class JavaMemory {
 
   /** An old generation of this size is not worth a collection. */
   private static final long SMALL_BYTES = 384L << 20;
+
+  private static final AtomicInteger LARGE_SCRIPTS = new AtomicInteger();
 
   private JavaMemory() {}
 
@@ -33,8 +36,14 @@ public final class JavaMemory {
                     null)));
   }
 
+  /** A large script fills the old generation with live objects, so a collection waits for its end. */
+  public static void onLargeScript(boolean isRunning) {
+    LARGE_SCRIPTS.addAndGet(isRunning ? 1 : -1);
+  }
+
   private static void look(MemoryPoolMXBean old) {
-    if (old.getUsage().getUsed() > Math.max(SMALL_BYTES, 2 * old.getCollectionUsage().getUsed())) {
+    if (LARGE_SCRIPTS.get() == 0
+        && old.getUsage().getUsed() > Math.max(SMALL_BYTES, 2 * old.getCollectionUsage().getUsed())) {
       System.gc();
     }
   }
