@@ -89,6 +89,11 @@ final class ClusterAccess implements AutoCloseable {
         number -> TorcClient.create(NodeQuery.vertx(), "redis://" + host + ":" + seed.port() + "/" + number, options));
   }
 
+  /** It differs for each cluster that is founded or restored. */
+  String id() {
+    return Answers.infoField(connect().askOne(0, "INFO", "torc"), "cluster_digest");
+  }
+
   /** The number of keys in all databases. */
   long keys() {
     var server = connect();

@@ -100,7 +100,7 @@ final class CommandLog {
     }
   }
 
-  /** A read blocks until the bytes have come. */
+  /** A read waits for a second. If no byte has come by then, the stream ends. */
   InputStream from(long first) {
     return new InputStream() {
       private long offset = first;
@@ -113,8 +113,8 @@ final class CommandLog {
 
       @Override
       public int read(byte[] into, int from, int most) throws IOException {
-        while (!awaitByte(offset, 1_000)) {
-          Thread.onSpinWait();
+        if (!awaitByte(offset, 1_000)) {
+          return -1;
         }
         long start = starts.floor(offset);
         try (var file = FileChannel.open(file(start))) {

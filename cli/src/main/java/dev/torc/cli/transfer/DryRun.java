@@ -32,8 +32,11 @@ final class DryRun implements KeySink {
     this.report = report;
   }
 
-  void run(KeySource source) {
-    source.readAll("reading", cluster.maxBytes(), this, report);
+  void run(KeySource source, KeySelection selection) {
+    if (source.hasCommands(cluster.maxBytes(), report)) {
+      report.warn("an import also applies the commands of the append-only files. These figures leave them out");
+    }
+    source.readAll("reading", cluster.maxBytes(), selection, this, report);
     report.end("%-8s %15s %15s %18s", "type", "keys", "elements", "bytes");
     sums.forEach((type, it) -> report.say("%-8s %,15d %,15d %,18d", type.word(), it.keys, it.elements, it.bytes));
     long megabytes = sums.values().stream().mapToLong(Sums::diskBytes).sum() / 1_000_000 + 1;

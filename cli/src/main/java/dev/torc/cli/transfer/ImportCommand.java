@@ -3,6 +3,8 @@ package dev.torc.cli.transfer;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.verticles.config.file.ConfigException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -15,7 +17,7 @@ import picocli.CommandLine.Spec;
 
 /** Copies the keys and functions of an RDB file or a Redis server into the cluster. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Copies an RDB file, a Redis server or a Redis Cluster into a running cluster.", footer = {
+    description = "Copies the files of Redis, a Redis server or a Redis Cluster into a running cluster.", footer = {
         "",
         "An import may be interrupted. The same command then continues it.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
@@ -23,7 +25,7 @@ public final class ImportCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "SOURCE", description = "An RDB file, or " + RedisSource.FORM + ". The password may also be"
+  @Parameters(paramLabel = "SOURCE", description = "One of: " + SourceFiles.FORMS + ". The password may also be"
       + " in the environment variable " + RedisSource.VARIABLE + ".")
   private String source;
 
@@ -44,6 +46,14 @@ public final class ImportCommand implements Callable<Integer> {
 
   @Option(names = "--scan", description = "Read the server with SCAN, and ask for no snapshot.")
   private boolean scans;
+
+  @Option(names = "--match", paramLabel = "PATTERN",
+      description = "Take only keys that match, as in KEYS. It may be given several times.")
+  private List<String> patterns = new ArrayList<>();
+
+  @Option(names = "--db", paramLabel = "N", split = ",",
+      description = "Take only these databases (default: that of SOURCE, or else all).")
+  private List<String> databases = new ArrayList<>();
 
   @Option(names = "--state", paramLabel = "DIR", defaultValue = "torc-import",
       description = "Holds the snapshot and the progress until the import is complete (default ${DEFAULT-VALUE}).")
@@ -74,19 +84,31 @@ public final class ImportCommand implements Callable<Integer> {
     if ((follows || finishes) && (server.isEmpty() || scans)) {
       throw ConfigException.line("--follow and --finish need a server as SOURCE, and no --scan");
     }
-    var file = server.isPresent() ? null : RdbSource.of(source);
-    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr());
-        var cluster = ClusterAccess.of(node)) {
-      if (isDryRun || verifies) {
-        check(server.isPresent() ? server.get() : file, cluster, report);
-      } else {
-        try (var saved = ImportState.open(state, finishes)) {
-          var run = new ImportRun(cluster, saved, report, replaces);
-          server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(file));
+    var selection = selection();
+    try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr())) {
+      var files = server.isPresent() ? null : SourceFiles.of(source, state.toAbsolutePath().getParent(), report);
+      try (var cluster = ClusterAccess.of(node)) {
+        if (isDryRun || verifies) {
+          check(server.isPresent() ? server.get() : new FileSource(files), selection, cluster, report);
+        } else {
+          try (var saved = ImportState.open(state, finishes)) {
+            var run = new ImportRun(new ImportContext(cluster, saved, selection, report), replaces);
+            server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(files));
+          }
         }
       }
       return report.exitCode();
     }
+  }
+
+  private KeySelection selection() {
+    var named = RedisSource.database(source);
+    if (named.isPresent() && !databases.isEmpty()) {
+      throw ConfigException.line("SOURCE names the database " + named.get() + ", so --db is not allowed");
+    }
+    var selection = KeySelection.of(named.map(List::of).orElse(databases), patterns);
+    named.ifPresent(it -> spec.commandLine().getOut().println("Taking only database " + it + ", as SOURCE says."));
+    return selection;
   }
 
   private ImportRun.Mode mode() {
@@ -96,11 +118,11 @@ public final class ImportCommand implements Callable<Integer> {
     return scans ? ImportRun.Mode.SCAN : ImportRun.Mode.SNAPSHOT;
   }
 
-  private void check(KeySource keys, ClusterAccess cluster, TransferReport report) {
+  private void check(KeySource keys, KeySelection selection, ClusterAccess cluster, TransferReport report) {
     if (verifies) {
-      new Verification(cluster, report).run(keys);
+      new Verification(cluster, selection, report).run(keys);
     } else {
-      new DryRun(cluster, report).run(keys);
+      new DryRun(cluster, report).run(keys, selection);
     }
   }
 }

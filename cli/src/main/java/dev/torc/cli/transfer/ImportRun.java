@@ -5,15 +5,13 @@ import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.transfer.TransferException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
-import java.util.stream.Collectors;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -21,15 +19,16 @@ import java.util.stream.IntStream;
  * file. The commands behind the snapshot are stored meanwhile, and a {@link Follower} applies them.
  */
 final class ImportRun {
-  private static final String OF = "import";
-  private static final String ID = "id";
-  private static final String EMPTY = "was-empty";
+  /** Names the last of the three steps below that is complete. */
+  static final String COMPLETE = "complete";
+  private static final String SNAPSHOT = "snapshot";
+  private static final String COMMANDS = "commands";
+  private static final String ALL = "all";
   private static final String SCANS = "scans";
-  private static final String FOLLOWS = "follows";
-  private static final String COMPLETE = "complete";
-  private static final String DONE = "done";
   private static final long STRING_BYTES = 128 << 20;
 
+  private final ImportContext context;
+  private final ImportIdentity identity;
   private final ClusterAccess cluster;
   private final ImportState state;
   private final TransferReport report;
@@ -42,72 +41,90 @@ final class ImportRun {
     FINISH
   }
 
-  ImportRun(ClusterAccess cluster, ImportState state, TransferReport report, boolean replaces) {
-    this.cluster = cluster;
-    this.state = state;
-    this.report = report;
+  ImportRun(ImportContext context, boolean replaces) {
+    this.context = context;
+    this.identity = new ImportIdentity(context);
+    this.cluster = context.cluster();
+    this.state = context.state();
+    this.report = context.report();
     this.replaces = replaces;
   }
 
-  void ofFile(RdbSource file) {
-    var checked = check(List.of(file));
-    begin(file.identity(), false);
-    load(List.of(file), checked);
+  void ofFile(SourceFiles files) {
+    var file = check(List.of(files)).getFirst();
+    boolean hasCommands = file.commandBytes() > 0;
+    checkRoom(hasCommands);
+    identity.ofFile(file);
+    if (isAt("")) {
+      load(List.of(file), hasCommands);
+      state.put(COMPLETE, hasCommands ? SNAPSHOT : ALL);
+    }
+    if (isAt(SNAPSHOT)) {
+      file.replay(context, new HeldExpiries(context));
+      state.put(COMPLETE, COMMANDS);
+    }
     complete();
   }
 
   void ofServer(RedisSource source, Mode mode) {
+    if (mode == Mode.FINISH && (isAt(COMMANDS) || isAt(ALL))) {
+      identity.withoutSource();
+    } else if (!copy(source, mode)) {
+      report.end("Another process finishes the import.");
+      return;
+    }
+    boolean hasFollowed = mode == Mode.FINISH && state.get(SCANS).isEmpty();
+    complete();
+    if (hasFollowed) {
+      report.end("The cluster has all writes of the source%s. Applications may use it now.",
+          report.problems() > 0 ? ", except those above" : "");
+    }
+  }
+
+  /** False if another process finishes the import. */
+  private boolean copy(RedisSource source, Mode mode) {
     var shards = source.shards();
     boolean follows = mode == Mode.FOLLOW || mode == Mode.FINISH;
-    begin(source + shards.stream().map(shard -> " " + shard.slots()).collect(Collectors.joining()).stripTrailing(),
-        follows);
     var links = IntStream.range(0, shards.size()).mapToObj(i -> new ReplicaLink(shards.get(i), i, state, report))
         .toList();
+    checkRoom(follows);
+    identity.ofServer(source, links, follows);
     try {
       if (mode == Mode.SCAN || !state.get(SCANS).isEmpty() || !fetch(links, follows)) {
         scan(shards, follows);
-        complete();
-      } else {
-        var snapshots = links.stream().map(ReplicaLink::snapshot).toList();
-        if (state.get(COMPLETE).isEmpty()) {
-          var checked = check(snapshots);
-          load(snapshots, checked);
-          IntStream.range(0, links.size()).forEach(i -> links.get(i).onLoaded(checked.get(i).streamDatabase()));
-          state.put(COMPLETE, "snapshot");
-        }
-        if (!follows || follow(links, mode == Mode.FINISH)) {
-          complete();
-        }
+        return true;
       }
+      if (isAt("")) {
+        var snapshots = check(links.stream().map(link -> SourceFiles.of(link.snapshot())).toList());
+        load(snapshots, follows);
+        links.forEach(link -> link.onLoaded(snapshots.get(link.number()).streamDatabase()));
+        state.put(COMPLETE, SNAPSHOT);
+      }
+      return !follows || follow(links, mode == Mode.FINISH);
     } finally {
       links.forEach(ReplicaLink::close);
     }
   }
 
-  /** A cluster that was empty at the start has only keys of this import, so they may be replaced. */
-  private void begin(String source, boolean follows) {
-    var identity = source + " into " + cluster.seed().host() + ":" + cluster.seed().port()
-        + (follows ? " with --follow" : "");
-    if (state.get(OF).isEmpty()) {
-      long keys = cluster.keys();
-      if (follows && keys > 0 && !replaces) {
-        throw new TransferException("the cluster has " + keys + " keys, and the commands of the source would change"
-            + " those with the same names. Allow that with --replace");
-      }
-      state.put(Map.of(OF, identity, ID, UUID.randomUUID().toString(), EMPTY, Boolean.toString(keys == 0)));
-    } else if (state.get(OF).equals(identity)) {
-      report.say("Continuing the import of %s.", identity);
-    } else {
-      throw new TransferException(state.directory() + " belongs to the unfinished import of " + state.get(OF)
-          + ". Continue that, remove the directory, or give this import its own --state");
+  private boolean isAt(String step) {
+    return state.get(COMPLETE).equals(step);
+  }
+
+  private void checkRoom(boolean hasCommands) {
+    long keys = (hasCommands && !replaces && identity.isNew()) ? cluster.keys() : 0;
+    if (keys > 0) {
+      throw new TransferException("the cluster has " + keys + " keys, and the commands of the source would change"
+          + " those with the same names. Allow that with --replace");
     }
-    if (follows && state.get(FOLLOWS).isEmpty()) {
-      state.put(FOLLOWS, true);
-    }
-    state.keepProblemsOf(report);
   }
 
   private void complete() {
+    if (isAt(COMMANDS)) {
+      new HeldExpiries(context).release();
+      state.put(COMPLETE, ALL);
+    }
+    identity.checkCluster();
+    identity.removeKeys();
     state.discard();
     if (report.problems() > 0) {
       report.warn("the import is not complete: see the " + report.problems() + " lines above");
@@ -128,23 +145,24 @@ final class ImportRun {
     return refusal.isEmpty();
   }
 
-  private List<RdbSource.Checked> check(List<RdbSource> files) {
-    var bytes = report.begin("checking", "bytes", files.stream().mapToLong(RdbSource::bytes).sum());
-    return each(files.size(), i -> files.get(i).check(cluster.maxBytes(), bytes));
+  private List<FileSource> check(List<SourceFiles> files) {
+    var bytes = report.begin("checking", "bytes", files.stream().mapToLong(SourceFiles::bytes).sum());
+    return each(files.size(), i -> new FileSource(files.get(i)).check(cluster.maxBytes(), bytes, report));
   }
 
-  private void load(List<RdbSource> files, List<RdbSource.Checked> checked) {
+  private void load(List<FileSource> files, boolean hasCommands) {
     var elements = report.begin("importing", "strings and elements",
-        checked.stream().mapToLong(RdbSource.Checked::elements).sum());
-    loadEach(files.size(), elements, (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
-        new FilePlaces(loader, elements)));
+        context.selection().toString().isEmpty() ? files.stream().mapToLong(FileSource::elements).sum() : -1);
+    loadEach(files.size(), hasCommands, elements, (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
+        context.selection(), new FilePlaces(loader, elements)));
   }
 
   private void scan(List<RedisSource.Shard> shards, boolean shouldFollow) {
     state.put(SCANS, true);
-    var scans = shards.stream().map(shard -> new SourceScan(shard, cluster.maxBytes())).toList();
+    var scans = shards.stream().map(shard -> new SourceScan(shard, cluster.maxBytes(), context.selection())).toList();
     var keys = report.begin("importing", "keys", scans.stream().mapToLong(SourceScan::keys).sum());
-    loadEach(scans.size(), keys, (loader, i) -> scans.get(i).run(loader.savedPlace(), loader, keys, loader::onPlace));
+    loadEach(scans.size(), false, keys,
+        (loader, i) -> scans.get(i).run(loader.savedPlace(), loader, keys, loader::onPlace));
     var missed = "a scan misses each write and deletion that follows its read of the key, and may miss new keys."
         + " Stop the writers, import again with --replace, and compare with --verify";
     if (shouldFollow) {
@@ -154,16 +172,19 @@ final class ImportRun {
     }
   }
 
-  private void loadEach(int shards, AtomicLong progress, ObjIntConsumer<KeyLoader> read) {
+  private void loadEach(int shards, boolean hasCommands, AtomicLong progress, ObjIntConsumer<KeyLoader> read) {
     var counts = new KeyLoader.Counts(progress);
-    boolean mayReplace = replaces || !state.get(FOLLOWS).isEmpty() || Boolean.parseBoolean(state.get(EMPTY));
+    boolean mayReplace = replaces || hasCommands || identity.wasEmpty();
+    UnaryOperator<DumpedPart> change = hasCommands ? new HeldExpiries(context)::hold : part -> part;
+    identity.mark();
     try (var pace = new ClientCourtesy(cluster.seed())) {
-      var rules = new KeyLoader.Rules(mayReplace, mayReplace ? STRING_BYTES / shards : 0, pace::areClientsActive);
+      var rules = new KeyLoader.Rules(mayReplace, mayReplace ? STRING_BYTES / shards : 0, pace::areClientsActive,
+          change);
       each(shards, i -> {
         var loader = new KeyLoader(cluster, report, counts, rules, state, "shard." + i);
         read.accept(loader, i);
         loader.flush();
-        return DONE;
+        return loader;
       });
     }
     report.end("Imported %,d keys. %,d were there already, and %,d had expired.", counts.written().sum(),
@@ -218,26 +239,22 @@ final class ImportRun {
 
   /** False if another process finishes the import. */
   private boolean follow(List<ReplicaLink> links, boolean finishes) {
-    var followers = links.stream().map(link -> new Follower(link, state.get(ID), cluster, state, report)).toList();
-    if (!state.get(COMPLETE).equals("all")) {
-      report.say(finishes
-          ? "Applying the last commands."
-          : "Following the source. To switch, stop its writers, and run this command with --finish in place of"
-              + " --follow.");
-      report.show(() -> Follower.describe(followers));
-      each(followers.size(), i -> {
-        followers.get(i).run(finishes);
-        return DONE;
-      });
-      if (!finishes) {
-        report.end("Another process finishes the import.");
-        return false;
-      }
-      state.put(COMPLETE, "all");
+    if (!isAt(SNAPSHOT)) {
+      throw new TransferException("the import has stopped following the source. Complete it with --finish");
     }
-    followers.forEach(Follower::removeKeys);
-    report.end("The cluster has all writes of the source. Applications may use it now.");
-    return true;
+    var held = new HeldExpiries(context);
+    var followers = links.stream().map(link -> new Follower(link, context, held)).toList();
+    report.say(finishes
+        ? "Applying the last commands."
+        : "Following the source. To switch, stop its writers, and run this command with --finish in place of"
+            + " --follow.");
+    report.show(() -> Follower.describe(followers));
+    each(followers.size(), i -> followers.get(i).run(finishes));
+    if (finishes) {
+      state.put(COMPLETE, COMMANDS);
+      report.end("All commands are applied. Imported keys do not expire until the next step has reached them.");
+    }
+    return finishes;
   }
 
   /** Runs the step for all shards at once. The first failure ends the import, and the process ends the other steps. */

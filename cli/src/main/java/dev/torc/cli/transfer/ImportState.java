@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -90,6 +91,16 @@ final class ImportState implements AutoCloseable {
     return new TransferException("the directory " + directory + " cannot be used: " + failed, failed);
   }
 
+  /** The name of a value of one shard. */
+  static String ofShard(int number, String value) {
+    return "shard." + number + "." + value;
+  }
+
+  /** The import cannot continue. */
+  TransferException lost(String why) {
+    return new TransferException(why + ". To begin again, empty the cluster and remove " + directory);
+  }
+
   Path directory() {
     return directory;
   }
@@ -102,6 +113,10 @@ final class ImportState implements AutoCloseable {
   /** Empty if there is none. */
   synchronized String get(String name) {
     return values.getProperty(name, "");
+  }
+
+  synchronized Set<String> names() {
+    return values.stringPropertyNames();
   }
 
   /** It is on disk afterwards. */

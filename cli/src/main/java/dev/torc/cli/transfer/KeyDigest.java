@@ -1,5 +1,6 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.commands.algorithm.HyperLogLog;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
 /** A checksum of one key, by which two servers are compared. It does not depend on the order or size of its parts. */
@@ -61,16 +63,21 @@ final class KeyDigest {
           addState(stream);
         }
       }
-      default -> addElement(((DumpPayload.Content.Value) part.content()).bytes());
+      default -> addElement(essence(((DumpPayload.Content.Value) part.content()).bytes()));
     }
   }
 
-  /** The times of deliveries and the counters for the lag are left out: a replica of Redis may differ in them too. */
+  /** A HyperLogLog has several encodings, and PFCOUNT of Redis caches its result in the string. */
+  private static Bytes essence(Bytes value) {
+    return HyperLogLog.hasHeader(value) ? HyperLogLog.read(value).map(HyperLogLog::registers).orElse(value) : value;
+  }
+
+  /** Times and counts of deliveries, and a group's lag, are left out: a replica of Redis may differ in them too. */
   private void addState(DumpedStream stream) {
     addHash("last", stream.lastId());
     for (var group : stream.groups()) {
       addHash("group", group.name(), group.lastId());
-      group.pending().forEach(it -> addHash("pending", group.name(), it.id(), it.consumer(), it.deliveries()));
+      group.pending().forEach(it -> addHash("pending", group.name(), it.id(), it.consumer()));
     }
   }
 
@@ -114,9 +121,11 @@ final class KeyDigest {
   /**
    * Compares keys of the source, all of one database, with those of the cluster.
    *
+   * @param times gives the real expiry for one in the cluster
    * @param results gets each key, and how it differs
    */
-  static void compare(List<KeyDigest> keys, KeyScanner cluster, BiConsumer<DumpedPart.Head, Optional<String>> results) {
+  static void compare(List<KeyDigest> keys, KeyScanner cluster, LongUnaryOperator times,
+      BiConsumer<DumpedPart.Head, Optional<String>> results) {
     if (keys.isEmpty()) {
       return;
     }
@@ -124,7 +133,8 @@ final class KeyDigest {
     cluster.read(keys.getFirst().head.database(), keys.stream().map(key -> key.head.name()).distinct().toList(),
         new KeySink() {
           @Override
-          public void onPart(DumpedPart part) {
+          public void onPart(DumpedPart stored) {
+            var part = stored.withExpiries(times);
             found.computeIfAbsent(part.head().name(), name -> new KeyDigest(part.head(), part.type())).add(part);
           }
 

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Writes keys into the cluster. Small keys are written whole, many in one transaction. A {@link LargeKeyLoad} writes
@@ -71,8 +72,9 @@ final class KeyLoader implements KeySink {
   /**
    * @param stringBytes the memory of a {@link StringLoad}; 0 if strings are written in transactions too
    * @param yields whether the import must leave time for other clients now
+   * @param change is applied to each part before it is written
    */
-  record Rules(boolean replaces, long stringBytes, BooleanSupplier yields) {}
+  record Rules(boolean replaces, long stringBytes, BooleanSupplier yields, UnaryOperator<DumpedPart> change) {}
 
   /** @param place of the source behind these keys */
   private record Sent(List<DumpedPart> keys, Future<List<TorcReply>> replies, String place) {}
@@ -106,7 +108,8 @@ final class KeyLoader implements KeySink {
   }
 
   @Override
-  public void onPart(DumpedPart part) {
+  public void onPart(DumpedPart original) {
+    var part = rules.change.apply(original);
     if (!part.isFirst()) {
       onFurther(part);
     } else if (part.head().hasExpired(SystemClock.wallMillis())) {
@@ -257,7 +260,7 @@ final class KeyLoader implements KeySink {
   }
 
   private void compare(List<KeyDigest> existing) {
-    KeyDigest.compare(existing, present, (head, difference) -> {
+    KeyDigest.compare(existing, present, millis -> millis, (head, difference) -> {
       if (difference.isEmpty()) {
         counts.present.increment();
       } else {

@@ -4,10 +4,13 @@ import dev.torc.protocol.rdb.KeySink;
 
 /** A file or a server, as a dry run and a comparison read it. */
 interface KeySource {
+  /** Checks the source as far as that is possible. Returns whether it has commands behind its keys. */
+  boolean hasCommands(int maxBytes, TransferReport report);
+
   /**
    * Passes on all keys and libraries.
    *
    * @param step its name in the report
    */
-  void readAll(String step, int maxBytes, KeySink sink, TransferReport report);
+  void readAll(String step, int maxBytes, KeySelection selection, KeySink sink, TransferReport report);
 }

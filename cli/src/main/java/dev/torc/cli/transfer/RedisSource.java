@@ -5,6 +5,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.security.ClientTls;
 import dev.torc.verticles.transfer.Answers;
+import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.TransferException;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -16,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
@@ -29,26 +32,60 @@ import javax.net.ssl.SSLSocketFactory;
 record RedisSource(String host, int port, List<String> login, Optional<SSLSocketFactory> tls, boolean checksName)
     implements
       KeySource {
-  static final String FORM = "redis[s]://[user:password@]host[:port]";
+  static final String FORM = "redis[s]://[user:password@]host[:port][/database]";
   static final String VARIABLE = "REDIS_SOURCE_AUTH";
-  private static final Pattern URL = Pattern
-      .compile("redis(s?)://(?:(?:([^:/]*):)?(.*)@)?(?:\\[([\\w:.%]+)]|([\\w.-]+))(?::(\\d{1,5}))?/?");
+  private static final Pattern URL = Pattern.compile(
+      "redis(s?)://(?:(?:([^:/]*):)?(.*)@)?(?:\\[([\\w:.%]+)]|([\\w.-]+))(?::(\\d{1,5}))?(?:/(\\d+)?)?");
   private static final int DEFAULT_PORT = 6379;
 
   /**
    * The master of some slots, whichever node that is.
    *
    * @param slots empty for a server that is no cluster
+   * @param nodes those that can name the master. The one that has answered last comes first
    */
-  record Shard(RedisSource source, String slots) {
-    /** The address of the present master. */
-    RedisSource master() throws IOException {
-      var master = slots.isEmpty() ? source : source.masters().get(slots);
+  record Shard(RedisSource source, String slots, AtomicReference<List<Node>> nodes) {
+    boolean isOfCluster() { return !slots.isEmpty(); }
+
+    /** Connects to the present master. */
+    SourceSocket connect() throws IOException {
+      if (!isOfCluster()) {
+        return new SourceSocket(source);
+      }
+      var master = masters(nodes).get(slots);
       if (master == null) {
         throw new TransferException("slots of the source have moved. Import again when they stay where they are");
       }
-      return master;
+      return master.connect();
     }
+
+    @Override
+    public String toString() {
+      return isOfCluster() ? "the master of slot " + slots.split("-", 2)[0] : source.toString();
+    }
+  }
+
+  /** A node of a Redis Cluster. Its id is empty if the user has given the address. */
+  record Node(RedisSource address, String id) {
+    /** A user without the right to ask for the id must trust the address. */
+    private SourceSocket connect() throws IOException {
+      var socket = new SourceSocket(address);
+      try {
+        var found = socket.call("CLUSTER", "MYID");
+        if (!id.isEmpty() && !found.equals(RespValue.bulk(id)) && !Answers.isError(found, "NOPERM")) {
+          throw new IOException("the server at " + address + " is not the node " + id);
+        }
+        return socket;
+      } catch (IOException failed) {
+        socket.close();
+        throw failed;
+      }
+    }
+  }
+
+  /** The database that a valid address names. */
+  static Optional<String> database(String address) {
+    return Optional.of(URL.matcher(address)).filter(Matcher::matches).map(url -> url.group(7));
   }
 
   /** @param password if the address has none; may be null */
@@ -58,7 +95,7 @@ record RedisSource(String host, int port, List<String> login, Optional<SSLSocket
     int port = !url.matches() ? 0 : url.group(6) == null ? DEFAULT_PORT : Integer.parseInt(url.group(6));
     if (port < 1 || port > 65_535) {
       throw new ConfigException("SOURCE", address.replaceFirst("(?s)://.*@", "://***@"),
-          "an RDB file, or " + FORM + ". All databases are imported");
+          SourceFiles.FORMS);
     }
     try {
       var secret = url.group(3) == null || url.group(3).isEmpty() ? password : decoded(url.group(3));
@@ -83,42 +120,67 @@ record RedisSource(String host, int port, List<String> login, Optional<SSLSocket
   List<Shard> shards() {
     try (var socket = new SourceSocket(this)) {
       var info = socket.call("INFO", "server");
+      var nodes = new AtomicReference<>(List.of(new Node(this, "")));
       if (!Answers.infoField(info, "torc_version").isEmpty() || !Stream.of("redis_mode", "server_mode")
           .anyMatch(field -> Answers.infoField(info, field).equals("cluster"))) {
-        return List.of(new Shard(this, ""));
+        return List.of(new Shard(this, "", nodes));
       }
-      return masters().keySet().stream().map(slots -> new Shard(this, slots)).toList();
+      return masters(nodes).keySet().stream().map(slots -> new Shard(this, slots, nodes)).toList();
     } catch (IOException failed) {
       throw new TransferException("no answer from " + this + ": " + SourceSocket.reason(failed), failed);
     }
   }
 
-  /** By their ranges of slots. */
-  private Map<String, RedisSource> masters() throws IOException {
-    try (var socket = new SourceSocket(this)) {
-      var ranges = new LinkedHashMap<RedisSource, String>();
-      Answers.items(socket.call("CLUSTER", "SLOTS")).stream().map(Answers::items)
-          .sorted(Comparator.comparingLong(range -> Answers.number(range.getFirst())))
-          .forEach(range -> ranges.merge(at(Answers.items(range.get(2))),
-              Answers.text(range.get(0)) + "-" + Answers.text(range.get(1)), (some, more) -> some + "," + more));
-      if (ranges.isEmpty()) {
-        throw new TransferException(this + " is a node of a cluster without slots");
+  /** By their ranges of slots, from the first node that answers. The nodes of its answer replace the known ones. */
+  private static Map<String, Node> masters(AtomicReference<List<Node>> known) throws IOException {
+    IOException failure = null;
+    for (var node : known.get()) {
+      try (var socket = node.connect()) {
+        var reply = socket.call("CLUSTER", "SLOTS");
+        if (KeyServer.isPassing(reply)) {
+          throw new IOException(Answers.unexpected(reply).getMessage());
+        }
+        var ranges = Answers.items(reply).stream().map(Answers::items)
+            .sorted(Comparator.comparingLong(range -> Answers.number(range.getFirst()))).toList();
+        var named = ranges.stream().flatMap(range -> range.stream().skip(2)).map(node.address::at);
+        known.set(Stream.concat(Stream.of(node), named).distinct().toList());
+        return node.address.mastersOf(ranges);
+      } catch (IOException failed) {
+        failure = failed;
       }
-      var masters = new TreeMap<String, RedisSource>();
-      ranges.forEach((master, slots) -> masters.put(slots, master));
-      return masters;
     }
+    throw failure;
+  }
+
+  private Map<String, Node> mastersOf(List<List<RespValue>> ranges) {
+    if (ranges.isEmpty()) {
+      throw new TransferException(this + " is a node of a cluster without slots");
+    }
+    var slots = new LinkedHashMap<Node, String>();
+    ranges.forEach(range -> slots.merge(at(range.get(2)),
+        Answers.text(range.get(0)) + "-" + Answers.text(range.get(1)), (some, more) -> some + "," + more));
+    var masters = new TreeMap<String, Node>();
+    slots.forEach((master, its) -> masters.put(its, master));
+    return masters;
   }
 
   /** A node that does not know its own address names none. */
-  private RedisSource at(List<RespValue> node) {
+  private Node at(RespValue described) {
+    var node = Answers.items(described);
     var name = node.getFirst().equals(RespValue.NIL) ? "" : Answers.text(node.getFirst());
-    return new RedisSource(name.isEmpty() ? host : name, (int) Answers.number(node.get(1)), login, tls, checksName);
+    return new Node(
+        new RedisSource(name.isEmpty() ? host : name, (int) Answers.number(node.get(1)), login, tls, checksName),
+        node.size() > 2 ? Answers.text(node.get(2)) : "");
   }
 
   @Override
-  public void readAll(String step, int maxBytes, KeySink sink, TransferReport report) {
-    var scans = shards().stream().map(shard -> new SourceScan(shard, maxBytes)).toList();
+  public boolean hasCommands(int maxBytes, TransferReport report) {
+    return false;
+  }
+
+  @Override
+  public void readAll(String step, int maxBytes, KeySelection selection, KeySink sink, TransferReport report) {
+    var scans = shards().stream().map(shard -> new SourceScan(shard, maxBytes, selection)).toList();
     var keys = report.begin(step, "keys", scans.stream().mapToLong(SourceScan::keys).sum());
     scans.forEach(scan -> scan.run("", sink, keys, place -> {}));
   }

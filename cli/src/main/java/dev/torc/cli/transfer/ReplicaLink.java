@@ -42,6 +42,7 @@ final class ReplicaLink implements AutoCloseable {
   private volatile SourceSocket receiving;
   private CommandLog log;
   private int snapshots;
+  private String runId;
 
   ReplicaLink(RedisSource.Shard shard, int number, ImportState state, TransferReport report) {
     this.shard = shard;
@@ -60,16 +61,39 @@ final class ReplicaLink implements AutoCloseable {
 
   /** The name of one of its values in the state. */
   String name(String value) {
-    return "shard." + number + "." + value;
+    return ImportState.ofShard(number, value);
   }
 
-  RdbSource snapshot() {
-    return new RdbSource(state.directory().resolve("snapshot-" + number + ".rdb"));
+  int number() {
+    return number;
+  }
+
+  /** The replication id of the commands; empty before the snapshot has come. */
+  String history() {
+    return state.get(name("history"));
+  }
+
+  /** Fails unless the server is the one of the snapshot, or has its writes as a replica or a successor. */
+  void checkHistory() {
+    try (var asked = shard.connect()) {
+      var info = asked.call("INFO");
+      var found = ReplicationInfo.of(info);
+      if (!found.continues(history()) && !Answers.infoField(info, "run_id").equals(state.get(name("run")))) {
+        throw state.lost(shard + " has restarted, or is another server: its replication id is " + found.history()
+            + ", and that of the import " + history() + ". Continue at a server with that id");
+      }
+    } catch (IOException failed) {
+      throw new TransferException("no answer from " + shard + ": " + SourceSocket.reason(failed), failed);
+    }
+  }
+
+  Path snapshot() {
+    return state.directory().resolve("snapshot-" + number + ".rdb");
   }
 
   /** The place of the first command behind the snapshot. */
-  Follower.Checkpoint start() {
-    return new Follower.Checkpoint(Long.parseLong(state.get(name("offset"))),
+  Checkpoint start() {
+    return new Checkpoint(Long.parseLong(state.get(name("offset"))),
         Integer.parseInt(state.get(name("database"))));
   }
 
@@ -110,14 +134,14 @@ final class ReplicaLink implements AutoCloseable {
         var words = full.text().split(" ", -1);
         snapshots++;
         store(socket.in(), bytes);
-        state.put(Map.of(name("history"), words[1], name("offset"), words[2]));
+        state.put(Map.of(name("history"), words[1], name("offset"), words[2], name("run"), runId));
         if (follows) {
           checkBacklog();
         }
       }
       return reply;
     } catch (IOException failed) {
-      var why = "no snapshot from " + shard.source() + ": " + SourceSocket.reason(failed);
+      var why = "no snapshot from " + shard + ": " + SourceSocket.reason(failed);
       if (snapshots == MOST_SNAPSHOTS) {
         throw new TransferException(why + ". See the log of that server, or use --scan", failed);
       }
@@ -127,7 +151,8 @@ final class ReplicaLink implements AutoCloseable {
 
   private RespValue connect(String history, long offset) throws IOException {
     disconnect();
-    socket = new SourceSocket(shard.master());
+    socket = shard.connect();
+    runId = socket.call("INFO", "server") instanceof RespValue.Bulk info ? Answers.infoField(info, "run_id") : "";
     socket.call("REPLCONF", "capa", "eof", "capa", "psync2");
     // Otherwise Valkey takes the import for an old replica, and fails at a field that expires. Redis refuses this.
     socket.call("REPLCONF", "version", "9.0.0");
@@ -144,7 +169,7 @@ final class ReplicaLink implements AutoCloseable {
     var mark = header.startsWith("$EOF:") ? header.substring(5).getBytes(StandardCharsets.ISO_8859_1) : null;
     long left = mark == null ? RespInput.number(header) : Long.MAX_VALUE;
     var chunk = new byte[MARK_BYTES + CHUNK_BYTES];
-    try (var file = new StoredSnapshot(snapshot().file())) {
+    try (var file = new StoredSnapshot(snapshot())) {
       while (left > 0) {
         int count = in.read(chunk, MARK_BYTES, (int) Math.min(left, CHUNK_BYTES));
         file.append(ByteBuffer.wrap(chunk, MARK_BYTES, count));
@@ -196,7 +221,7 @@ final class ReplicaLink implements AutoCloseable {
   }
 
   private void checkBacklog() {
-    try (var asked = new SourceSocket(shard.master())) {
+    try (var asked = shard.connect()) {
       var size = Answers.infoField(asked.call("INFO", "replication"), "repl_backlog_size");
       if (!size.isEmpty() && Long.parseLong(size) < SAFE_BACKLOG_BYTES) {
         report.warn("after an interruption, the import can continue only if the source has written less than " + size
@@ -234,15 +259,15 @@ final class ReplicaLink implements AutoCloseable {
 
   /** False if the source cannot answer yet. */
   private boolean resume() throws IOException {
-    var reply = connect(state.get(name("history")), log.end() + 1);
+    var reply = connect(history(), log.end() + 1);
     if (KeyServer.isPassing(reply)) {
       return false;
     }
     var words = Answers.text(reply).split(" ", -1);
     if (!words[0].equals("CONTINUE")) {
       disconnect();
-      throw new TransferException("the source no longer has the commands from offset " + log.end()
-          + " on: it has restarted, or its repl-backlog-size is too small." + Follower.beginAgain(state));
+      throw state.lost("the source lacks the commands from offset " + log.end() + " on: it has restarted, a failover"
+          + " has lost writes, or its repl-backlog-size is too small");
     }
     if (words.length > 1) {
       state.put(name("history"), words[1]);

@@ -1,68 +1,134 @@
 package dev.torc.cli.transfer;
 
-import dev.torc.protocol.resp.RespValue;
+import dev.torc.cli.local.Patience;
 import dev.torc.verticles.time.SystemClock;
-import dev.torc.verticles.transfer.Answers;
-import dev.torc.verticles.transfer.KeyServer;
+import dev.torc.verticles.transfer.TransferException;
+import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.List;
+import java.util.Optional;
 
-/** How far the cluster is behind one shard. It notes which offset the shard had at which time. */
-final class SourceLag {
-  private static final long EACH_NANOS = 100_000_000;
-  private static final long LATE_MILLIS = 1_000;
+/**
+ * How far the cluster is behind one shard. A thread notes which offset the shard had at which time. An offset counts
+ * only if it is of the history that the import follows, and if its server is a master or is linked to one.
+ */
+final class SourceLag implements AutoCloseable {
+  private static final long EACH_MILLIS = 100;
+  private static final long SILENT_NANOS = 2_000_000_000;
+  private static final long FINISH_PATIENCE_NANOS = 5_000_000_000L;
   private static final int MOST_SAMPLES = 100_000;
 
-  private final KeyServer source;
+  private final ReplicaLink link;
+  private final Patience patience = new Patience();
   private final ArrayDeque<Sample> samples = new ArrayDeque<>();
-  private long askedNanos = SystemClock.nanos() - EACH_NANOS;
-  private boolean hasCaughtUp;
+  /** Both are null before the first answer that counts. */
+  private ReplicationInfo first;
+  private ReplicationInfo last;
+  private long answeredNanos = SystemClock.nanos();
+  private String trouble = "";
+  private long applied;
   /** The cluster has all commands that the source had at this time. Before it has caught up once, this is the start. */
-  private volatile long appliedNanos = SystemClock.nanos();
-  private volatile long sourceOffset;
+  private long appliedNanos = SystemClock.nanos();
 
   private record Sample(long nanos, long offset) {}
 
-  SourceLag(KeyServer source) {
-    this.source = source;
+  SourceLag(ReplicaLink link) {
+    this.link = link;
   }
 
-  static long offset(RespValue replicationInfo) {
-    return Long.parseLong(Answers.infoField(replicationInfo, "master_repl_offset"));
+  void start() {
+    Thread.ofPlatform().daemon().start(() -> {
+      do {
+        watch(true);
+      } while (!patience.rest(EACH_MILLIS));
+    });
   }
 
-  void onApplied(long offset) {
-    long nowNanos = SystemClock.nanos();
-    if (nowNanos - askedNanos >= EACH_NANOS && samples.size() < MOST_SAMPLES) {
-      askedNanos = nowNanos;
-      if (source.call(0, List.of(KeyServer.words("INFO", "replication"))).getFirst() instanceof RespValue.Bulk info) {
-        sourceOffset = offset(info);
-        samples.add(new Sample(nowNanos, sourceOffset));
+  /** Asks the present master of the shard, once or until another server may have its place. */
+  private void watch(boolean repeats) {
+    try (var socket = link.shard().connect()) {
+      boolean goesOn;
+      do {
+        long askedNanos = SystemClock.nanos();
+        var info = ReplicationInfo.of(socket.call("INFO", "replication"));
+        goesOn = onAnswer(info, askedNanos) && repeats && !(info.isReplica() && link.shard().isOfCluster());
+      } while (goesOn && !patience.rest(EACH_MILLIS));
+    } catch (IOException failed) {
+      onTrouble("no answer from " + link.shard() + ": " + SourceSocket.reason(failed));
+    } catch (TransferException refused) {
+      onTrouble(refused.getMessage());
+    }
+  }
+
+  private synchronized boolean onAnswer(ReplicationInfo info, long askedNanos) {
+    if (info.isCutOff() || !info.history().equals(link.history())) {
+      onTrouble(link.shard() + (info.isCutOff()
+          ? " is a replica whose link to its master is down"
+          : " has the replication id " + info.history() + ", and not " + link.history()));
+      return false;
+    }
+    if (askedNanos - answeredNanos > 0) {
+      trouble = "";
+      answeredNanos = askedNanos;
+      first = first == null ? info : first;
+      last = info;
+      if (samples.size() < MOST_SAMPLES) {
+        samples.add(new Sample(askedNanos, info.offset()));
       }
     }
+    return true;
+  }
+
+  private synchronized void onTrouble(String why) {
+    trouble = why;
+  }
+
+  synchronized void onApplied(long offset) {
+    applied = offset;
     while (!samples.isEmpty() && samples.getFirst().offset <= offset) {
       appliedNanos = samples.remove().nanos;
-      hasCaughtUp = true;
     }
   }
 
-  /** Asks the source now. */
-  boolean isNone(long offset) {
-    return offset >= sourceOffset && offset == offset(source.askOne(0, "INFO", "replication"));
+  /** Why the lag is not known; empty if it is. */
+  synchronized Optional<String> trouble() {
+    boolean isSilent = last == null || SystemClock.nanos() - answeredNanos > SILENT_NANOS;
+    return Optional.of((trouble.isEmpty() && isSilent) ? "no answer from " + link.shard() : trouble)
+        .filter(why -> !why.isEmpty());
   }
 
-  /** Whether a key may have expired in the cluster since the source has run the next command. */
-  boolean isLate() {
-    return !hasCaughtUp || millis() > LATE_MILLIS;
+  /**
+   * Asks the source now, if its last answer shows no lag. A replica may lag itself, or may not know yet that its link
+   * is broken. So a new heartbeat of its master must have come behind all writes.
+   *
+   * @throws TransferException if the lag is unknown for some seconds
+   */
+  boolean isNone(boolean isAtHeartbeat) {
+    if (!seemsNone(isAtHeartbeat)) {
+      return false;
+    }
+    watch(false);
+    return seemsNone(isAtHeartbeat);
   }
 
-  /** From any thread. */
-  long millis() {
+  private synchronized boolean seemsNone(boolean isAtHeartbeat) {
+    var why = trouble();
+    if (why.isPresent() && SystemClock.nanos() - answeredNanos > FINISH_PATIENCE_NANOS) {
+      throw new TransferException("the cluster may lack writes: " + why.get() + ". Run --finish again, at the master");
+    }
+    return why.isEmpty() && applied == last.offset()
+        && (!last.isReplica() || (isAtHeartbeat && applied > first.offset()));
+  }
+
+  synchronized long millis() {
     return (SystemClock.nanos() - appliedNanos) / 1_000_000;
   }
 
-  /** From any thread. */
-  long sourceOffset() {
-    return sourceOffset;
+  synchronized long bytes() {
+    return last == null ? 0 : Math.max(0, last.offset() - applied);
+  }
+
+  @Override
+  public void close() {
+    patience.end();
   }
 }

@@ -2,9 +2,11 @@ package dev.torc.cli.transfer;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.protocol.rdb.KeySink;
+import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
+import dev.torc.verticles.transfer.TransferException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,22 +20,29 @@ final class SourceScan {
 
   private final KeyServer server;
   private final KeyScanner scanner;
+  private final KeySelection selection;
   /** The number of keys in each database that has any. */
   private final Map<Integer, Long> sizes = new TreeMap<>();
   /** A cursor is valid only until the server restarts. */
   private final String runId;
 
-  SourceScan(RedisSource.Shard shard, int maxBytes) {
+  SourceScan(RedisSource.Shard shard, int maxBytes, KeySelection selection) {
+    this.selection = selection;
     this.server = SourceSocket.commands(shard, maxBytes);
     this.scanner = new KeyScanner(server, maxBytes);
     var info = server.askOne(0, "INFO");
-    this.runId = "run" + Answers.infoField(info, "run_id");
+    this.runId = runId(info);
     if (Answers.infoField(info, "torc_version").isEmpty()) {
       DATABASE.matcher(Answers.text(info)).results()
           .forEach(it -> sizes.put(Integer.parseInt(it.group(1)), Long.parseLong(it.group(2))));
     } else {
       IntStream.range(0, Key.DATABASES).forEach(it -> sizes.put(it, Answers.number(server.askOne(it, "DBSIZE"))));
     }
+    sizes.keySet().removeIf(database -> !selection.includes(database));
+  }
+
+  private static String runId(RespValue info) {
+    return "run" + Answers.infoField(info, "run_id");
   }
 
   long keys() {
@@ -53,10 +62,17 @@ final class SourceScan {
     scanner.libraries().forEach(sink::onLibrary);
     sizes.keySet().stream().filter(database -> database >= first).forEach(
         database -> scanner.scan(database, database == first ? place[2] : KeyScanner.START, (names, cursor) -> {
-          scanner.read(database, names, sink);
+          scanner.read(database, names.stream().filter(name -> selection.includes(database, name)).toList(), sink);
+          checkServer();
           keys.addAndGet(names.size());
           places.accept(runId + " " + (cursor.equals(KeyScanner.START) ? database + 1 : database) + " " + cursor + " "
               + done.addAndGet(names.size()));
         }));
+  }
+
+  private void checkServer() {
+    if (!runId(server.askOne(0, "INFO", "server")).equals(runId)) {
+      throw new TransferException("the source has restarted or failed over during the scan. Run the command again");
+    }
   }
 }

@@ -118,7 +118,7 @@ final class SourceSocket implements AutoCloseable {
       public List<RespValue> call(int database, List<List<Bytes>> commands) {
         try {
           if (open == null) {
-            open = new SourceSocket(shard.master());
+            open = shard.connect();
             selected = 0;
           }
           if (selected != database) {
@@ -130,11 +130,14 @@ final class SourceSocket implements AutoCloseable {
           while (replies.size() < commands.size()) {
             replies.add(open.in.next(maxBytes));
           }
+          if (replies.stream().anyMatch(reply -> Answers.isError(reply, "MOVED "))) {
+            throw new IOException("the slots have another master");
+          }
           return replies;
         } catch (IOException failed) {
           Optional.ofNullable(open).ifPresent(SourceSocket::close);
           open = null;
-          return KeyServer.lost(commands.size(), "no answer from " + shard.source() + ": " + reason(failed));
+          return KeyServer.lost(commands.size(), "no answer from " + shard + ": " + reason(failed));
         }
       }
     };

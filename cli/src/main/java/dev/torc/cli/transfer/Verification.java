@@ -1,18 +1,21 @@
 package dev.torc.cli.transfer;
 
-import dev.torc.cluster.key.Key;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.verticles.time.SystemClock;
+import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
+import dev.torc.verticles.transfer.KeyServer;
+import dev.torc.verticles.transfer.TransferException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 
 /** Compares a source with the cluster, in both directions. Neither may change meanwhile. */
@@ -23,7 +26,10 @@ final class Verification implements KeySink {
 
   private final ClusterAccess cluster;
   private final TransferReport report;
+  private final KeySelection selection;
+  private final KeyServer server;
   private final KeyScanner scanner;
+  private final LongUnaryOperator realTimes;
   private final Set<Bytes> libraries;
   private final List<KeyDigest> batch = new ArrayList<>();
   /** A Bloom filter of the source's keys. It takes 64 MB, however many they are. */
@@ -31,24 +37,36 @@ final class Verification implements KeySink {
   private KeyDigest open;
   private long equal;
 
-  Verification(ClusterAccess cluster, TransferReport report) {
+  Verification(ClusterAccess cluster, KeySelection selection, TransferReport report) {
     this.cluster = cluster;
     this.report = report;
-    this.scanner = new KeyScanner(cluster.connect(), Integer.MAX_VALUE);
+    this.selection = selection;
+    this.server = cluster.connect();
+    this.realTimes = HeldExpiries.realTimes(server);
+    this.scanner = new KeyScanner(server, Integer.MAX_VALUE);
     this.libraries = new HashSet<>(scanner.libraries());
   }
 
   void run(KeySource source) {
-    source.readAll("comparing", cluster.maxBytes(), this, report);
+    if (source.hasCommands(cluster.maxBytes(), report)) {
+      throw new TransferException("the commands of an append-only file cannot be compared. Start Redis on it, and give"
+          + " that server as SOURCE");
+    }
+    source.readAll("comparing", cluster.maxBytes(), selection, this, report);
     compare();
     var seen = report.begin("looking for other keys", "keys", cluster.keys());
-    IntStream.range(0, Key.DATABASES).forEach(database -> scanner.scan(database, KeyScanner.START, (page, cursor) -> {
+    selection.databasesOfTorc().forEach(database -> scanner.scan(database, KeyScanner.START, (page, cursor) -> {
       seen.addAndGet(page.size());
-      page.stream().filter(name -> !name.text().startsWith(Follower.PREFIX))
+      page.stream().filter(name -> selection.includes(database, name))
           .map(name -> new DumpedPart.Head(database, name, 0)).filter(head -> !bits(head).allMatch(names::get))
-          .forEach(head -> report.problem(head + " differs: the source lacks it"));
+          .filter(this::isLive).forEach(head -> report.problem(head + " differs: the source lacks it"));
     }));
     report.end("%,d keys are equal. Differences: %,d.", equal, report.problems());
+  }
+
+  private boolean isLive(DumpedPart.Head key) {
+    long millis = Answers.number(server.askOne(key.database(), "PEXPIRETIME", key.name()));
+    return millis == -1 || realTimes.applyAsLong(millis) > SystemClock.wallMillis();
   }
 
   private static IntStream bits(DumpedPart.Head head) {
@@ -74,7 +92,7 @@ final class Verification implements KeySink {
   }
 
   private void compare() {
-    KeyDigest.compare(batch, scanner, (head, difference) -> difference
+    KeyDigest.compare(batch, scanner, realTimes, (head, difference) -> difference
         .ifPresentOrElse(how -> report.problem(head + " differs: " + how), () -> equal++));
     batch.clear();
   }

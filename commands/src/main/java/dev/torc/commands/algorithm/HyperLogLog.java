@@ -122,6 +122,11 @@ public final class HyperLogLog {
 
   // ---- registers
 
+  /** They are the same in both encodings, and whatever count is stored. */
+  public Bytes registers() {
+    return Bytes.of(Arrays.copyOfRange(bytes, HEADER_BYTES, DENSE_BYTES));
+  }
+
   /** Whether a register has changed. */
   public boolean add(Bytes element) {
     long hash = hash(element.array());

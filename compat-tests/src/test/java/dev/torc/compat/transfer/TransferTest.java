@@ -2,6 +2,7 @@ package dev.torc.compat.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.interpreter.RandomWrites;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Ports;
@@ -12,14 +13,18 @@ import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -29,6 +34,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** torc import, torc export and redis-cli --rdb, on three nodes. */
 @Tag("system")
@@ -186,6 +194,140 @@ class TransferTest {
     assertThat(call(cluster.port(0), "DBSIZE")).isEqualTo(2L);
   }
 
+  @Test
+  @Tag("long")
+  void aRedisClusterIsFollowedThroughAFailover() {
+    var master = keep(RedisServer.start(with(OPEN, "--cluster-enabled", "yes")));
+    var replica = keep(RedisServer.start(with(OPEN, "--cluster-enabled", "yes")));
+    write(master, "CLUSTER ADDSLOTSRANGE 0 16383; CLUSTER MEET 127.0.0.1 " + replica.port());
+    var id = call(master.port(), "CLUSTER", "MYID").toString();
+    Eventually.that("the nodes have met", LIMIT, () -> call(replica.port(), "CLUSTER", "REPLICATE", id).equals("OK"));
+    Eventually.that("the master names its replica", LIMIT, () -> call(master.port(), "INCR", "n") instanceof Long
+        && call(master.port(), "CLUSTER", "SLOTS").toString().contains(", " + replica.port() + ","));
+    follow(master);
+    awaitFollowed(master);
+    master.close();
+    write(replica, "CLUSTER FAILOVER TAKEOVER");
+    Eventually.that("the replica serves", LIMIT, () -> call(replica.port(), "INCR", "n") instanceof Long);
+    awaitFollowed(replica);
+    assertSucceeds(run("import", address(replica), "--finish"));
+    assertExportEquals(replica);
+  }
+
+  @Test
+  @Tag("long")
+  void anImportFinishesOnlyAtAServerThatHasAllWrites() {
+    var master = keep(RedisServer.start(OPEN));
+    var replica = keep(RedisServer.start(with(OPEN, "--replicaof", "127.0.0.1", Integer.toString(master.port()))));
+    Eventually.that("the replica is linked", LIMIT,
+        () -> call(replica.port(), "ROLE").toString().contains("connected"));
+    follow(master);
+    awaitFollowed(master);
+    master.close();
+    Eventually.that("the import names the dead source", LIMIT,
+        () -> Files.readString(directory.resolve("follow.log")).contains("lag: unknown"));
+    assertFails(run("import", address(keep(RedisServer.start(OPEN))), "--finish"), "is another server");
+    assertFails(run("import", address(replica), "--finish"), "link to its master is down");
+    write(replica, "REPLICAOF NO ONE; INCR mark");
+    assertSucceeds(run("import", address(replica), "--finish"));
+    assertThat(call(cluster.port(0), "GET", "mark")).isEqualTo("2");
+  }
+
+  @Test
+  void progressDoesNotHoldForAnEmptiedClusterOrAnotherOne() throws IOException {
+    var source = keep(RedisServer.start(OPEN));
+    var rehearsal = follow(source);
+    awaitFollowed(source);
+    rehearsal.destroyForcibly().onExit().join();
+    empty();
+    assertFails(run("import", address(source), "--finish"), "the cluster was emptied");
+    Files.writeString(directory.resolve("state/import.properties"), "cluster=abc\n", StandardOpenOption.APPEND);
+    assertFails(run("import", address(source), "--finish"), "has written into the cluster abc, but this is");
+  }
+
+  @Test
+  void theBaseOfAnAppendOnlyDirectoryComesWithTheLaterWrites() {
+    var source = appendOnly("yes");
+    write(source, "SET other 1; SELECT 2; SET k 1; SELECT 1; SET k:gone 1; FLUSHDB; MSET k 1 other 2; SELECT 0; MULTI"
+        + "; SET k:limit 0 PX 20; INCR k:limit; SET k 1 PX 20; INCR k; PEXPIREAT k " + SampleData.LATE + "; EXEC");
+    assertSucceeds(
+        run("import", directory.resolve("appendonlydir/appendonly.aof.1.base.rdb"), "--match", "k*", "--db", "0,1"));
+    try (var torc = cluster.connect(0)) {
+      assertThat(Stream.of("KEYS *", "GET k", "PEXPIRETIME k", "SELECT 1", "KEYS *", "SELECT 2", "KEYS *")
+          .map(line -> torc.call(line.split(" "))))
+          .containsExactly(List.of("k"), "2", Long.valueOf(SampleData.LATE), "OK", List.of("k"), "OK", List.of());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"yes", "no"})
+  @Tag("long")
+  void anAppendOnlyDirectoryMayHaveCommandsOfAnySize(String withSnapshot) throws IOException {
+    var source = appendOnly(withSnapshot);
+    fill(source, true);
+    write(source, "BGREWRITEAOF");
+    Eventually.that("the base is written", LIMIT,
+        () -> !Files.exists(directory.resolve("appendonlydir/appendonly.aof.1.incr.aof")));
+    write(source, "RPUSH new" + " item".repeat(110_000) + "; RENAME new live; LPOP live; PERSIST set:5");
+    assertSucceeds(run("import", directory.resolve("appendonlydir")));
+    assertExportEquals(source);
+    Files.writeString(directory.resolve("appendonlydir/appendonly.aof.2.incr.aof"), "*2\r\n",
+        StandardOpenOption.APPEND);
+    assertFails(run("import", directory.resolve("appendonlydir")), "is cut short behind byte");
+  }
+
+  @Test
+  @Tag("long")
+  void aCompressedFileAPipeAndOneDatabaseAreSources() throws IOException {
+    var source = keep(RedisServer.start(OPEN));
+    write(source, "MSET a 1 b 2 c 3; SELECT 1; SET c 4");
+    var file = directory.resolve("dump.rdb.gz");
+    try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
+      Files.copy(save(source), out);
+    }
+    assertThat(List.of(run("import", file, "--match", "a"), run("import", address(source) + "/0", "--match", "c"),
+        Program.run(List.of(with(new String[] {Torc.script()}, line("import", "-", "--match", "b"))),
+            Torc.environment(), Files.readAllBytes(file))))
+        .allSatisfy(it -> assertThat(it.text()).contains("Imported 1 keys. 0 were there"));
+    assertSucceeds(run("import", file, "--verify", "--db", "0"));
+  }
+
+  static LongStream seeds() {
+    long first = Long.getLong("transfer.from", 1);
+    return LongStream.range(first, first + Long.getLong("transfer.seeds", 4));
+  }
+
+  /** With an even seed, the source deletes an expired key only when a command finds it. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  @Tag("long")
+  void randomWritesArriveWhateverLagsOrIsKilled(long seed) {
+    var source = keep(RedisServer.startRecent("redis", OPEN));
+    var program = new RandomWrites(seed);
+    var random = new SplittableRandom(seed);
+    write(source, "DEBUG SET-ACTIVE-EXPIRE " + seed % 2);
+    follow(source);
+    try (var socket = source.connect()) {
+      for (int round = 0; round < 6; round++) {
+        write(socket, program, 3_000);
+        var running = imports.getLast();
+        if (round == 2 + seed % 3) {
+          cluster.kill(random.nextInt(3));
+          write(socket, program, 1_000);
+          assertSucceeds(cluster.up());
+        } else {
+          Torc.signal(random.nextBoolean() ? "STOP" : "KILL", running.pid());
+          write(socket, program, random.nextInt(3_000));
+          Eventually.pass(Duration.ofMillis(random.nextInt(100, 1_000)));
+          Torc.signal("CONT", running.isAlive() ? running.pid() : follow(source).pid());
+        }
+        awaitFollowed(source);
+      }
+    }
+    assertSucceeds(run("import", address(source), "--finish"));
+    assertEqualAfterRandomWrites(source);
+  }
+
   /** It leaves a node dead, so it comes last. */
   @Test
   @Order(Integer.MAX_VALUE)
@@ -214,21 +356,20 @@ class TransferTest {
     assertThat(directory.resolve("state")).doesNotExist();
     assertThat(call(cluster.port(0), "HGETALL", "session")).isEqualTo(List.of("user", "ann", "seen", "now"));
     assertThat(call(cluster.port(0), "FCALL", "answer", "0")).isEqualTo(42L);
-    assertExportEquals(source);
+    assertEqualAfterRandomWrites(source);
   }
 
-  /** A key expires in the cluster while the import is stopped. The source extends it meanwhile. */
+  /** The first expiry of a key passes while the import is stopped. The source has removed it in time. */
   private void expireWhileStopped(RedisServer source, Process running) {
-    write(source, List.of(List.of("HSET", "session", "user", "ann"), List.of("PEXPIREAT", "session", SampleData.LATE)));
-    awaitFollowed(source);
     running.destroyForcibly().onExit().join();
-    call(cluster.port(0), "PEXPIRE", "session", "1");
-    write(source, List.of(List.of("HSET", "session", "seen", "now"), List.of("PERSIST", "session")));
+    write(source, "MULTI; HSET old user ann; PEXPIRE old 20; HSET old seen now; PERSIST old; RENAME old session; EXEC");
   }
 
   private static void writeUntil(AtomicBoolean isOver, RedisServer source) {
-    try (var socket = source.connect()) {
+    var program = new RandomWrites(1);
+    try (var socket = source.connect(); var random = source.connect()) {
       for (int i = 0; !isOver.get(); i++) {
+        write(random, program, 3);
         SampleData.run(socket, List.of(List.of("SELECT", Integer.toString(i % 2)), List.of("INCR", "count"),
             List.of("RPUSH", "queue", "job " + i), List.of("XADD", "log", "MAXLEN", "~", "100", "*", "n", "" + i),
             List.of("EVAL", "return redis.call('INCRBY', 'sum', #redis.call('LRANGE', 'queue', 0, 2))", "0")));
@@ -247,6 +388,45 @@ class TransferTest {
   private Process follow(RedisServer source) {
     imports.add(Torc.start(directory.resolve("follow.log"), line("import", address(source), "--follow")));
     return imports.getLast();
+  }
+
+  /** The digest of Redis includes what has expired and is not deleted yet, and the cached count of a HyperLogLog. */
+  private void assertEqualAfterRandomWrites(RedisServer source) {
+    Eventually.pass(Duration.ofMillis(RandomWrites.LONGEST_MILLIS));
+    assertSucceeds(run("import", address(source), "--verify"));
+    assertSucceeds(run("export", directory.resolve("dump.rdb")));
+    var copy = exportedCopy();
+    Stream.of(source, copy).forEach(server -> write(server, List.of(List.of("DEBUG", "SET-ACTIVE-EXPIRE", "1"),
+        List.of("EVAL", """
+            for database = 0, 1 do
+              redis.call('SELECT', database)
+              for _, key in ipairs(redis.call('KEYS', '*:p?')) do redis.call('SET', key, redis.call('PFCOUNT', key)) end
+              redis.call('SCAN', 0, 'COUNT', 1000000)
+            end
+            return 0""", "0"))));
+    Eventually.that("the digests are equal", Duration.ofSeconds(10), () -> digest(copy).equals(digest(source)));
+  }
+
+  private RedisServer appendOnly(String withSnapshot) {
+    return keep(RedisServer.startRecent("redis", with(OPEN, "--dir", directory.toString(), "--appendonly", "yes",
+        "--appendfsync", "always", "--aof-timestamp-enabled", "yes", "--aof-use-rdb-preamble", withSnapshot)));
+  }
+
+  private static void assertFails(Program program, String reason) {
+    assertThat(program.err()).contains(reason);
+    assertThat(program.exit()).isOne();
+  }
+
+  private static void write(RespSocket socket, RandomWrites program, int commands) {
+    for (int i = 0; i < commands; i++) {
+      socket.call("MULTI");
+      socket.call(program.next().toArray(String[]::new));
+      socket.call("EXEC");
+    }
+  }
+
+  private static void write(RedisServer server, String lines) {
+    write(server, Stream.of(lines.split("; ")).map(line -> List.of(line.split(" "))).toList());
   }
 
   private void assertExportEquals(RedisServer source) {

@@ -1,5 +1,6 @@
 package dev.torc.protocol.rdb;
 
+import java.util.function.LongUnaryOperator;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
@@ -27,6 +28,21 @@ public record DumpedPart(Head head, DumpPayload.Content content, boolean isFirst
   }
 
   public boolean isWhole() { return isFirst && isLast; }
+
+  /** The same with other times for the key and its fields. What never expires stays so. */
+  public DumpedPart withExpiries(LongUnaryOperator times) {
+    LongUnaryOperator changed = millis -> millis == 0 ? 0 : times.applyAsLong(millis);
+    var fields = (content instanceof DumpPayload.Content.Elements hash && DumpedCollection.firstExpiry(hash) != 0)
+        ? new DumpPayload.Content.Elements(hash.type(), hash.elements().stream()
+            .map(it -> new DumpedElement(it.name(), it.value(), changed.applyAsLong(it.expiresAtMillis()))).toList())
+        : content;
+    return new DumpedPart(new Head(head.database, head.name, changed.applyAsLong(head.expiresAtMillis)), fields,
+        isFirst, isLast);
+  }
+
+  public boolean hasFieldExpiries() {
+    return content instanceof DumpPayload.Content.Elements hash && DumpedCollection.firstExpiry(hash) != 0;
+  }
 
   public ValueType type() {
     return switch (content) {

@@ -27,12 +27,15 @@ public final class RdbFile {
   private static final int MODULE_VALUE = 7;
   private static final int ARRAY = 28;
   private static final int HEADER_BYTES = 9;
+  /** Of Redis 2.6. Earlier files have no checksum. */
+  private static final int FIRST_VERSION = 5;
   private static final String MODULE_LETTERS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
   private final RdbReader in;
   private final int maxBytes;
   private final KeySink sink;
   private boolean isOfValkey;
+  private boolean isAppendOnlyBase;
   private int database;
   private long expiresAtMillis;
   private int streamDatabase;
@@ -78,11 +81,11 @@ public final class RdbFile {
   }
 
   /**
-   * Passes on all of the file.
+   * Passes on all of the snapshot, and returns its length. In an append-only file, commands follow it.
    *
    * @throws Unreadable possibly after the sink has got wrong data, because the checksum comes last
    */
-  public void read() {
+  public long read() {
     try {
       header();
       for (int first = in.u8(); first != END; first = in.u8()) {
@@ -94,13 +97,24 @@ public final class RdbFile {
         throw new Unreadable("is damaged: the checksum at byte " + (in.offset() - Long.BYTES)
             + " is not that of the bytes before it");
       }
-      if (!in.isAtEnd()) {
-        throw new Unreadable("has more data behind its end at byte " + in.offset()
-            + ". If it is an append-only file, start Redis on it, and import from that server");
+      long length = in.offset();
+      if (!in.isAtEnd() && !beginsCommands(in.u8())) {
+        throw new Unreadable("has more data behind its end at byte " + length);
       }
+      return length;
     } catch (RdbReader.Refused refused) {
       throw new Unreadable((in.isCutShort() ? "is cut short" : "is damaged") + place());
     }
+  }
+
+  /** Whether the commands of an append-only file can begin with this byte. A hash sign begins an annotation. */
+  public static boolean beginsCommands(int first) {
+    return first == '*' || first == '#';
+  }
+
+  /** Whether the snapshot is of an append-only directory, whose other files have the later writes. */
+  public boolean isAppendOnlyBase() {
+    return isAppendOnlyBase;
   }
 
   /** The database of the commands that follow a snapshot which a replica has sent. */
@@ -123,6 +137,11 @@ public final class RdbFile {
           + "; allowed: REDIS or VALKEY, and a version");
     }
     isOfValkey = text.charAt(0) == 'V';
+    int version = Integer.parseInt(text.substring(isOfValkey ? 6 : 5));
+    if (version < FIRST_VERSION) {
+      throw new Unreadable("has RDB version " + version + "; allowed: " + FIRST_VERSION
+          + " and later. Start Redis on it, and import from that server");
+    }
   }
 
   private void record(int first) {
@@ -144,6 +163,7 @@ public final class RdbFile {
 
   private void property(String name, Bytes value) {
     in.takeSkipped();
+    isAppendOnlyBase |= name.equals("aof-base") && value.isWord("1");
     if (name.equals("repl-stream-db")) {
       streamDatabase = (int) Math.max(0, Decimal.parse(value).orElse(0));
     }

@@ -128,7 +128,12 @@ class RdbFileTest {
   }
 
   @Test
-  void anAppendOnlyFileIsNotTakenForItsSnapshot() {
+  void aVersionThatIsTooOldIsNamed() {
+    assertThatThrownBy(() -> read(Bytes.of("REDIS0004").array(), 64)).hasMessageStartingWith("has RDB version 4;");
+  }
+
+  @Test
+  void otherBytesAreNotTakenForASnapshot() {
     var snapshot = file(keys(1));
     assertThatThrownBy(() -> read(Arrays.copyOf(snapshot, snapshot.length + 1), 64))
         .hasMessageContaining("more data behind its end at byte " + snapshot.length);

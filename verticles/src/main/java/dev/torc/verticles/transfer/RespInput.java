@@ -94,6 +94,18 @@ public final class RespInput {
     return filledBytes - (end - at);
   }
 
+  /** Skips the annotations of an append-only file. False at the end of the input. */
+  public boolean hasNext() throws IOException {
+    try {
+      for (fill(); buffer[at] == '#'; fill()) {
+        line();
+      }
+      return true;
+    } catch (EOFException ended) {
+      return false;
+    }
+  }
+
   /** @param maxBytes a longer string is skipped, and an error with its {@link #excess} takes its place */
   public RespValue next(int maxBytes) throws IOException {
     return next(maxBytes, 0);
