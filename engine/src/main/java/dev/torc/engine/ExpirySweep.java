@@ -1,5 +1,7 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.ReplicaStore;
 import dev.torc.cluster.time.Moment;
 import java.util.function.Supplier;
@@ -16,7 +18,7 @@ import java.util.function.Supplier;
  * <p>
  * Each written record earns the sweep two values, for which it does not pause. So it keeps up with any rate of writes.
  */
-final class ExpirySweep {
+final class ExpirySweep implements ExpiryListener {
   static final long EVERY_MILLIS = 100;
   private static final int LOOKS = 128;
   private static final int MOST_LOOKS = 8_192;
@@ -36,6 +38,8 @@ final class ExpirySweep {
   private long earned;
   /** Those of them since the last turn. A larger part would delay the next requests more than the last ones did. */
   private long justEarned;
+  /** The collections of the last part. They are only reported, which costs no write, so the next part is larger. */
+  private long reported;
 
   ExpirySweep(ReplicaStore store, Supplier<Moment> time, ExpiredKeys expired) {
     this.expired = expired;
@@ -64,13 +68,26 @@ final class ExpirySweep {
       return dueAtMillis - now.steadyMillis();
     }
     boolean isQuiet = now.steadyMillis() >= quietFromMillis;
-    int looks = Math.min(isQuiet ? LOOKS : Math.clamp(Math.max(steps, earned), FEWEST_LOOKS, most), expired.room());
+    long wanted = Math.max(Math.max(steps, earned), 2 * reported);
+    int looks = Math.min(isQuiet ? LOOKS : Math.clamp(wanted, FEWEST_LOOKS, most), expired.room());
     steps = 0;
-    boolean more = looks > 0 && store.sweepExpired(looks, now, expired) == looks;
+    reported = 0;
+    boolean more = looks > 0 && store.sweepExpired(looks, now, this) == looks;
     long ended = time.get().steadyMillis();
     earned = more ? Math.max(0, earned - looks) : 0;
     long rest = !more ? EVERY_MILLIS : isQuiet || earned >= LOOKS ? 0 : REST * Math.max(1, ended - now.steadyMillis());
     dueAtMillis = ended + rest;
     return rest;
+  }
+
+  @Override
+  public void onCollapsed(Key key, long atMillis) {
+    expired.onCollapsed(key, atMillis);
+  }
+
+  @Override
+  public void onOverdue(Key key, long atMillis) {
+    reported++;
+    expired.onOverdue(key, atMillis);
   }
 }

@@ -10,6 +10,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
 import org.junit.jupiter.api.Test;
 
 class ExpirySweepTest {
@@ -19,6 +20,7 @@ class ExpirySweepTest {
   private long left;
   private int looks;
   private int sweeps;
+  private boolean areCollections;
 
   /** A store whose sweep takes two milliseconds. */
   private final ReplicaStore store = new ReplicaStore() {
@@ -34,7 +36,8 @@ class ExpirySweepTest {
       left -= looked;
       looks += looked;
       for (int i = 0; i < looked; i++) {
-        expired.onCollapsed(Key.of(Bytes.of("k" + looks + i)), millis);
+        ObjLongConsumer<Key> listener = areCollections ? expired::onOverdue : expired::onCollapsed;
+        listener.accept(Key.of(Bytes.of("k" + looks + i)), millis);
       }
       millis += COST_MILLIS;
       return looked;
@@ -67,6 +70,18 @@ class ExpirySweepTest {
     }
     assertThat(sweeps * COST_MILLIS).isEqualTo(2_000);
     assertThat(looks).isEqualTo(16 * sweeps);
+  }
+
+  @Test
+  void tenThousandCollectionsAreReportedWithinASecondBesideRequests() {
+    areCollections = true;
+    left = 10_000;
+    for (long end = millis + 1_000; millis < end;) {
+      sweep.onRequests(1, new Moment(millis, millis));
+      long rest = sweep.onTurn();
+      millis += rest;
+    }
+    assertThat(left).isZero();
   }
 
   @Test

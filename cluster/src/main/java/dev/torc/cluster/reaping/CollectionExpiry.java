@@ -26,8 +26,8 @@ import java.util.function.ToIntFunction;
  * the other replicas begin one too. So this task may drop any key that it cannot handle now.
  */
 public final class CollectionExpiry implements BackgroundTask {
-  /** So many requests are open at most. The end of one begins the next. */
-  static final int MOST_OPEN = 64;
+  /** So many requests are open at most, because clients wait behind them. The end of one begins the next. */
+  static final int MOST_OPEN = 128;
   /** How long the other replicas leave a key to the first one. */
   static final long PATIENCE_MILLIS = 2_500;
   /** No client waits. A request that is applied after its timeout sends no event. */
