@@ -2,8 +2,10 @@ package dev.torc.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.keyspace.KeyElement;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.MemoryKeyspace;
+import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.Rest;
 import dev.torc.protocol.Bytes;
@@ -119,5 +121,30 @@ class StreamsTest {
     assertThat(model.ask("XINFO GROUPS x")).endsWith("lag 3");
     model.execute("XREADGROUP GROUP g c STREAMS x >");
     assertThat(model.ask("XINFO GROUPS x")).endsWith("lag 0");
+  }
+
+  @Test
+  void pendingEntriesAreFoundAfterANodeOfFormatThreeHasChangedThem() {
+    var keys = new MemoryKeyspace();
+    var mixed = new Model(keys);
+    var key = new KeyName(0, Bytes.of("x"));
+    mixed.repeat(4, "XADD x 1-# f v");
+    mixed.execute("XGROUP CREATE x g 0");
+    mixed.execute("XREADGROUP GROUP g a COUNT 2 STREAMS x >");
+    mixed.execute("XCLAIM x g b 0 1-0");
+    for (var element : keys.inOrder(key, SortPosition.FIRST, false, 0).toList()) {
+      if (element.name().at(0) == 5) {
+        keys.removeElement(key, element.name());
+      } else if (element.name().at(0) == 2) {
+        keys.putElement(key, KeyElement.item(element.name(), element.value().slice(0, 2 * Long.BYTES)));
+      }
+    }
+    mixed.execute("XREADGROUP GROUP g a COUNT 1 STREAMS x >");
+    assertThat(mixed.ask("XPENDING x g - + 9 a")).isEqualTo("1-1 a 0 1 1-2 a 0 1");
+    mixed.execute("XACK x g 1-0");
+    mixed.execute("XREADGROUP GROUP g b STREAMS x >");
+    assertThat(mixed.ask("XPENDING x g - + 9 b")).isEqualTo("1-3 b 0 1");
+    mixed.execute("XGROUP DESTROY x g");
+    assertThat(keys.count(key)).as("the entries and the header").isEqualTo(5);
   }
 }

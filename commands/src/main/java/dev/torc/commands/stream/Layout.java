@@ -21,9 +21,11 @@ import java.util.stream.Stream;
  * 2 group consumer {@link Consumer}
  * 3 group id       {@link Pending}
  * 4                {@link Header}
+ * 5 group consumer id   empty: the index of a consumer's pending entries, from format 4 on
  * </pre>
  *
- * A group's name has its length first if more follows. The header always exists, so an empty stream has an element.
+ * The name of a group or a consumer has its length first if more follows. The header always exists, so an empty stream
+ * has an element.
  */
 final class Layout {
   private static final Bytes ENTRY = Bytes.of(new byte[] {0});
@@ -31,6 +33,7 @@ final class Layout {
   private static final Bytes CONSUMER = Bytes.of(new byte[] {2});
   private static final Bytes PENDING = Bytes.of(new byte[] {3});
   static final Bytes HEADER = Bytes.of(new byte[] {4});
+  private static final Bytes OWNED = Bytes.of(new byte[] {5});
   static final Span ENTRIES = new Span(SortPosition.FIRST, position(StreamEntry.NAMES_END));
   static final Span GROUPS = new Span(ENTRIES.to, position(CONSUMER));
 
@@ -83,19 +86,30 @@ final class Layout {
   /**
    * @param pending the number of its pending entries
    * @param activeMillis when it last got entries. From format 4 on. Format 3 skips these bytes, and writes none
+   * @param isIndexed whether the index has all its pending entries. Format 3 keeps no index, and drops this mark with
+   *   each change of them. The mark returns when none is left
    */
-  record Consumer(Bytes name, long seenMillis, long pending, long activeMillis) {
+  record Consumer(Bytes name, long seenMillis, long pending, long activeMillis, boolean isIndexed) {
     static final long NEVER = -1;
+
+    Consumer at(long newSeenMillis, long newActiveMillis) {
+      return new Consumer(name, newSeenMillis, pending, newActiveMillis, isIndexed);
+    }
+
+    Consumer adding(int more) {
+      return new Consumer(name, seenMillis, pending + more, activeMillis, isIndexed || pending == 0);
+    }
 
     static Consumer of(Bytes group, KeyElement element) {
       var in = new Reader(element);
       long seenMillis = in.number();
       return new Consumer(element.name().slice(1 + Integer.BYTES + group.size(), element.name().size()), seenMillis,
-          in.number(), in.hasMore() ? in.number() : seenMillis);
+          in.number(), in.hasMore() ? in.number() : seenMillis, in.hasMore() && in.number() == 1);
     }
 
     KeyElement element(Bytes group) {
-      return item(consumer(group, name), BigEndian.of(seenMillis), BigEndian.of(pending), BigEndian.of(activeMillis));
+      return item(consumer(group, name), BigEndian.of(seenMillis), BigEndian.of(pending), BigEndian.of(activeMillis),
+          BigEndian.of(isIndexed ? 1L : 0L));
     }
   }
 
@@ -109,6 +123,10 @@ final class Layout {
 
     KeyElement element(Bytes group) {
       return item(pending(group, id), BigEndian.of(deliveredMillis), BigEndian.of(deliveries), consumer);
+    }
+
+    KeyElement indexElement(Bytes group) {
+      return item(owned(group, consumer, id));
     }
 
     /** The delivery may have had another node's clock. */
@@ -188,6 +206,14 @@ final class Layout {
 
   static Bytes pending(Bytes group, StreamId id) {
     return joined(PENDING, BigEndian.of(group.size()), group, id.bytes());
+  }
+
+  private static Bytes owned(Bytes group, Bytes consumer, StreamId id) {
+    return joined(OWNED, BigEndian.of(group.size()), group, BigEndian.of(consumer.size()), consumer, id.bytes());
+  }
+
+  static Span owned(Bytes group, Bytes consumer, StreamId first, StreamId last) {
+    return new Span(position(owned(group, consumer, first)), position(owned(group, consumer, last)).next());
   }
 
   /** Both ids are included. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * One consumer group during a command. A pending entry is one element that names its consumer, so it has exactly one.
- * Each consumer counts its pending entries.
+ * Each consumer counts its pending entries, and has an index of them.
  */
 final class OpenGroup {
   /** A consumer that polls more often does not write its time at each poll. */
@@ -88,21 +88,20 @@ final class OpenGroup {
     var old = consumer(name);
     if (old.isEmpty()) {
       stream.emit("xgroup-createconsumer");
-      changed.put(name, new Layout.Consumer(name, nowMillis, 0, Layout.Consumer.NEVER));
+      changed.put(name, new Layout.Consumer(name, nowMillis, 0, Layout.Consumer.NEVER, true));
     } else if (nowMillis - old.get().seenMillis() >= SEEN_STEP_MILLIS) {
-      changed.put(name, new Layout.Consumer(name, nowMillis, old.get().pending(), old.get().activeMillis()));
+      changed.put(name, old.get().at(nowMillis, old.get().activeMillis()));
     }
   }
 
   /** The consumer gets entries that become pending. */
   void onActive(Bytes name) {
     long nowMillis = run.input().nowMillis();
-    changed.put(name, new Layout.Consumer(name, nowMillis, consumer(name).orElseThrow().pending(), nowMillis));
+    changed.put(name, consumer(name).orElseThrow().at(nowMillis, nowMillis));
   }
 
   private void count(Bytes name, int more) {
-    consumer(name).ifPresent(
-        it -> changed.put(name, new Layout.Consumer(name, it.seenMillis(), it.pending() + more, it.activeMillis())));
+    consumer(name).ifPresent(it -> changed.put(name, it.adding(more)));
   }
 
   /** Writes each changed consumer once. */
@@ -122,10 +121,17 @@ final class OpenGroup {
     return stream.list(Layout.pending(state.name(), first, last), isDescending).map(Layout.Pending::of);
   }
 
-  /** Passes those of other consumers, until it has found all of this one. */
+  /** The index may also name entries that a node of format 3 has released, or has given to another consumer. */
   Stream<Layout.Pending> pendingOf(Bytes name, StreamId first, StreamId last) {
-    return pending(first, last, false).filter(it -> it.consumer().equals(name))
-        .limit(consumer(name).map(Layout.Consumer::pending).filter(count -> count > 0).orElse(0L));
+    var owner = consumer(name).filter(it -> it.pending() > 0);
+    if (owner.isEmpty()) {
+      return Stream.empty();
+    }
+    var candidates = owner.get().isIndexed()
+        ? stream.list(Layout.owned(state.name(), name, first, last), false)
+            .flatMap(indexed -> pending(Layout.idOf(indexed)).stream())
+        : pending(first, last, false);
+    return candidates.filter(it -> it.consumer().equals(name)).limit(owner.get().pending());
   }
 
   Layout.Pending counted(Layout.Pending pending) {
@@ -135,13 +141,21 @@ final class OpenGroup {
 
   /** @param old the same entry as it is pending now */
   void assign(Optional<Layout.Pending> old, Layout.Pending next) {
-    old.ifPresent(it -> count(it.consumer(), -1));
-    count(next.consumer(), 1);
+    if (old.isEmpty() || !old.get().consumer().equals(next.consumer())) {
+      old.ifPresent(this::disown);
+      count(next.consumer(), 1);
+      stream.put(next.indexElement(state.name()));
+    }
     stream.put(next.element(state.name()));
   }
 
   void release(Layout.Pending pending) {
-    count(pending.consumer(), -1);
+    disown(pending);
     stream.remove(Layout.pending(state.name(), pending.id()));
+  }
+
+  private void disown(Layout.Pending pending) {
+    count(pending.consumer(), -1);
+    stream.find(pending.indexElement(state.name()).name()).ifPresent(indexed -> stream.remove(indexed.name()));
   }
 }

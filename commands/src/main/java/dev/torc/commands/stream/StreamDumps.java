@@ -42,12 +42,14 @@ public final class StreamDumps {
       var counts = new TreeMap<Bytes, Long>();
       for (var it : group.pending()) {
         counts.merge(it.consumer(), 1L, Long::sum);
-        elements.add(
-            new Layout.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries()).element(group.name()));
+        var pending = new Layout.Pending(it.id(), it.consumer(), it.deliveredMillis(), it.deliveries());
+        elements.add(pending.element(group.name()));
+        elements.add(run.counted(pending.indexElement(group.name())));
       }
       group.consumers().forEach(it -> elements
-          .add(new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L), it.seenMillis())
-              .element(group.name())));
+          .add(
+              new Layout.Consumer(it.name(), it.seenMillis(), counts.getOrDefault(it.name(), 0L), it.seenMillis(), true)
+                  .element(group.name())));
     }
     elements.add(new Layout.Header(dumped.entries().size(), dumped.lastId(), dumped.maxDeletedId(), dumped.added(),
         StreamId.ZERO).element());

@@ -78,6 +78,7 @@ class StorageReadsTest {
       XTRIM x MINID #; XSETID x 99999; XREAD COUNT 2 STREAMS x @; XREADGROUP GROUP fresh c COUNT 2 STREAMS x >
       XACK x g @; XPENDING x g; XPENDING x g @ + 2; XCLAIM x g d 0 @; XAUTOCLAIM x g d 0 @ COUNT 2; XINFO STREAM x
       XINFO GROUPS x; XINFO CONSUMERS x g; XGROUP CREATE x g# 0; XGROUP SETID x g @; XGROUP CREATECONSUMER x g c#
+      XPENDING x g - + 9 calm; XREADGROUP GROUP g calm STREAMS x 0; XGROUP DELCONSUMER x g calm
       """;
 
   /** They skip to an index. A loop over neighbours does that once. */
