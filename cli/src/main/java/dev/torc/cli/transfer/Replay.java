@@ -43,7 +43,7 @@ final class Replay {
   private static final Set<String> IMPOSSIBLE = Set.of("FLUSHALL", "FLUSHDB", "SWAPDB", "RESTORE-ASKING", "TRIMSLOTS",
       "CLUSTER");
   /**
-   * The arguments are the old and the new checkpoint, and each command behind its number of words. The script goes on
+   * The arguments are the old and the new checkpoint, and each command behind its number of words. The script continues
    * after an error, so that one run finds all keys that its executor must fetch.
    */
   private static final String BATCH = """

@@ -231,9 +231,12 @@ final class PageReader {
     var groups = Answers.items(ask("XINFO", "GROUPS", head.name())).stream().map(this::group).toList();
     var info = ask("XINFO", "STREAM", head.name());
     var deleted = Answers.field(info, "max-deleted-entry-id");
+    long added = Math.max(length, numberOr(Answers.field(info, "entries-added"), 0));
+    // Redis refuses a group that has read more than was added, which XSETID can bring about.
+    var loadable = groups.stream().map(it -> new DumpedStream.Group(it.name(), it.lastId(),
+        Math.min(it.entriesRead(), added), it.consumers(), it.pending())).toList();
     parts.end(new DumpedStream(List.of(), id(Answers.field(info, "last-generated-id")),
-        deleted.equals(RespValue.NIL) ? StreamId.ZERO : id(deleted),
-        Math.max(length, numberOr(Answers.field(info, "entries-added"), 0)), groups));
+        deleted.equals(RespValue.NIL) ? StreamId.ZERO : id(deleted), added, loadable));
   }
 
   private DumpedStream.Group group(RespValue info) {

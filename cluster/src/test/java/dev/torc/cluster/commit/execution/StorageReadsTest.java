@@ -79,6 +79,7 @@ class StorageReadsTest {
       XACK x g @; XPENDING x g; XPENDING x g @ + 2; XCLAIM x g d 0 @; XAUTOCLAIM x g d 0 @ COUNT 2; XINFO STREAM x
       XINFO GROUPS x; XINFO CONSUMERS x g; XGROUP CREATE x g# 0; XGROUP SETID x g @; XGROUP CREATECONSUMER x g c#
       XPENDING x g - + 9 calm; XREADGROUP GROUP g calm STREAMS x 0; XGROUP DELCONSUMER x g calm
+      XDELEX x DELREF IDS 1 @; XACKDEL x g IDS 1 @; MSETEX 1 l v EX 9
       """;
 
   /** They skip to an index. A loop over neighbours does that once. */
