@@ -259,6 +259,8 @@ class TransferTest {
     }
   }
 
+  /** It leaves many deleted elements, which later scans would pass. */
+  @Order(Integer.MAX_VALUE - 1)
   @ParameterizedTest
   @ValueSource(strings = {"yes", "no"})
   @Tag("long")
