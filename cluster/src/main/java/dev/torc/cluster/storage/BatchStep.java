@@ -33,7 +33,7 @@ public sealed interface BatchStep extends StoreStep {
    * Passes a {@link Piece} before its batch. The replica tests and locks its keys as for a vote, and stores it without
    * a sync. The answer is {@link StoreAnswer.Confirmed}, and promises nothing. From format 4 on.
    *
-   * @param parts empty to show only that the executor goes on
+   * @param parts empty to show only that the executor is alive
    */
   record Stage(long batch, long epoch, int number, Bytes parts, boolean isRepeated) implements BatchStep {
     @Override

@@ -43,7 +43,7 @@ final class ProgramRun {
   private static final long MICROS = 1_000_000;
   /** A script moves aside after so much CPU time, or after so much time with its waits. */
   private static final long SHORT_NANOS = 20_000_000;
-  private static final long SHORT_WITH_WAITS_NANOS = 50_000_000;
+  private static final long SHORT_WITH_WAITS_NANOS = 250_000_000;
   /** Beyond so many events, one for each key is enough to wake its waiting clients, one after the other. */
   private static final int MOST_WAKING_EVENTS = 256;
   private static final String NOTHING_WRITTEN = "; nothing was written";

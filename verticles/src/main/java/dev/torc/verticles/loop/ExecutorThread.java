@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.engine.RocksEngine;
+import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
@@ -34,8 +35,22 @@ final class ExecutorThread implements AutoCloseable {
   /** @param ended gets the fault that has ended the round, if any, on the executor's thread */
   void run(Round<?> round, Consumer<Optional<String>> ended) {
     // A node that is halted still has requests in its last turn.
-    if (!thread.isShutdown()) {
-      (round.lane().isAside() ? aside : thread).execute(() -> ended.accept(run(round)));
+    if (thread.isShutdown()) {
+      return;
+    }
+    if (round.lane().isAside()) {
+      aside.execute(() -> ended.accept(runAside(round)));
+    } else {
+      thread.execute(() -> ended.accept(run(round)));
+    }
+  }
+
+  private Optional<String> runAside(Round<?> round) {
+    JavaMemory.onLongScript(true);
+    try {
+      return run(round);
+    } finally {
+      JavaMemory.onLongScript(false);
     }
   }
 

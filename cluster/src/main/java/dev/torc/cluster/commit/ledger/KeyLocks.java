@@ -42,7 +42,7 @@ public final class KeyLocks {
     }
   }
 
-  /** The locks of a batch in pieces. None is shared. Another key with the same hash only waits in vain. */
+  /** The locks of a batch in pieces. None is shared. Another key with the same hash waits needlessly. */
   record Wide(long batch, HashedKeys keys, BitSet writtenSlots) {}
 
   /** Its lock holds all {@link Wide} ones, so the map publishes them to other threads. */

@@ -260,7 +260,7 @@ final class Execution extends CompositeCoordination {
     if (mayTakeLonger() && stage != Stage.IN_BATCH) {
       answer(isAside || hasMetLongScript ? Outcome.LacksTime.FOR_SCRIPT : new Outcome.LacksTime(ANY_BYTES), context);
     } else {
-      if (isAside) {
+      if (isAside && !request.mayTakeLonger()) {
         context.announce(Effect.Event.SCRIPT_OVERDUE);
       }
       refuse(new Outcome.Refused(Outcome.Reason.BUSY, "the command or those before it did not end" + within(context)),

@@ -29,7 +29,7 @@ final class StagingCoordination extends Coordination {
   private final Draft draft;
   private final BatchHeader header;
   private final BiConsumer<Map<NodeId, StoreAnswer>, EventContext> ended;
-  /** For each voter that goes on: when its unanswered steps are overdue. */
+  /** For each voter that still gets pieces: when its unanswered steps are overdue. */
   private final Map<NodeId, Deque<Long>> open = new TreeMap<>();
   private final Map<NodeId, StoreAnswer> refusals = new TreeMap<>();
   private int next;

@@ -21,7 +21,6 @@ import dev.torc.script.FunctionLibrary;
 import dev.torc.script.Script;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.server.InfoReport;
-import dev.torc.verticles.config.memory.JavaMemory;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -97,9 +96,6 @@ public final class NodeInterpreter implements Interpreter {
     try {
       return (host.isAside ? asideRunner : runner).run(program, keyspace, nowMillis, mostBytes, host);
     } finally {
-      if (host.permits.contains(large)) {
-        JavaMemory.onLargeScript(false);
-      }
       host.permits.forEach(Semaphore::release);
     }
   }
@@ -175,7 +171,6 @@ public final class NodeInterpreter implements Interpreter {
     public long reserveLargeBatch() {
       if (!permits.contains(large)) {
         acquire(large);
-        JavaMemory.onLargeScript(true);
         batchBytes = largeBatchBytes();
       }
       return batchBytes;

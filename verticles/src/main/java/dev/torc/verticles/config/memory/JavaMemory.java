@@ -12,7 +12,7 @@ public final class JavaMemory {
   /** An old generation of this size is not worth a collection. */
   private static final long SMALL_BYTES = 384L << 20;
 
-  private static final AtomicInteger LARGE_SCRIPTS = new AtomicInteger();
+  private static final AtomicInteger LONG_SCRIPTS = new AtomicInteger();
 
   private JavaMemory() {}
 
@@ -36,13 +36,13 @@ public final class JavaMemory {
                     null)));
   }
 
-  /** A large script fills the old generation with live objects, so a collection waits for its end. */
-  public static void onLargeScript(boolean isRunning) {
-    LARGE_SCRIPTS.addAndGet(isRunning ? 1 : -1);
+  /** A long script fills the old generation with live objects, so a collection waits for its end. */
+  public static void onLongScript(boolean isRunning) {
+    LONG_SCRIPTS.addAndGet(isRunning ? 1 : -1);
   }
 
   private static void look(MemoryPoolMXBean old) {
-    if (LARGE_SCRIPTS.get() == 0
+    if (LONG_SCRIPTS.get() == 0
         && old.getUsage().getUsed() > Math.max(SMALL_BYTES, 2 * old.getCollectionUsage().getUsed())) {
       System.gc();
     }
