@@ -39,18 +39,10 @@ final class ExecutorThread implements AutoCloseable {
       return;
     }
     if (round.lane().isAside()) {
-      aside.execute(() -> ended.accept(runAside(round)));
+      JavaMemory.postponeCollection(TimeUnit.MILLISECONDS.toNanos(round.lane().mostMillis()));
+      aside.execute(() -> ended.accept(run(round)));
     } else {
       thread.execute(() -> ended.accept(run(round)));
-    }
-  }
-
-  private Optional<String> runAside(Round<?> round) {
-    JavaMemory.onLongScript(true);
-    try {
-      return run(round);
-    } finally {
-      JavaMemory.onLongScript(false);
     }
   }
 

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
  */
 final class StagedPieces {
   private static final byte PIECE = 'p';
-  private static final long SILENT_MILLIS = 5_000;
+  private static final long SILENT_MILLIS = 8_000;
   private static final int MOST_BATCHES = 16;
   private static final StoreAnswer.Failed UNREADABLE = new StoreAnswer.Failed(StoreAnswer.Cause.DISK,
       "the replica cannot read a piece of a batch");

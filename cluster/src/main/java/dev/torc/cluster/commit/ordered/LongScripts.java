@@ -27,7 +27,7 @@ final class LongScripts {
   /** A script that takes longer needs a later deadline, and so does a request that has waited so long for one. */
   static final long TRIAL_MILLIS = 200;
   private static final long RENEW_MILLIS = 500;
-  private static final long CLAIM_MILLIS = 3_000;
+  private static final long CLAIM_MILLIS = 8_000;
 
   private final Executor executor;
   /** In the order of their arrival. The first ones have the lanes. */

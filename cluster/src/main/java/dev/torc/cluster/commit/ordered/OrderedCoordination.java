@@ -62,6 +62,8 @@ public final class OrderedCoordination extends Coordination {
   private int anchor;
   private boolean isNearby;
   private boolean isProlonged;
+  /** Whether it runs a long script, or waits for one. */
+  private boolean isLong;
   private Request.Sending sending = Request.Sending.FIRST;
   private final List<NodeId> passedOver = new ArrayList<>(0);
 
@@ -212,7 +214,7 @@ public final class OrderedCoordination extends Coordination {
     executor = staysHere ? context.self() : routes.choose(anchor, passedOver, context);
     long left = Math.min(leftMillis(context),
         once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
-    mayBeGivenBack = !isProlonged && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
+    mayBeGivenBack = !isLong && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack);
@@ -239,17 +241,17 @@ public final class OrderedCoordination extends Coordination {
     if (executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
       return;
     }
-    if (isProbing && isProlonged && now - askedMillis < StagingCoordination.SILENT_MILLIS) {
+    if (isProbing && isLong && now - askedMillis < StagingCoordination.SILENT_MILLIS) {
       // Another executor would have to begin the long work again.
       context.lateAfter(this, PROBE_MILLIS);
       return;
     }
-    if (isProbing && (isProlonged || routes.silentMillis(executor, context.now()) > 0)) {
+    if (isProbing && (isLong || routes.silentMillis(executor, context.now()) > 0)) {
       passOver(Request.Sending.AGAIN, context);
       return;
     }
     isProbing = true;
-    if (!isProlonged) {
+    if (!isLong) {
       routes.onLate(executor, now - PROBE_MILLIS);
     }
     askedMillis = now;
@@ -319,14 +321,15 @@ public final class OrderedCoordination extends Coordination {
 
   /**
    * Replicas keep a reply until the deadline of its id, so that never moves. No batch has the request, so it can begin
-   * again under a new id. It goes to its anchor, where the other requests for its keys wait without attempts.
+   * again under a new id. A script goes to its anchor, where the other requests for its keys wait without attempts.
    */
   private void prolong(Outcome.LacksTime lack, EventContext context) {
     requestId = once == null ? own.nextId() : requestId;
-    isNearby &= keys.isEmpty();
     isProlonged = true;
     allowFor(lack.bytes(), context.config());
-    if (lack.equals(Outcome.LacksTime.FOR_SCRIPT)) {
+    isLong = lack.equals(Outcome.LacksTime.FOR_SCRIPT);
+    if (isLong) {
+      isNearby &= keys.isEmpty();
       allowUpTo(own.scriptRequestMillis(), context.config());
     }
     deadlineMillis = deadlineMillis(context);

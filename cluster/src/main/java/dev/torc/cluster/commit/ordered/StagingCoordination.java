@@ -23,7 +23,7 @@ final class StagingCoordination extends Coordination {
   private static final int WINDOW = 3;
   private static final long KEEP_ALIVE_MILLIS = 500;
   /** A pause of the garbage collector must not cost a voter. */
-  static final long SILENT_MILLIS = 3_000;
+  static final long SILENT_MILLIS = 6_000;
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.LOST, "a replica gave no answer");
 
   private final Draft draft;

@@ -148,7 +148,8 @@ public final class BlockedClients {
 
     /** Whether an earlier command has found each of its keys empty, and no element has come since. */
     public boolean followsIdleOnes() {
-      return keys.stream().noneMatch(key -> waiting.get(key).get(line).iterator().next().isTrying);
+      return keys.stream().map(key -> waiting.get(key).get(line).iterator().next())
+          .allMatch(first -> first.hasWaited && first.tried.isEmpty() && first.missed.isEmpty());
     }
 
     /** Whether the present attempt follows the notice of an element. */
@@ -222,7 +223,7 @@ public final class BlockedClients {
       taken.filter(key -> hasMore).ifPresent(this::passOn);
       polled.forEach(BlockedClients.this::poll);
       Stream.concat(writers.stream(), laterWriters.stream()).forEach(writer -> {
-        await(writer, changed);
+        await(writer, changed, false);
         writer.onAttempt();
       });
     }
@@ -293,13 +294,17 @@ public final class BlockedClients {
    */
   public boolean afterAttemptsOn(List<Key> keys, Action next) {
     var writer = new Writer(next);
-    await(writer, keys);
+    await(writer, keys, true);
     return writer.attempts > 0;
   }
 
-  private void await(Writer writer, List<Key> keys) {
+  /** @param withRemote false for an element that is passed on, because other nodes get no notice of that */
+  private void await(Writer writer, List<Key> keys, boolean withRemote) {
     for (var key : keys) {
       for (var place : woken.getOrDefault(key, Collections.emptySet())) {
+        if (!withRemote && place.command instanceof RemoteCommand) {
+          continue;
+        }
         boolean isAdded = place.missed.contains(key)
             ? place.laterWriters.add(writer)
             : place.tried.contains(key) && place.writers.add(writer);

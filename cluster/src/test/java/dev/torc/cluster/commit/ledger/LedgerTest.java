@@ -83,7 +83,7 @@ class LedgerTest {
   void thePiecesOfASilentExecutorReleaseTheirKeys() {
     staged(reading());
     assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.LONG);
-    ledger.nowMillis += 5_000;
+    ledger.nowMillis += 8_000;
     ledger.ask(new BatchStep.Review(false));
     voted(writing());
   }

@@ -1,9 +1,10 @@
 package dev.torc.verticles.config.memory;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import dev.torc.verticles.time.SystemClock;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.management.NotificationEmitter;
 
 /** The memory of the Java that runs this process. */
@@ -12,7 +13,7 @@ public final class JavaMemory {
   /** An old generation of this size is not worth a collection. */
   private static final long SMALL_BYTES = 384L << 20;
 
-  private static final AtomicInteger LONG_SCRIPTS = new AtomicInteger();
+  private static final AtomicLong NEXT_NANOS = new AtomicLong(Long.MIN_VALUE);
 
   private JavaMemory() {}
 
@@ -36,13 +37,13 @@ public final class JavaMemory {
                     null)));
   }
 
-  /** A long script fills the old generation with live objects, so a collection waits for its end. */
-  public static void onLongScript(boolean isRunning) {
-    LONG_SCRIPTS.addAndGet(isRunning ? 1 : -1);
+  /** A long script fills the old generation with live objects. A pause during its commit could cost all its work. */
+  public static void postponeCollection(long nanos) {
+    NEXT_NANOS.accumulateAndGet(SystemClock.nanos() + nanos, Math::max);
   }
 
   private static void look(MemoryPoolMXBean old) {
-    if (LONG_SCRIPTS.get() == 0
+    if (SystemClock.nanos() > NEXT_NANOS.get()
         && old.getUsage().getUsed() > Math.max(SMALL_BYTES, 2 * old.getCollectionUsage().getUsed())) {
       System.gc();
     }
