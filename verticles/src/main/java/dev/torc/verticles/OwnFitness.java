@@ -41,6 +41,9 @@ final class OwnFitness implements AutoCloseable {
     hasAskedForHints |= isOpen && hints != AwaitedHints.State.UNKNOWN && node.upkeep().knowsCatchUp();
     var fitness = judge.judge(node.engine().fitness().with(Trouble.PAUSING, isPausing && isOpen)
         .with(Trouble.CLOCK, !view.trustsClock()).with(Trouble.CUT_OFF, view.self().access().isCutOff())
+        .with(Trouble.LINK_FAILING,
+            node.shared().unconnected().stream().flatMap(peer -> view.member(peer).stream())
+                .anyMatch(peer -> !peer.access().isCutOff()))
         .with(Trouble.CATCHING_UP, catchUp.pending() > 0)
         .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING).with(Trouble.STARTING, !hasAskedForHints),
         catchUp.isWaiting(), now);

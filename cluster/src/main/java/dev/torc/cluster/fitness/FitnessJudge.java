@@ -15,19 +15,24 @@ import java.util.stream.Stream;
 public final class FitnessJudge {
 
   static final long STABLE_MILLIS = 2_000;
-  static final long QUARTER_MILLIS = 2_000;
+  private static final long QUARTER_MILLIS = 2_000;
+
+  /** A new process needs about a minute of work until its code is compiled. */
+  static final long COLD_QUARTER_MILLIS = 15_000;
 
   /** Of the troubles that may flap. The others end when a piece of work is complete. */
   private final Map<Trouble, Probation> probations = new EnumMap<>(Trouble.class);
   private final boolean isFounder;
   private boolean hasStarted;
+  private boolean isWarm;
   private long troubledAtMillis = Long.MIN_VALUE / 2;
 
   /** @param isFounder whether the node begins a new cluster. Then it has missed nothing, and no peer is warmer */
   public FitnessJudge(boolean isFounder) {
     this.isFounder = isFounder;
     Stream.of(Trouble.DISK_FULL, Trouble.DISK_FAILING, Trouble.DISK_SLOW, Trouble.PAUSING, Trouble.CLOCK,
-        Trouble.CUT_OFF).forEach(trouble -> probations.put(trouble, new Probation(STABLE_MILLIS)));
+        Trouble.CUT_OFF, Trouble.LINK_FAILING)
+        .forEach(trouble -> probations.put(trouble, new Probation(STABLE_MILLIS)));
   }
 
   /**
@@ -51,7 +56,8 @@ public final class FitnessJudge {
       troubledAtMillis = now.steadyMillis();
       return fitness;
     }
-    return new Fitness(0,
-        (int) Math.min(Fitness.ALL_QUARTERS, (now.steadyMillis() - troubledAtMillis) / QUARTER_MILLIS));
+    long quarters = (now.steadyMillis() - troubledAtMillis) / (isWarm ? QUARTER_MILLIS : COLD_QUARTER_MILLIS);
+    isWarm |= quarters >= Fitness.ALL_QUARTERS;
+    return new Fitness(0, (int) Math.min(Fitness.ALL_QUARTERS, quarters));
   }
 }

@@ -53,7 +53,9 @@ public record Fitness(int bits, int quarters) {
     /** Until it has caught up and has its hints for the first time. */
     STARTING("it has just started", Duty.SERVE),
     /** Its open batches still end. */
-    STOPPING("it is about to stop", Duty.SERVE);
+    STOPPING("it is about to stop", Duty.SERVE),
+    /** Both ends of the link would execute for their own clients, and abort each other. A third node reaches both. */
+    LINK_FAILING("its connection to a node that runs fails");
 
     private final String text;
     private final int prevented;

@@ -32,7 +32,7 @@ class FitnessJudgeTest {
   void aNodeThatHasItsHintsTakesItsAnchorsBackQuarterByQuarter() {
     assertThat(after(0, Fitness.of(Trouble.AWAITING_HINTS)).isFitTo(Duty.SERVE)).isFalse();
     for (int quarters = 0; quarters <= Fitness.ALL_QUARTERS; quarters++) {
-      var fitness = after(quarters == 0 ? 1 : FitnessJudge.QUARTER_MILLIS, Fitness.FIT);
+      var fitness = after(quarters == 0 ? 1 : FitnessJudge.COLD_QUARTER_MILLIS, Fitness.FIT);
       assertThat(IntStream.range(0, Slot.COUNT).filter(slot -> fitness.reluctance(slot) == 0))
           .hasSize(quarters * 4_096);
     }
@@ -47,8 +47,9 @@ class FitnessJudgeTest {
   }
 
   @Test
-  void aProcessCountsAsPausingAfterManyPausesAndNotAfterOne() {
-    assertThat(new PauseShare().onSlept(60_000)).isFalse();
+  void aProcessCountsAsPausingAfterManyPausesOrALongOne() {
+    assertThat(new PauseShare().onSlept(900)).isFalse();
+    assertThat(new PauseShare().onSlept(2_000)).isTrue();
     var share = new PauseShare();
     assertThat(IntStream.range(0, 1_000).anyMatch(i -> share.onSlept(40))).isFalse();
     assertThat(IntStream.range(0, 6).anyMatch(i -> share.onSlept(100))).isTrue();

@@ -10,6 +10,7 @@ import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class EarlyExpiriesTest {
@@ -23,7 +24,7 @@ class EarlyExpiriesTest {
   void aValueWinsAgainstItsEarlyTombstoneOnAllReplicas() {
     var value = leave(ReapingNet.NOON + 1_800_000);
     net.at(1, new StoreStep.Merge(KEY, value.collapseExpired(Long.MAX_VALUE)));
-    net.pass(20_000);
+    pass(20_000);
     assertThat(net.stores).allSatisfy(store -> assertThat(store.records()).containsEntry(KEY, value));
     assertThat(completed).isEqualTo(3);
   }
@@ -32,9 +33,9 @@ class EarlyExpiriesTest {
   void theTaskIsNotCompleteWhileTheReplicaWithTheValueIsSilent() {
     var value = leave(ReapingNet.NOON + 1_800_000);
     net.silent.add(1);
-    net.pass(10_000);
+    pass(10_000);
     net.silent.clear();
-    net.pass(4 * EarlyExpiries.AGAIN_MILLIS);
+    pass(2 * EarlyExpiries.AGAIN_MILLIS);
     assertThat(net.stores).allSatisfy(store -> assertThat(store.records()).containsEntry(KEY, value));
   }
 
@@ -42,8 +43,12 @@ class EarlyExpiriesTest {
   void anOrdinaryExpiryCausesNoRepair() {
     leave(ReapingNet.NOON + 2_000);
     net.performed.clear();
-    net.pass(20_000);
+    pass(20_000);
     assertThat(net.performed).isNotEmpty().noneMatch(StoreStep.Merge.class::isInstance);
+  }
+
+  private void pass(long millis) {
+    LongStream.range(0, millis / 500).forEach(tick -> net.pass(500));
   }
 
   /** Only the second replica has the value. */

@@ -24,8 +24,8 @@ final class Liveness {
 
   private static final long FAULTS_MILLIS = 1_500;
 
-  /** The faults and their late messages end within this time, and the nodes have taken their anchors back. */
-  private static final long HEALING_MILLIS = 14_000;
+  /** The faults and their late messages end within this time. */
+  private static final long HEALING_MILLIS = 11_000;
   private static final long BEGINNING_MILLIS = 3_000;
   private static final long LATER_MILLIS = 1_000;
 

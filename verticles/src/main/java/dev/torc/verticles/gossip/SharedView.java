@@ -53,7 +53,7 @@ public final class SharedView {
     unconnected = peers;
   }
 
-  List<NodeId> unconnected() {
+  public List<NodeId> unconnected() {
     return unconnected;
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.time.Backoff;
@@ -53,6 +54,8 @@ final class PeerLink {
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
+  private boolean owesAnswer;
+  private boolean wasOwing;
   /** The handshake for the cluster key on this connection; null before it begins. */
   private Handshake.Caller proof;
   private boolean isProved;
@@ -143,7 +146,24 @@ final class PeerLink {
   boolean isReady() { return ready; }
 
   boolean send(PeerMessage message) {
+    owesAnswer |= ready && expectsAnswer(message);
     return ready && send(written.of(message, format));
+  }
+
+  private static boolean expectsAnswer(PeerMessage message) {
+    return message instanceof PeerMessage.Together together
+        ? expectsAnswer(together.parts().getLast())
+        : message instanceof PeerMessage.Ask ask && ask.id() != Effect.Store.UNANSWERED;
+  }
+
+  /**
+   * Whether the link is closed, or has brought no answer since before the last call. A firewall may drop its packets.
+   */
+  boolean fails() {
+    boolean isSilent = wasOwing;
+    owesAnswer &= ready;
+    wasOwing = owesAnswer;
+    return !ready || isSilent;
   }
 
   /** A large request does not pass those that are held. */
@@ -279,6 +299,8 @@ final class PeerLink {
       return;
     }
     if (ready) {
+      owesAnswer = false;
+      wasOwing = false;
       machines.onPeerMessage(0, PeerCodec.decode(message, format));
       return;
     }

@@ -1,5 +1,6 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
@@ -106,12 +107,16 @@ public final class PeerLinks implements Peers {
     }
   }
 
-  /** The peers that gossip hears, but whose links have failed for some seconds. Must be called every second. */
+  /**
+   * The peers that gossip hears, but whose links have failed for some seconds. A hung disk explains silence too. Must
+   * be called every second.
+   */
   public List<NodeId> unconnected() {
     return failing.look(view == null
         ? List.of()
         : view.members().stream().filter(it -> view.isAlive(it.id()) && links.containsKey(it.id())
-            && !links.get(it.id()).isReady()).map(Member::digest).toList());
+            && links.get(it.id()).fails() && !it.fitness().has(Fitness.Trouble.DISK_FAILING)).map(Member::digest)
+            .toList());
   }
 
   ClusterKey key() {

@@ -4,7 +4,6 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.CommandPath;
@@ -214,11 +213,6 @@ public class Mutant {
   /** The settings of the reaper. */
   public ReapingConfig reaping(ReapingConfig config) {
     return config;
-  }
-
-  /** What a node tells its coordinators and its peers of its fitness. */
-  public Fitness reported(Fitness judged) {
-    return judged;
   }
 
   public ConfirmedTime time(ConfirmedTime confirmed) {

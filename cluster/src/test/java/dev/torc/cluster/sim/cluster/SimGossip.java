@@ -25,7 +25,7 @@ final class SimGossip {
   private static final int BEATS_OF_A_ROUND = 5;
 
   private final SimNode node;
-  private final FitnessJudge judge = new FitnessJudge(false);
+  private final FitnessJudge judge;
   private final PauseShare pauses = new PauseShare();
   private final ClockWatch clocks = new ClockWatch((int) SimConfig.SKEW_MILLIS, new OwnPauses());
   private ConfirmedTime time = ConfirmedTime.NONE;
@@ -38,6 +38,7 @@ final class SimGossip {
 
   SimGossip(SimNode node) {
     this.node = node;
+    this.judge = new FitnessJudge(node.cluster().kernel().now() == 0);
     this.tickedMillis = node.cluster().kernel().now();
   }
 
@@ -55,9 +56,9 @@ final class SimGossip {
     boolean isPausing = pauses.onSlept(now - tickedMillis);
     tickedMillis = now;
     var before = fitness;
-    fitness = cluster.mutant().reported(judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
+    fitness = judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
         .with(Trouble.CLOCK, !trustsClock).with(Trouble.CATCHING_UP, node.disk().store().isCatchingUp())
-        .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING), false, machine));
+        .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING), false, machine);
     if (now >= beatMillis || !fitness.equals(before)) {
       beatMillis = now + BEAT_MILLIS;
       compareClocks(machine);
