@@ -18,7 +18,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeCommandTest {
-  private static final String COMMANDS = "help, up, down, status, hot, partition, heal, server, join, replace, leave, "
+  private static final String COMMANDS = "help, up, down, status,"
+      + " ok-to-stop, hot, partition, heal, server, join, replace, leave, "
       + "remove, weight, replicas, topology, certificates, check-config, generate-completion, backup, restore, "
       + "import, export, profile";
 

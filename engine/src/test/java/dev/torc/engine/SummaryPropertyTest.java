@@ -17,6 +17,7 @@ import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.HybridClock;
@@ -37,6 +38,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -191,7 +193,18 @@ class SummaryPropertyTest {
     }
     assertThat(seen.summary().count()).as("count of %s after %s", key.bytes(), when).isEqualTo(count);
     assertThat(seen.summary().checksum()).as("checksum of %s after %s", key.bytes(), when).isEqualTo(checksum);
+    if (count > 0) {
+      assertThat(sumOfRanges(key, Summary.typeOf(seen.record()))).as("ranges of %s after %s", key.bytes(), when)
+          .isEqualTo(checksum);
+    }
     return count;
+  }
+
+  private long sumOfRanges(Key key, ValueType type) {
+    return IntStream.range(0, 3)
+        .mapToObj(third -> new StoreStep.SumElements(key, type, PlaceRange.ALL.part(third, 3), 7))
+        .flatMap(step -> ((StoreAnswer.ElementSums) perform(key, step)).parts().stream())
+        .mapToLong(StoreAnswer.ElementSums.Part::checksum).reduce(0, (one, other) -> one ^ other);
   }
 
   /** All that were ever written. So the check depends on no listing or index of the engine. */

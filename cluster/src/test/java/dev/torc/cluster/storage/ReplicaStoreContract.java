@@ -12,6 +12,7 @@ import dev.torc.cluster.storage.StoreAnswer.HeldVersion;
 import dev.torc.cluster.storage.StoreAnswer.Merged;
 import dev.torc.cluster.storage.StoreAnswer.Stored;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -236,5 +237,26 @@ public abstract class ReplicaStoreContract extends LookContract {
 
   private static StoredRecord record(String value, Dot dot) {
     return StoredRecord.EMPTY.update(VersionVector.EMPTY, dot, content(value));
+  }
+
+  @Test
+  void aLentDotIsNewAndNoWriteOfTheReplicaCoversIt() {
+    var store = store();
+    var before = (StoreAnswer.Stored) one(store, put("a", "1"));
+    var first = (StoreAnswer.Lent) one(store, new LendStep(key("a"), 0));
+    var second = (StoreAnswer.Lent) one(store, new LendStep(key("a"), 0));
+
+    assertThat(List.of(before.dot().hlc(), first.dot().hlc(), second.dot().hlc())).isSorted().doesNotHaveDuplicates();
+    assertThat(second.past()).isEqualTo(before.record().version());
+    assertThat(((StoreAnswer.Stored) one(store, put("a", "2"))).record().version().covers(first.dot())).isFalse();
+  }
+
+  @Test
+  void withoutAConfirmedTimeNoValueIsSwept() {
+    var store = store();
+    one(store, expiring("a", NOW.wallMillis() + 10));
+    assertThat(store.sweepExpired(10, new Moment(NOW.steadyMillis(), NOW.wallMillis() + 60_000, false))).isZero();
+    assertThat(value(one(store, fetch("a")))).isNotEmpty();
+    assertThat(store.sweepExpired(10, NOW.plus(60_000))).isOne();
   }
 }

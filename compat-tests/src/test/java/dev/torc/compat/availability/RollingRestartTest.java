@@ -1,5 +1,7 @@
 package dev.torc.compat.availability;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.compat.client.CountingClients;
 import dev.torc.compat.process.Cluster;
 import java.util.Map;
@@ -18,6 +20,17 @@ class RollingRestartTest {
         var clients = new CountingClients(cluster)) {
       cluster.restartOneByOne(Map.of(), clients::awaitProgress);
       clients.check();
+      assertOnlyOneNodeMayStop(cluster);
     }
+  }
+
+  private static void assertOnlyOneNodeMayStop(Cluster cluster) {
+    var port = "--port=" + cluster.port(0);
+    assertThat(Torc.run("ok-to-stop", "n2", "--wait", port).exit()).isZero();
+    cluster.kill(2);
+    var refused = Torc.run("ok-to-stop", "n2", port);
+    assertThat(refused.exit()).isOne();
+    assertThat(refused.out())
+        .isEqualTo("n2 cannot stop: 16384 of 16384 slots would have no majority of their replicas; n3 is not up\n");
   }
 }
