@@ -20,11 +20,15 @@ public final class FitnessJudge {
   /** A new process needs about a minute of work until its code is compiled. */
   static final long COLD_QUARTER_MILLIS = 15_000;
 
+  /** A node that has just started lacks sources until it has its links, and looks for them again. */
+  static final long SOURCES_MILLIS = 10_000;
+
   /** Of the troubles that may flap. The others end when a piece of work is complete. */
   private final Map<Trouble, Probation> probations = new EnumMap<>(Trouble.class);
   private final boolean isFounder;
   private boolean hasStarted;
   private boolean isWarm;
+  private long sourcesAtMillis = Long.MAX_VALUE;
   private long troubledAtMillis = Long.MIN_VALUE / 2;
 
   /** @param isFounder whether the node begins a new cluster. Then it has missed nothing, and no peer is warmer */
@@ -41,11 +45,15 @@ public final class FitnessJudge {
    * @param lacksSources whether catching up waits for other nodes. Their start may in turn wait for this node
    */
   public Fitness judge(Fitness present, boolean lacksSources, Moment now) {
+    sourcesAtMillis = lacksSources && !present.has(Trouble.STARTING)
+        ? Math.min(sourcesAtMillis, now.steadyMillis())
+        : now.steadyMillis();
+    boolean waitsInVain = now.steadyMillis() - sourcesAtMillis >= SOURCES_MILLIS;
     boolean isBehind = present.has(Trouble.STARTING) || present.has(Trouble.AWAITING_HINTS);
     hasStarted |= !isBehind && !present.has(Trouble.CATCHING_UP);
     var fitness = hasStarted
         ? present
-        : isFounder ? Fitness.FIT : present.with(Trouble.STARTING, isBehind || !lacksSources);
+        : isFounder ? Fitness.FIT : present.with(Trouble.STARTING, isBehind || !waitsInVain);
     for (var it : probations.entrySet()) {
       if (present.has(it.getKey())) {
         it.getValue().onFault(now);

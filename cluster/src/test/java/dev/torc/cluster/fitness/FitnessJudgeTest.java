@@ -42,6 +42,8 @@ class FitnessJudgeTest {
 
   @Test
   void catchingUpDelaysTheStartOnlyWhileItHasSources() {
+    assertThat(judge.judge(Fitness.of(Trouble.CATCHING_UP), true, now).isFitTo(Duty.SERVE)).isFalse();
+    now = now.plus(FitnessJudge.SOURCES_MILLIS);
     assertThat(judge.judge(Fitness.of(Trouble.CATCHING_UP), true, now).isFitTo(Duty.SERVE)).isTrue();
     assertThat(after(1, Fitness.of(Trouble.CATCHING_UP)).isFitTo(Duty.SERVE)).isFalse();
   }

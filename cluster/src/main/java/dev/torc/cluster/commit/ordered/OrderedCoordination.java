@@ -46,6 +46,10 @@ public final class OrderedCoordination extends Coordination {
   /** The executor ends earlier by this part of the time, so that its answer arrives. */
   private static final int MARGIN_PARTS = 10;
 
+  /** A request behind so many others may queue at its executor. So it gets several timeouts. */
+  private static final int CROWD = 16;
+  private static final int CROWD_TIMEOUTS = 5;
+
   private final List<Key> keys;
   private final Work work;
   private final Terms terms;
@@ -164,6 +168,10 @@ public final class OrderedCoordination extends Coordination {
       return;
     }
     allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
+    if (routes.open() >= CROWD && terms.timeoutMillis() == 0 && once == null) {
+      allowUpTo(Math.min(CROWD_TIMEOUTS * context.config().timeoutMillis(), context.config().maxTimeoutMillis()),
+          context.config());
+    }
     requestId = once == null ? own.nextId() : once.id();
     deadlineMillis = deadlineMillis(context);
     var noted = routes.anchor(keys, context.now());
@@ -356,7 +364,9 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
-    routes.onEnded(this);
+    if (sends > 0) {
+      routes.onEnded(this);
+    }
     context.end(this);
     context.reply(this, shaped.apply(outcome));
   }

@@ -49,6 +49,7 @@ public final class Routes {
 
   /** The request that began last; null after its end. */
   private Coordination latest;
+  private int open;
   private long aloneFromMillis = Long.MIN_VALUE;
 
   /**
@@ -101,7 +102,13 @@ public final class Routes {
     failed.computeIfAbsent(executor, first -> new Probation(PROBATION_MILLIS)).onFault(now);
   }
 
+  /** How many requests of this event loop are in flight. */
+  int open() {
+    return open;
+  }
+
   void onBegun(Coordination request, Moment now) {
+    open++;
     if (latest != null) {
       aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
     }
@@ -109,6 +116,7 @@ public final class Routes {
   }
 
   void onEnded(Coordination request) {
+    open--;
     latest = latest == request ? null : latest;
   }
 
