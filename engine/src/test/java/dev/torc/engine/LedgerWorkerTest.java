@@ -25,6 +25,7 @@ import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -125,7 +126,9 @@ class LedgerWorkerTest {
     ledger.start();
     assertThat(locks.beside(new StoreStep.Fetch(KEY, 0), new StoreAnswer.Held(StoredRecord.EMPTY), now))
         .isInstanceOf(StoreAnswer.Locked.class);
-    assertFailed(add(creating(1, KEY)), StoreAnswer.Cause.BUSY);
+    var vote = add(creating(1, KEY));
+    assertThat(vote).succeedsWithin(Duration.ofMinutes(1));
+    assertFailed(vote, StoreAnswer.Cause.BUSY);
   }
 
   @Test

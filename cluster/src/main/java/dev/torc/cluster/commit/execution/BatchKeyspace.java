@@ -345,7 +345,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
       }
       last = seen.lastPlace();
     }
-    state.layer().changes.forEach((id, change) -> change.now().ifPresent(it -> add(id, it, found)));
+    last = Math.min(last, state.layer().byPlace().page(from, Math.max(1, count), (id, it) -> add(id, it, found)));
     var items = new ArrayList<KeyElement>();
     for (var place : found.subMap(from, true, last, true).entrySet()) {
       if (items.size() >= count) {

@@ -12,7 +12,6 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,6 +56,8 @@ final class KeyCopy {
   private Summary summary;
   private final Map<Bytes, StoredRecord> elements = new LinkedHashMap<>(0);
   private final Map<Selected, StoreAnswer.Seen> pages = new LinkedHashMap<>(0);
+  /** The live elements; null until a page of the whole copy needs them. */
+  private PlaceIndex<Element> byPlace;
   private long live;
   private long bytes;
 
@@ -115,12 +116,14 @@ final class KeyCopy {
     if (origin == Origin.LOCAL) {
       elements.clear();
       pages.clear();
+      byPlace = null;
       live = 0;
       bytes = 0;
     }
   }
 
   private void learn(Bytes id, StoredRecord record) {
+    byPlace = null;
     var before = elements.put(id, record);
     live += (isLive(id, record) ? 1 : 0) - (before != null && isLive(id, before) ? 1 : 0);
   }
@@ -143,14 +146,25 @@ final class KeyCopy {
     if (known != null || !isWhole() || selected instanceof Selected.Page page && page.since().isPresent()) {
       return known;
     }
-    var all = elements.entrySet().stream().filter(it -> isLive(it.getKey(), it.getValue()))
+    if (selected instanceof Selected.Range range) {
+      return pages.computeIfAbsent(range, same -> new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, liveElements())));
+    }
+    return cut((Selected.Page) selected);
+  }
+
+  private Stream<Element> liveElements() {
+    return elements.entrySet().stream().filter(it -> isLive(it.getKey(), it.getValue()))
         .map(it -> new Element(it.getKey(), it.getValue()));
-    var made = selected instanceof Selected.Range range
-        ? new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, all))
-        : new StoreAnswer.Seen(root.withElements(all.filter(it -> ((Selected.Page) selected).includes(it.id()))
-            .sorted(Comparator.comparing(Element::id)).toList()), summary);
-    pages.put(selected, made);
-    return made;
+  }
+
+  private StoreAnswer.Seen cut(Selected.Page page) {
+    if (byPlace == null) {
+      byPlace = new PlaceIndex<>();
+      liveElements().forEach(it -> byPlace.set(it.id(), Optional.of(it)));
+    }
+    var byId = new TreeMap<Bytes, Element>();
+    int lastPlace = page.type() == type ? byPlace.page(page.fromPlace(), page.limit(), byId::put) : Key.LAST_PLACE;
+    return new StoreAnswer.Seen(root.withElements(List.copyOf(byId.values())), summary, lastPlace, Survey.NONE);
   }
 
   /** The whole range as one page. */

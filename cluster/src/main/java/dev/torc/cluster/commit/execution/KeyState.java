@@ -54,6 +54,8 @@ final class KeyState {
     /** Of an ordered collection: the new elements, and the positions of the copy's that are replaced or removed. */
     final NavigableMap<SortPosition, KeyElement> added = new TreeMap<>();
     final NavigableSet<SortPosition> hidden = new TreeSet<>();
+    /** The changes that leave an element; null until a page needs them. */
+    private PlaceIndex<KeyElement> byPlace;
     /** Of a stream: the copy's entries before this position are trimmed. */
     SortPosition floor = SortPosition.FIRST;
 
@@ -63,9 +65,20 @@ final class KeyState {
       isOrdered = Selected.Range.isOrdered(type);
     }
 
+    PlaceIndex<KeyElement> byPlace() {
+      if (byPlace == null) {
+        byPlace = new PlaceIndex<>();
+        changes.forEach((id, change) -> byPlace.set(id, change.now));
+      }
+      return byPlace;
+    }
+
     /** @param change null to take the element's change back */
     private Change set(Bytes id, Change change) {
       var before = change == null ? changes.remove(id) : changes.put(id, change);
+      if (byPlace != null) {
+        byPlace.set(id, change == null ? Optional.empty() : change.now);
+      }
       if (isOrdered && before != null) {
         before.now.ifPresent(element -> added.remove(element.position()));
         before.old.ifPresent(element -> hidden.remove(element.position()));
