@@ -67,7 +67,7 @@ class StreamDiskTest {
     var writes = execute(store, "XTRIM x0 MAXLEN 10").writes;
     assertThat(writes.elements()).as("the header").hasSize(1);
     commit(writes);
-    assertThat(storedElements()).as("entries, header, group, consumer, pending").isEqualTo(10 + 3 + 2);
+    assertThat(storedElements()).as("entries, header, group, consumer, pending, their index").isEqualTo(10 + 3 + 2 + 2);
     assertThat(run("XRANGE x0 - + COUNT 1")).contains("1-490");
     assertThat(run("XPENDING x0 g")).startsWith("*4 :2");
   }

@@ -176,7 +176,9 @@ class ClientMemoryTest extends SharedNode {
   void theRepliesAndWritesOfProgramsCountWhileTheyGrow() {
     assertThat(client.ask("EVAL local\tt={1}for\ti=1,30\tdo\tt={t,t}end\treturn\tt 0"))
         .startsWith("-ERR the reply of the script needs more than");
-    assertThat(client.ask("EVAL for\ti=1,9\tdo\tredis.call('setrange','{a}'..i,1e6,'x')end 1 {a}"))
+    // A script may write more. ProgramLimitsTest has its limit.
+    var writes = IntStream.rangeClosed(1, 9).mapToObj(i -> "SETRANGE {a}" + i + " 1000000 x").collect(Collectors.joining(",", "MULTI,", ",EXEC"));
+    assertThat(client.askAll(writes.split(",")).getLast())
         .contains(NEEDS_MORE, "nothing was written");
     assertThat(client.ask("EVAL return\tredis.call('set',KEYS[1],('x'):rep(2e6)) 1 k")).contains("client.max-bulk");
     assertThat(client.askAll(("MULTI,SET t 1" + ",GET large0".repeat(10) + ",EXEC").split(",")).getLast())
