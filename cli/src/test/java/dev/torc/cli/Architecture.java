@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 record Architecture(String root) {
   private static final List<String> FEATURES = List.of("membership", "coordination", "hint", "antientropy", "recovery",
       "reaping", "topology", "restore",
-      "session", "notification", "commit.ledger", "commit.decision", "commit.ordered", "fitness");
+      "session", "notification", "commit.ledger", "commit.decision", "commit.ordered", "fitness", "sentinel");
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table",
       "wire",
       "storage", "message", "migration",

@@ -20,6 +20,7 @@ public final class TorcTestNode {
   private final int peerPort = FreePorts.take();
   private final int httpPort = FreePorts.take();
   private final int clusterPort = FreePorts.take();
+  private final int sentinelPort = FreePorts.take();
   /** Null while the node does not run. */
   private volatile NodeLife life;
   private volatile boolean hasLeft;
@@ -35,6 +36,11 @@ public final class TorcTestNode {
   /** Its port for Redis clients, at 127.0.0.1. */
   public int port() {
     return clientPort;
+  }
+
+  /** Its port for Sentinel clients, at 127.0.0.1. */
+  public int sentinelPort() {
+    return sentinelPort;
   }
 
   /** The address of this node alone. */
@@ -106,7 +112,7 @@ public final class TorcTestNode {
   Future<NodeLife> launch() {
     var settings = new HashMap<>(Map.of("torc.name", name, "torc.zone", name, "torc.data", data.toString(),
         "torc.client.port", "" + clientPort, "torc.peer.port", "" + peerPort, "torc.http.port", "" + httpPort,
-        "torc.client.cluster-port", "" + clusterPort));
+        "torc.client.cluster-port", "" + clusterPort, "torc.sentinel.port", "" + sentinelPort, "torc.sentinel.tls-port", "off"));
     cluster.settings(joins).forEach((key, value) -> settings.put(key, value.replace("{port}", "" + clientPort)));
     isCutOff = false;
     return NodeLife.start(NodeConfig.of(settings), end -> {
@@ -122,7 +128,7 @@ public final class TorcTestNode {
   }
 
   void freePorts() {
-    IntStream.of(clientPort, peerPort, httpPort, clusterPort).forEach(FreePorts::giveBack);
+    IntStream.of(clientPort, peerPort, httpPort, clusterPort, sentinelPort).forEach(FreePorts::giveBack);
   }
 
   /** The name of the node. */

@@ -21,6 +21,7 @@ import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.verticles.client.CommandRunner;
+import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.connection.ClientLoop;
 import dev.torc.verticles.client.connection.Polls;
@@ -120,6 +121,7 @@ final class LoopVerticle extends VerticleBase {
       node.shared().follow(context, this::onView);
       if (!tasks.isEmpty()) {
         node.shared().carry(context, links::send);
+        vertx.setPeriodic(NodeSentinel.TICK_MILLIS, timer -> node.sentinel().onTick(links::isLive));
         node.notifications().invalidations().start(context, this::lateWrites);
       }
     });
@@ -141,6 +143,7 @@ final class LoopVerticle extends VerticleBase {
       case COUNTED -> node.clients().polls().onAnswer(it);
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
+      case MASTERS -> node.sentinel().onGossip(it.text());
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);
       case CHANGED -> node.notifications().invalidations().onReport(it);

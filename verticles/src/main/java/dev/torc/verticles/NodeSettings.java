@@ -52,7 +52,8 @@ final class NodeSettings {
   private static Member.ClientPorts ports(NodeConfig config) {
     var tls = config.tls();
     return new Member.ClientPorts(config.clusterPort().number(),
-        tls.clusterPort().isOn() ? tls.clusterPort().number() : tls.port());
+        tls.clusterPort().isOn() ? tls.clusterPort().number() : tls.port(),
+ new Member.SentinelPorts(config.sentinel().plain().number(), config.sentinel().secure().number(), tls.port()));
   }
 
   /** @param life a random number, new at each start */

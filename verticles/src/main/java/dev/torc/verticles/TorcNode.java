@@ -21,6 +21,7 @@ import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.client.command.Arrivals;
 import dev.torc.verticles.client.command.Invalidations;
+import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
@@ -223,7 +224,7 @@ public final class TorcNode {
         var meters = new CommandMeters(registry);
         var state = new NodeState(config, shared, engine,
             NodeSettings.memory(config, engine.figures().estimatedRecords() > 0),
-            clients, new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
+            clients, new NodeSentinel(shared, clients, config.sentinel().names()), new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
             new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
                 new Invalidations(shared, clients.trackers(), config.request().timeoutMillis())),
             meters, new EventCounts(), new ReplicaRounds(), new PendingHints(),

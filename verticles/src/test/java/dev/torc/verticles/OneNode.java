@@ -58,6 +58,7 @@ public final class OneNode implements AutoCloseable {
         "torc.event-loops", "2",
         "torc.cluster.replicas", "1", "torc.engine.block-cache", "4 MiB", "torc.engine.memtable", "4 MiB",
         "torc.engine.low-space", "0"));
+    flags.putAll(Map.of("torc.sentinel.port", "off", "torc.sentinel.tls-port", "off"));
     keys.forEach((key, value) -> flags.put("torc." + key, value));
     return NodeConfig.of(flags);
   }

@@ -11,6 +11,7 @@ import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.verticles.client.command.Arrivals;
 import dev.torc.verticles.client.command.Invalidations;
+import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.Notifications;
 import dev.torc.verticles.client.command.RuntimeSettings;
@@ -48,7 +49,7 @@ public final class StateFixture implements AutoCloseable {
     var clients = new ClientRegistry(10, 1_000_000, 2_000);
     var shared = new SharedView(view(), ClusterKey.none(Optional.empty()));
     var meters = new CommandMeters(new SimpleMeterRegistry());
-    state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients,
+    state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients, new NodeSentinel(shared, clients, List.of()),
         new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
         new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
             new Invalidations(shared, clients.trackers(), 2_000)),

@@ -2,6 +2,8 @@ package dev.torc.cli.local;
 
 import dev.torc.verticles.config.ClusterPort;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.config.SentinelSettings;
+import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -39,6 +41,18 @@ public record PortCheck(String host, int client, int peer, int http, int cluster
           + free.number() + "; torc.client.cluster-port sets another one");
     }
     return free;
+  }
+
+  /** A node starts without an automatic port for Sentinel clients that another process has. */
+  public static SentinelSettings freeSentinelPorts(NodeConfig config, Consumer<String> warnings) {
+    return config.sentinel().keeping(port -> {
+      var line = of(config).tcp(port.number(), "Sentinel clients").map(it -> it + "; " + port.key() + " sets another one, or off");
+      if (line.isPresent() && !port.isAutomatic()) {
+        throw new StartException(line.get());
+      }
+      line.ifPresent(it -> warnings.accept("this node is no Sentinel: " + it));
+      return line.isEmpty();
+    });
   }
 
   /** One line about the first port in use. Empty if all are free, or if the host is not an address of this machine. */

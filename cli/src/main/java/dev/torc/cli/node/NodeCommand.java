@@ -70,7 +70,7 @@ public class NodeCommand implements Callable<Integer> {
   }
 
   @Option(names = "--port", paramLabel = "PORT", description = "The client port (torc.client.port). "
-      + "Peers use this port + 10000, HTTP + 1000, cluster clients + 2000.")
+      + "Peers use this port + 10000, HTTP + 1000, cluster clients + 2000, Sentinel clients + 20000.")
   void port(String value) {
     settings.add("torc.client.port=" + value);
   }
@@ -120,7 +120,7 @@ public class NodeCommand implements Callable<Integer> {
         .from(new ConfigSources(SetFlags.of(settings, warnings::add), environment, Optional.ofNullable(file),
             warnings::add));
     written.memory().checkLaunch(MemorySettings.launchedBytes());
-    NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add)));
+    NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add), PortCheck.freeSentinelPorts(written, warnings::add)));
     System.setProperty("torc.log.level", config.log().level().name());
     System.setProperty("torc.log.format", config.log().format().name().toLowerCase(Locale.ROOT));
     // The logger reads its level when it is created.

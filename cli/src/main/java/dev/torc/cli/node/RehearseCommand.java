@@ -81,7 +81,7 @@ public final class RehearseCommand implements Callable<Integer> {
     return NodeConfig.of(Map.of("torc.name", "n" + (node + 1), "torc.data", data.resolve("n" + node).toString(),
         "torc.client.port", "" + ports[3 * node], "torc.peer.port", "" + ports[3 * node + 1],
         "torc.http.port", "" + ports[3 * node + 2], "torc.cluster.seeds", seeds, "torc.cluster.expect", "2",
-        "torc.engine.low-space", "0", "torc.client.stop-delay", "0"));
+        "torc.engine.low-space", "0", "torc.client.stop-delay", "0", "torc.sentinel.port", "off"));
   }
 
   private static boolean isFormed(NodeQuery query) {

@@ -45,6 +45,8 @@ public final class RingTable {
       table.append(isSecure ? "Cluster clients with TLS" : "Cluster clients").append(" are sent to port ").append(ports)
           .append("; there KEYS, SCAN, DBSIZE and RANDOMKEY answer for one node's slots.\n");
     }
+    view.field(isSecure ? "sentinels_tls" : "sentinels").ifPresent(addresses -> table.append("Sentinel clients ask ")
+        .append(addresses.replace(",", ", ")).append(" for the name mymaster.\n"));
     var ends = view.nodes().stream().filter(node -> node.certificateEndSeconds() > 0)
         .map(node -> node.name() + " "
             + LocalDate.ofInstant(Instant.ofEpochSecond(node.certificateEndSeconds()), ZoneOffset.UTC))

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -19,9 +20,10 @@ import java.util.TreeMap;
  * @param advice what an operator should do, one line each
  * @param warnings about the safety of the node, one line each
  * @param nodes in the order of the answer
+ * @param fields all other lines
  */
 public record RingView(boolean ready, String digest, String name, String catchingUp, long intervalSeconds,
-    int slotsLeft, List<String> advice, List<String> warnings, List<Member> nodes) {
+    int slotsLeft, List<String> advice, List<String> warnings, List<Member> nodes, Map<String, String> fields) {
 
   /**
    * One node of the ring.
@@ -115,7 +117,12 @@ public record RingView(boolean ready, String digest, String name, String catchin
         said.getOrDefault("node_name", "?"), said.getOrDefault("catching_up", "no"),
         Long.parseLong(said.getOrDefault("antientropy_interval_s", "10")),
         Integer.parseInt(said.getOrDefault("topology_slots_left", "0")), List.copyOf(advice), List.copyOf(warnings),
-        List.copyOf(nodes));
+        List.copyOf(nodes), Map.copyOf(said));
+  }
+
+  /** Empty if the line is empty, or the node's release lacks it. */
+  public Optional<String> field(String line) {
+    return Optional.ofNullable(fields.get(line)).filter(value -> !value.isEmpty());
   }
 
   /** A question to each node of the ring, by name. */

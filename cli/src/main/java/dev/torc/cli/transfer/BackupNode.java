@@ -14,6 +14,7 @@ import dev.torc.verticles.transfer.TransferException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -51,10 +52,12 @@ final class BackupNode implements AutoCloseable {
   }
 
   private NodeConfig config(Path data) {
-    return NodeConfig.of(Map.of("torc.name", "n1", "torc.data", data.toString(), "torc.client.port", "" + ports[0],
+    var keys = new HashMap<>(Map.of("torc.name", "n1", "torc.data", data.toString(), "torc.client.port", "" + ports[0],
         "torc.peer.port", "" + ports[1], "torc.http.port", "" + ports[2], "torc.client.cluster-port", "off",
         "torc.request.timeout", "1m", "torc.engine.low-space", "0", "torc.client.stop-delay", "0",
         "torc.log.level", "warn"));
+    keys.put("torc.sentinel.port", "off");
+    return NodeConfig.of(keys);
   }
 
   /** @param login of a user of the backup */

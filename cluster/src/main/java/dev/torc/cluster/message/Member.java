@@ -57,9 +57,23 @@ public record Member(NodeId id, String name, long generation, long version, long
    *
    * @param cluster for clients without TLS
    * @param tls for clients with TLS
+   * @param sentinel from format 4 on
    */
-  public record ClientPorts(int cluster, int tls) {
+  public record ClientPorts(int cluster, int tls, SentinelPorts sentinel) {
     public static final ClientPorts NONE = new ClientPorts(0, 0);
+
+    public ClientPorts(int cluster, int tls) {
+      this(cluster, tls, SentinelPorts.NONE);
+    }
+  }
+
+  /**
+   * Where a node answers as a Sentinel; 0 for nowhere.
+   *
+   * @param tlsMaster the port to which Sentinels send clients with TLS
+   */
+  public record SentinelPorts(int plain, int tls, int tlsMaster) {
+    public static final SentinelPorts NONE = new SentinelPorts(0, 0, 0);
   }
 
   public Member {

@@ -100,7 +100,9 @@ public sealed interface PeerMessage {
     /** A waiting client of the sender is overtaken, or waits no more. From format 4 on. */
     PRECEDENCE,
     /** A question that ends the long scripts of the receiver. From format 4 on. */
-    KILL
+    KILL,
+    /** The masters that the Sentinel protocol names. From format 4 on. */
+    MASTERS
   }
 
   /**

@@ -12,13 +12,13 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
 /**
- * Free ports, below those that the system gives to outgoing connections. Client ports begin at 12,000. The other ports
- * of a node are 1,000, 2,000 and 10,000 above. So they never are the client port of another node.
+ * Free ports, below those that the system gives to outgoing connections. Client ports begin at 11,750. The other ports
+ * of a node are 1,000, 2,000, 10,000 and 20,000 above. So they never are the client port of another node.
  */
 public final class Ports {
-  private static final int LOWEST = 12_000;
-  private static final int HIGHEST = 13_000;
-  private static final int[] OF_ONE_NODE = {0, 1_000, 2_000, 10_000};
+  private static final int LOWEST = 11_750;
+  private static final int HIGHEST = 12_750;
+  private static final int[] OF_ONE_NODE = {0, 1_000, 2_000, 10_000, 20_000};
   /** More than the number of processes that run tests at the same time. */
   private static final int RANGES = 4;
   private static final int EACH = (HIGHEST - LOWEST) / RANGES;

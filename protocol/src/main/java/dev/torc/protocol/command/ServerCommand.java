@@ -100,4 +100,20 @@ public sealed interface ServerCommand extends Command {
   record MemoryStats() implements ServerCommand {}
 
   record Lolwut() implements ServerCommand {}
+
+  /** @param name of a master; empty if the question has none */
+  record Sentinel(Question question, Bytes name) implements ServerCommand {
+    public enum Question {
+      ADDRESS,
+      MASTER,
+      MASTERS,
+      REPLICAS,
+      SENTINELS,
+      QUORUM,
+      FAILOVER,
+      ID,
+      ROLE,
+      INFO
+    }
+  }
 }

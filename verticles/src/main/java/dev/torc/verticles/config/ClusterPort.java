@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
 public record ClusterPort(int number, List<Integer> others) {
   static final String PLAIN = "torc.client.cluster-port";
   static final ClusterPort OFF = new ClusterPort(0, List.of());
-  private static final List<String> OFF_WORDS = List.of("off", "no", "false");
+  static final List<String> OFF_WORDS = List.of("off", "no", "false");
   /**
    * Above the client port. The client ports of nodes on one machine usually differ in the last digits, so steps of 1000
    * keep their other ports apart.

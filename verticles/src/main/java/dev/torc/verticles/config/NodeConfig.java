@@ -38,7 +38,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     SessionSettings session,
     GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy, ReapingSettings reaping,
     EngineSettings engine, LoopSettings loops,
-    LogSettings log, AccessSettings access, TlsSettings tls, MemorySettings memory) {
+    LogSettings log, AccessSettings access, TlsSettings tls, SentinelSettings sentinel, MemorySettings memory) {
 
   private static final long MOST_JOURNAL_BYTES = 32 << 20;
   /** What the executor of an event loop caches of keys at other nodes. */
@@ -81,18 +81,18 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
         engine.blockCacheBytes() + 2 * engine.memtableBytes(), caches + clients + queues);
   }
 
-  /** The same node with another port for cluster clients. */
-  public NodeConfig with(ClusterPort port) {
+  /** The same node with the ports that are free. */
+  public NodeConfig with(ClusterPort port, SentinelSettings free) {
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, port, maxClockSkewMillis,
         client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops,
-        log, access, tls, memory);
+        log, access, tls, free, memory);
   }
 
   /** The same node with a login that it tries first when it asks for the cluster key. */
   public NodeConfig with(Credential login) {
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, clusterPort,
         maxClockSkewMillis, client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy,
-        reaping, engine, loops, log, access.with(login), tls, memory);
+        reaping, engine, loops, log, access.with(login), tls, sentinel, memory);
   }
 
   /** The configuration that results from the sources. */
@@ -135,7 +135,8 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
         GossipSettings.from(settings), TopologySettings.from(settings), AntiEntropySettings.from(settings),
         ReapingSettings.from(settings, request.maxTimeoutMillis(), maxSkew), EngineSettings.from(settings, memory),
         LoopSettings.from(settings, memory.heap()),
-        LogSettings.from(settings), AccessSettings.from(settings), tls, memory);
+        LogSettings.from(settings), AccessSettings.from(settings), tls,
+ SentinelSettings.from(settings, List.of(client.port(), peer.port(), httpPort, clusterPort.number()), tls), memory);
   }
 
   private static Path directory(Settings settings) {

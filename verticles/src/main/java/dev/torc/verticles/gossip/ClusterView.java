@@ -139,6 +139,11 @@ public record ClusterView(Member self, List<Member> members, Ring ring, List<Nod
             : Optional.of(fitness.reasons());
   }
 
+  /** The nodes to which clients are sent. */
+  public List<NodeId> serving() {
+    return coordinating(self, members, alive, trustsClock, health);
+  }
+
   /** The nodes at which slots are announced: those that are fit to serve, unless they are fewer than half. */
   private static List<NodeId> coordinating(Member self, List<Member> members, List<NodeId> alive, boolean trustsClock,
       HealthReport health) {

@@ -236,6 +236,11 @@ public final class PeerLinks implements Peers {
         : new State(hello.cluster(), view.members(), view.health().suspicions(), view.ring().topology());
   }
 
+  /** Whether the peer is connected and up. */
+  public boolean isLive(NodeId peer) {
+    return live.contains(peer);
+  }
+
   /** The number of peers that are connected and up. */
   public int live() {
     return live.size();

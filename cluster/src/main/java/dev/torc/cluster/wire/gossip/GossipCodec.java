@@ -261,6 +261,8 @@ public final class GossipCodec {
           .varint(access.certificateEndSeconds()).bool(access.isCutOff());
     }
     if (out.format() >= 4) {
+      var sentinel = member.ports().sentinel();
+      out.varint(sentinel.plain()).varint(sentinel.tls()).varint(sentinel.tlsMaster());
       out.varint(room.batchBytes()).varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
     }
   }
@@ -293,6 +295,9 @@ public final class GossipCodec {
         : NodeLoad.Room.UNKNOWN;
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     var access = access(in);
+    if (in.format() >= 4) {
+      ports = new Member.ClientPorts(ports.cluster(), ports.tls(), new Member.SentinelPorts(in.intVarint(), in.intVarint(), in.intVarint()));
+    }
     var load = new NodeLoad(keys, diskBytes, startedAtMillis, room.withBatchBytes(in.format() >= 4 ? in.varint() : 0),
         in.format() >= 4 ? new Fitness(in.intVarint(), in.u8()) : Fitness.FIT);
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,

@@ -17,7 +17,7 @@ public final class CommandTable {
           ServerSpecs.rows(),
           ClusterSpecs.rows(), HashSpecs.rows(), SetSpecs.rows(), SortedSetSpecs.rows(), ListSpecs.rows(),
           StreamSpecs.rows(), GeoSpecs.rows(),
-          KvSpecs.rows(),
+          KvSpecs.rows(), SentinelSpecs.rows(),
           PubSubSpecs.rows(),
           ScriptSpecs.rows(), FunctionSpecs.rows(),
           TransactionSpecs.rows(),

@@ -9,7 +9,7 @@ import java.util.Locale;
 final class CommandDocs {
   private static final List<String> GROUPS = List.of("string", "hash", "set", "sorted-set", "list", "stream", "bitmap",
       "hyperloglog", "geo", "generic",
-      "connection", "server", "cluster",
+      "connection", "server", "cluster", "sentinel",
       "torc", "pubsub", "transactions", "scripting");
 
   private static final String TERMS = """

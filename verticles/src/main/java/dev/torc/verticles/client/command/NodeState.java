@@ -23,7 +23,7 @@ import dev.torc.verticles.loop.UpkeepFigures;
  */
 public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine, NodeMemory memory,
     ClientRegistry clients,
-    RuntimeSettings settings, Notifications notifications,
+    NodeSentinel sentinel, RuntimeSettings settings, Notifications notifications,
     CommandMeters meters, EventCounts events, ReplicaRounds rounds, PendingHints hints, UpkeepFigures upkeep,
     String runId,
     long startedAtMillis) {

@@ -73,6 +73,7 @@ public final class ClientConnection implements Caller {
   private final Listener listener;
   private final Tracker tracker;
   private final CommandDispatch commands;
+  private final boolean isSentinel;
   private long partialSinceMillis;
   private long receivedNanos = SystemClock.nanos();
   private boolean flushing;
@@ -86,7 +87,8 @@ public final class ClientConnection implements Caller {
   /** Null unless the line of ordered commands waits for the client to read. */
   private Action afterOutput;
 
-  ClientConnection(NetSocket socket, ClientLoop loop) {
+  ClientConnection(NetSocket socket, ClientLoop loop, boolean isSentinel) {
+    this.isSentinel = isSentinel;
     this.socket = socket;
     this.client = new ClientSocket(socket, loop.clients().gate());
     this.loop = loop;
@@ -99,7 +101,7 @@ public final class ClientConnection implements Caller {
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
     this.stranger = loop.clients().strangerHold();
     this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
-    this.listener = new Listener(loop.clients().channels(), this, Reservation.forChannels(loop.memory()));
+    this.listener = new Listener(isSentinel ? loop.clients().sentinelChannels(socket.isSsl()) : loop.clients().channels(), this, Reservation.forChannels(loop.memory()));
     this.tracker = new Tracker(this, loop.clients().trackers(), pipeline);
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
     var memory = loop.memory();
@@ -187,6 +189,8 @@ public final class ClientConnection implements Caller {
     return loop.limits().isStandalone() && session.scope() == KeyspaceScope.CLUSTER;
   }
 
+  public boolean isSentinel() { return isSentinel; }
+
   /** With RESP2, a client that listens cannot tell other replies from messages. */
   public boolean mayOnlyListen() {
     return session.version() == RespVersion.RESP2 && listener.isActive();
@@ -242,6 +246,11 @@ public final class ClientConnection implements Caller {
   /** From any thread. */
   public void kill() {
     loop.run(this::drop);
+  }
+
+  /** Answers the commands that have begun, and closes. From any thread. */
+  public void dismiss() {
+    loop.run(this::retire);
   }
 
   /** Closes it if it has been stalled for so long. From any thread. */
@@ -300,7 +309,7 @@ public final class ClientConnection implements Caller {
     closing.beginInOrder(backlog.hasEnded());
   }
 
-  /** The node is about to stop. It runs none of the next commands, so the client may repeat them at another node. */
+  /** The node runs none of the next commands, so the client may repeat them at another node. */
   private void retire() {
     closing.onRetire();
     unblock();

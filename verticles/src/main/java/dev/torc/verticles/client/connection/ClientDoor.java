@@ -23,7 +23,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
  * @param scope which keys KEYS, SCAN, DBSIZE and RANDOMKEY concern there
  * @param tls empty for a port without TLS
  */
-record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls) {
+record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls, boolean isSentinel) {
   private static final Pattern COMMON_NAME = Pattern.compile("(?:^|,)CN=((?:\\\\.|[^,\\\\])+)");
   private static final int BACKLOG = 1024;
 
@@ -32,18 +32,21 @@ record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls) {
     var tls = config.tls();
     var doors = new ArrayList<ClientDoor>();
     if (!tls.isOnlyFor(config.client().port())) {
-      add(config.client().port(), config.clusterPort().number(), Optional.empty(), doors);
+      add(config.client().port(), config.clusterPort().number(), config.sentinel().plain().number(), Optional.empty(), doors);
     }
     if (tls.port() != 0) {
-      add(tls.port(), tls.clusterPort().number(), Optional.of(tls), doors);
+      add(tls.port(), tls.clusterPort().number(), config.sentinel().secure().number(), Optional.of(tls), doors);
     }
     return doors;
   }
 
-  private static void add(int port, int clusterPort, Optional<TlsSettings> tls, List<ClientDoor> doors) {
-    doors.add(new ClientDoor(port, KeyspaceScope.CLUSTER, tls));
+  private static void add(int port, int clusterPort, int sentinelPort, Optional<TlsSettings> tls, List<ClientDoor> doors) {
+    doors.add(new ClientDoor(port, KeyspaceScope.CLUSTER, tls, false));
     if (clusterPort != 0) {
-      doors.add(new ClientDoor(clusterPort, KeyspaceScope.NODE, tls));
+      doors.add(new ClientDoor(clusterPort, KeyspaceScope.NODE, tls, false));
+    }
+    if (sentinelPort != 0) {
+      doors.add(new ClientDoor(sentinelPort, KeyspaceScope.CLUSTER, tls, true));
     }
   }
 

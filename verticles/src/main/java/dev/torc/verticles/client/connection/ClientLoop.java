@@ -121,7 +121,12 @@ public final class ClientLoop {
       refuse(socket, Errors.PROTECTED_MODE);
       return;
     }
-    var connection = new ClientConnection(socket, this);
+    if (door.isSentinel() && clients.isIsolated()) {
+      // Each client then asks its next Sentinel. Some do not after an error or nil.
+      socket.close();
+      return;
+    }
+    var connection = new ClientConnection(socket, this, door.isSentinel());
     connection.session().scope = door.scope();
     if (clients.admit(connection)) {
       connections.add(connection);

@@ -34,6 +34,8 @@ public final class ClientRegistry {
   private final long requestMillis;
   private final AclLog denials = new AclLog();
   private final Channels channels = new Channels();
+  private final Channels plainSentinel = new Channels();
+  private final Channels secureSentinel = new Channels();
   private final BlockedClientsLock blocked = new BlockedClientsLock();
   private final Trackers trackers = new Trackers();
   private final Polls polls = new Polls();
@@ -43,6 +45,7 @@ public final class ClientRegistry {
   private final AtomicLong smallInputBytes = new AtomicLong();
   private volatile int limit;
   private volatile boolean isProtected;
+  private volatile boolean isIsolated;
 
   /** @param all whether reads wait too */
   private record Pause(long endMillis, boolean all) {
@@ -72,6 +75,19 @@ public final class ClientRegistry {
 
   public Channels channels() {
     return channels;
+  }
+
+  /** Those of a Sentinel port. No client can publish to them. */
+  public Channels sentinelChannels(boolean isSecure) {
+    return isSecure ? secureSentinel : plainSentinel;
+  }
+
+  boolean isIsolated() { return isIsolated; }
+
+  /** An isolated node has no connections at its Sentinel ports. */
+  public void onIsolation(boolean isolated) {
+    isIsolated = isolated;
+    all().stream().filter(it -> isolated && it.isSentinel()).forEach(ClientConnection::dismiss);
   }
 
   /** Those that wait for an element of a collection. */

@@ -177,7 +177,8 @@ final class CommandDispatch {
       return new Command.Refused(Errors.NO_CLUSTER);
     }
     try {
-      return loop.parser().parse(words);
+      var parsed = loop.parser().parse(words);
+      return connection.isSentinel() ? SentinelRules.atSentinelPort(words, parsed) : SentinelRules.atOtherPort(parsed);
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a command of {} could not be parsed", session.address, fault);
       return new Command.Refused(ErrorCode.ERR.text("fault of the node: " + fault + "; the command did not run"));

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -126,6 +127,7 @@ public final class InfoReport {
     line(text, "run_id", node.runId());
     line(text, "tcp_port", node.config().client().port());
     line(text, "torc_cluster_port", node.config().clusterPort().number());
+    line(text, "torc_sentinel_port", node.config().sentinel().plain().number());
     line(text, "torc_tls_port", node.config().tls().port());
     line(text, "torc_tls_engine", node.config().tls().certificates().map(it -> it.engine().toString()).orElse("none"));
     line(text, "server_time_usec", SystemClock.wallMillis() * 1000);
@@ -331,6 +333,8 @@ public final class InfoReport {
     line(text, "catching_up", catchingUp());
     line(text, "salvage", salvage());
     line(text, "http_port", config.httpPort());
+    line(text, "sentinels", sentinels(view, Member.SentinelPorts::plain));
+    line(text, "sentinels_tls", sentinels(view, Member.SentinelPorts::tls));
     line(text, "hints_pending", node.hints().tally().owners().stream().mapToLong(Owed::hints).sum());
     line(text, "hints_bytes", node.hints().tally().bytes());
     line(text, "antientropy_interval_s", config.antiEntropy().intervalMillis() / 1000);
@@ -339,6 +343,11 @@ public final class InfoReport {
     for (var member : view.ringMembers()) {
       line(text, "node" + number++, describe(member, partners, view));
     }
+  }
+
+  private static String sentinels(ClusterView view, ToIntFunction<Member.SentinelPorts> port) {
+    return view.ringMembers().stream().map(it -> it.host() + ":" + port.applyAsInt(it.ports().sentinel()))
+        .filter(address -> !address.endsWith(":0")).collect(Collectors.joining(","));
   }
 
   private void warnings(StringBuilder text) {

@@ -1,0 +1,37 @@
+package dev.torc.verticles.client.connection;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.command.ServerCommand.Sentinel.Question;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.table.CommandTable;
+import java.util.List;
+import java.util.Set;
+
+/** Which commands a Sentinel port answers, and which only it answers. */
+final class SentinelRules {
+  private static final Set<String> SHARED = Set.of("ping", "auth", "hello", "quit", "reset", "client", "command", "acl",
+      "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "sentinel");
+
+  private SentinelRules() {}
+
+  static Command atSentinelPort(List<Bytes> words, Command parsed) {
+    var spec = CommandTable.find(words.getFirst());
+    if (spec == null || SHARED.contains(spec.name())) {
+      return parsed;
+    }
+    return switch (spec.name()) {
+      case "role" -> new ServerCommand.Sentinel(Question.ROLE, Bytes.EMPTY);
+      case "info" -> new ServerCommand.Sentinel(Question.INFO, Bytes.EMPTY);
+      default -> new Command.Refused(ErrorCode.ERR.text("unknown command '" + spec.name()
+          + "' at the Sentinel port; SENTINEL GET-MASTER-ADDR-BY-NAME names a port that has it"));
+    };
+  }
+
+  static Command atOtherPort(Command parsed) {
+    return parsed instanceof ServerCommand.Sentinel
+        ? new Command.Refused(ErrorCode.ERR.text("unknown command 'sentinel' at this port; use torc.sentinel.port"))
+        : parsed;
+  }
+}

@@ -1,0 +1,91 @@
+package dev.torc.verticles.client.reply;
+
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.sentinel.MasterChoice;
+import dev.torc.cluster.sentinel.Masters;
+import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.RedisVersion;
+import dev.torc.protocol.command.ServerCommand;
+import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.gossip.ClusterView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The cluster as Sentinel clients expect it. A master has no replicas, because clients check their role. Clients that
+ * prefer a replica then read from the master.
+ */
+public record SentinelReplies(ClusterView view, LocalEnd end) {
+  /** Some clients connect to each Sentinel that they learn. */
+  private static final int MOST_SENTINELS = 8;
+
+  public RespValue reply(ServerCommand.Sentinel command, Masters masters, Moment now) {
+    var name = command.name();
+    return switch (command.question()) {
+      case ADDRESS -> RespValue.array(bulks(address(masters.masterOf(name, now).node()).toArray()));
+      case MASTER -> master(name, masters.masterOf(name, now));
+      case MASTERS -> RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now))).toList());
+      case REPLICAS -> RespValue.EMPTY_ARRAY;
+      case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
+      case QUORUM -> view.serving().size() > 1
+          ? RespValue.simple("OK " + view.serving().size() + " usable Sentinels. A failover needs no election")
+          : RespValue.error("NOQUORUM no second node is fit to serve clients");
+      case FAILOVER -> masters.replace(masters.masterOf(name, now), now)
+          ? RespValue.OK
+          : RespValue.error("NOGOODSLAVE no other node is fit to serve clients");
+      case ID -> RespValue.bulk(NodeNames.id(view.self().id()));
+      case ROLE -> RespValue.array(RespValue.bulk("sentinel"), RespValue.array(masters.names().stream().map(RespValue::bulk).toList()));
+      case INFO -> info(masters, now);
+    };
+  }
+
+  /** The host and the port. This node stands in for one that it does not know. */
+  public List<String> address(NodeId master) {
+    var member = view.member(master).orElse(view.self());
+    int secure = member.ports().sentinel().tlsMaster();
+    // A member of format 3 announces only the port for its cluster clients with TLS.
+    int port = !end.isSecure() ? member.clientPort() : secure != 0 ? secure : NodeNames.port(member, end);
+    return List.of(NodeNames.host(member, view.self(), end), Integer.toString(port));
+  }
+
+  private RespValue master(Bytes name, MasterChoice choice) {
+    var address = address(choice.node());
+    return new RespValue.MapReply(bulks("name", name, "ip", address.getFirst(), "port", address.getLast(), "runid",
+        NodeNames.id(choice.node()), "flags", "master", "role-reported", "master", "config-epoch", choice.version(),
+        "num-slaves", 0, "num-other-sentinels", others().size(), "quorum", 1));
+  }
+
+  private RespValue sentinel(Member member) {
+    var id = NodeNames.id(member.id());
+    return new RespValue.MapReply(bulks("name", id, "ip", member.host(), "port", sentinelPort(member), "runid", id, "flags",
+        view.isAlive(member.id()) ? "sentinel" : "s_down,sentinel,disconnected"));
+  }
+
+  private List<Member> others() {
+    return view.ringMembers().stream().filter(it -> !it.id().equals(view.self().id()) && sentinelPort(it) != 0
+        && it.dataCenter().equals(view.self().dataCenter())).limit(MOST_SENTINELS).toList();
+  }
+
+  private int sentinelPort(Member member) {
+    return end.isSecure() ? member.ports().sentinel().tls() : member.ports().sentinel().plain();
+  }
+
+  private RespValue info(Masters masters, Moment now) {
+    var names = masters.names();
+    var lines = new ArrayList<>(List.of("# Server", "redis_version:" + RedisVersion.TEXT, "redis_mode:sentinel",
+        "run_id:" + NodeNames.id(view.self().id()), "tcp_port:" + sentinelPort(view.self()), "", "# Sentinel",
+        "sentinel_masters:" + names.size(), "sentinel_tilt:0"));
+    for (int i = 0; i < names.size(); i++) {
+      lines.add("master" + i + ":name=" + names.get(i).text().replaceAll("[\\p{Cntrl},=]", "?") + ",status=ok,address="
+          + String.join(":", address(masters.masterOf(names.get(i), now).node())) + ",slaves=0,sentinels=" + (others().size() + 1));
+    }
+    return new RespValue.Verbatim(String.join("\r\n", lines) + "\r\n");
+  }
+
+  private static List<RespValue> bulks(Object... values) {
+    return Stream.of(values).<RespValue>map(it -> RespValue.bulk(it instanceof Bytes bytes ? bytes : Bytes.of(it.toString()))).toList();
+  }
+}
