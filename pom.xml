@@ -25,6 +25,8 @@
     <module>verticles</module>
     <module>cli</module>
     <module>junit</module>
+    <module>client-shaded</module>
+    <module>junit-shaded</module>
     <module>compat-tests</module>
   </modules>
 
@@ -331,6 +333,51 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
           <version>3.2.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+          <configuration>
+            <createDependencyReducedPom>false</createDependencyReducedPom>
+            <relocations>
+              <relocation>
+                <pattern>io.vertx</pattern>
+                <shadedPattern>dev.torc.shaded.io.vertx</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>io.netty</pattern>
+                <shadedPattern>dev.torc.shaded.io.netty</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>META-INF/vertx/</pattern>
+                <shadedPattern>META-INF/torc-vertx/</shadedPattern>
+              </relocation>
+            </relocations>
+            <filters>
+              <filter>
+                <artifact>*:*</artifact>
+                <excludes>
+                  <exclude>module-info.class</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                  <exclude>META-INF/native-image/**</exclude>
+                  <exclude>META-INF/maven/**</exclude>
+                  <exclude>META-INF/*.*</exclude>
+                  <exclude>META-INF/services/reactor.*</exclude>
+                </excludes>
+              </filter>
+            </filters>
+            <transformers>
+              <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
+            </transformers>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

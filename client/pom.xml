@@ -20,10 +20,13 @@
       <artifactId>micrometer-core</artifactId>
     </dependency>
     <dependency>
-      <!-- Vert.x needs it for Codec.json. -->
+      <!-- For Codec.json. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
     </dependency>
   </dependencies>
 </project>

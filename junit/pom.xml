@@ -67,16 +67,12 @@
   <build>
     <plugins>
       <plugin>
-        <!-- One test builds the example from the jars of all modules. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <maven.home>${maven.home}</maven.home>
-            <maven.repository>${settings.localRepository}</maven.repository>
             <!-- Above the ports of the tests of other modules. -->
             <torc.test.ports>30100-31999</torc.test.ports>
-            <torc.version>${project.version}</torc.version>
           </systemPropertyVariables>
         </configuration>
         <executions>

@@ -48,6 +48,10 @@ final class ClientCall {
   Consumer<List<TorcReply>> onAfter;
   /** Whether a node may hold it back for long. */
   boolean blocks;
+  /** Whether it ends a lock, so that it is sent while the client closes. */
+  boolean isCleanup;
+  /** Whether its user waits no longer. An attempt that may have taken an element still needs its reply. */
+  boolean isCancelled;
 
   long bytes;
   long startNanos;

@@ -187,7 +187,7 @@ final class ClientRing {
 
   /** A node that reaches no majority may be the one that is cut off. So its view of the others does not count. */
   private void follow(List<TorcReply> members, List<TorcReply> ranges) {
-    isMinorityView = 2 * members.stream().filter(ClientRing::isUp).count() <= members.size();
+    isMinorityView = isMinority(members);
     var former = byHost;
     byHost = new LinkedHashMap<>();
     former.values().forEach(node -> node.isPreferred = false);
@@ -217,6 +217,10 @@ final class ClientRing {
     nodes = List.copyOf(all);
     route(ranges, listed, zoneFirst);
     former.values().forEach(node -> node.retire("the node " + node.host + " has left the cluster"));
+  }
+
+  static boolean isMinority(List<TorcReply> members) {
+    return 2 * members.stream().filter(ClientRing::isUp).count() <= members.size();
   }
 
   private static boolean isUp(TorcReply member) {

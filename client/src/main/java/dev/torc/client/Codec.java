@@ -1,7 +1,6 @@
 package dev.torc.client;
 
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.Json;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.function.Function;
@@ -28,10 +27,15 @@ public interface Codec<V> {
     return of(text -> text.getBytes(StandardCharsets.UTF_8), bytes -> new String(bytes, StandardCharsets.UTF_8));
   }
 
-  /** Stores objects as JSON, with the Jackson mapper of Vert.x. */
+  /** Stores objects as JSON. The types of {@code java.time} are ISO 8601 texts, and unknown fields are ignored. */
   static <V> Codec<V> json(Class<V> type) {
-    Objects.requireNonNull(type, "type");
-    return of(value -> Json.encodeToBuffer(value).getBytes(), bytes -> Json.decodeValue(Buffer.buffer(bytes), type));
+    return new JsonCodec<>(type, JsonCodec::usualMapper);
+  }
+
+  /** Stores objects as JSON, with the application's mapper. */
+  static <V> Codec<V> json(Class<V> type, ObjectMapper mapper) {
+    Objects.requireNonNull(mapper, "mapper");
+    return new JsonCodec<>(type, () -> mapper);
   }
 
   /** A codec of two functions. */

@@ -4,15 +4,22 @@ import dev.torc.client.ClientCall.Lane;
 import dev.torc.client.ClientCall.Safety;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,7 +28,7 @@ import java.util.stream.Stream;
  */
 final class CommandSender {
   private static final int MOST_NAMES = 1_000;
-  /** An id is valid for a limited time. So a long wait consists of short ones, each with its own id. */
+  /** An id is valid for a limited time, and a node may be cut off. So a long wait consists of short ones. */
   private static final long PART_MILLIS = 3_000;
   private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
   /** These change or use the state of a connection, which requests share. */
@@ -66,16 +73,37 @@ final class CommandSender {
   }
 
   /** @param submit sends a call, perhaps within a session */
-  Future<TorcReply> send(TorcCommand command, Function<ClientCall, Future<TorcReply>> submit) {
+  TorcWait send(TorcCommand command, Function<ClientCall, Future<TorcReply>> submit) {
     checkIsShared(command);
-    return traits(command).compose(general -> {
+    var handle = new TorcWait(dispatcher);
+    traits(command).compose(general -> {
       var traits = general.subcommands.getOrDefault(command.option(1), general);
       int waitAt = traits.flags.contains("blocking") ? waitAt(command) : 0;
       long waitMillis = waitAt == 0 ? -1 : waitMillis(command, waitAt);
       return waitMillis < 0
           ? submit.apply(call(command, command.words, traits, Duration.ZERO))
-          : new Wait(command, traits, waitAt, waitMillis, submit).begin();
-    });
+          : new Wait(command, traits, waitAt, waitMillis, submit, handle).begin();
+    }).onComplete(handle.result);
+    return handle;
+  }
+
+  /** The text is sent only if the cluster lacks it. */
+  Future<TorcReply> eval(String script, List<String> keys, Object[] arguments) {
+    var rest = Stream.of(List.of(keys.size()), keys, Arrays.asList(arguments)).<Object>flatMap(List::stream).toList();
+    BiFunction<String, String, TorcCommand> command = (name, first) -> TorcCommand.of(name, Stream.concat(Stream.of(first), rest.stream()).toArray());
+    var whole = command.apply("EVAL", script);
+    return send(command.apply("EVALSHA", sha1(whole.words[1])), dispatcher::submit).reply()
+        .recover(failure -> failure instanceof TorcException.Rejected it && it.code().equals("NOSCRIPT")
+            ? send(whole, dispatcher::submit).reply()
+            : Future.failedFuture(failure));
+  }
+
+  private static String sha1(byte[] text) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-1").digest(text));
+    } catch (NoSuchAlgorithmException absent) {
+      throw new IllegalStateException("each Java has SHA-1", absent);
+    }
   }
 
   Future<TorcReply> transaction(List<TorcCommand> commands) {
@@ -188,7 +216,7 @@ final class CommandSender {
     }
   }
 
-  /** A command that blocks. If it has an id, it waits in parts, until one of them finds something. */
+  /** A command that blocks. It waits in parts, until one of them finds something. */
   private final class Wait {
     private final Promise<TorcReply> result = NodeSocket.promise();
     private final long startNanos = System.nanoTime();
@@ -198,8 +226,13 @@ final class CommandSender {
     private final long waitMillis;
     private final Function<ClientCall, Future<TorcReply>> submit;
 
-    private Wait(TorcCommand command, Traits traits, int waitAt, long waitMillis,
-        Function<ClientCall, Future<TorcReply>> submit) {
+    private final TorcWait handle;
+    private final byte[][] words;
+    private volatile long partMillis = PART_MILLIS;
+
+    private Wait(TorcCommand command, Traits traits, int waitAt, long waitMillis, Function<ClientCall, Future<TorcReply>> submit, TorcWait handle) {
+      this.handle = handle;
+      this.words = command.words.clone();
       this.command = command;
       this.traits = traits;
       this.waitAt = waitAt;
@@ -208,11 +241,24 @@ final class CommandSender {
     }
 
     private Future<TorcReply> begin() {
-      if (safety(command, traits) != Safety.EXACTLY_ONCE) {
-        return submit.apply(call(command, command.words, traits, Duration.ofMillis(waitMillis + 1)));
-      }
-      next();
+      int firstKey = 1 + IntStream.range(0, words.length).filter(at -> command.option(at).equals("STREAMS")).findFirst().orElse(words.length);
+      int streams = command.name.equals("XREAD") ? (words.length - firstKey) / 2 : 0;
+      var fixed = IntStream.range(words.length - streams, words.length).filter(at -> command.option(at).equals("$"))
+          .mapToObj(at -> lastId(words[at - streams]).map(id -> words[at] = id)).toList();
+      Future.all(fixed).onComplete(all -> next(), result::fail);
       return result.future();
+    }
+
+    /** With {@code $}, each part and each repetition would skip the entries before it. */
+    private Future<byte[]> lastId(byte[] stream) {
+      var call = new ClientCall(TorcCommand.words("XREVRANGE", stream, "+", "-", "COUNT", 1), stream, Safety.READ, timeout(command));
+      call.lane = Lane.ORDERED;
+      return submit.apply(call).map(last -> last.asList().isEmpty() ? TorcCommand.word("0") : last.asList().getFirst().asList().getFirst().asBytes())
+          .recover(failure -> {
+            // A user without the right waits in one part.
+            partMillis = waitMillis;
+            return failure instanceof TorcException.Rejected ? Future.succeededFuture(TorcCommand.word("$")) : Future.failedFuture(failure);
+          });
     }
 
     private long leftMillis() {
@@ -220,10 +266,17 @@ final class CommandSender {
     }
 
     private void next() {
-      long millis = Math.clamp(leftMillis(), 1, PART_MILLIS);
-      var words = command.words.clone();
-      words[waitAt] = command.name.startsWith("XREAD") ? TorcCommand.word(millis) : TorcCommand.word(millis / 1e3);
-      submit.apply(call(command, words, traits, Duration.ofMillis(millis))).onComplete((reply, failure) -> {
+      if (handle.isCancelled()) {
+        result.fail(new CancellationException(command + " was cancelled, and has taken nothing"));
+        return;
+      }
+      long millis = Math.max(1, Math.min(leftMillis(), partMillis));
+      var part = words.clone();
+      part[waitAt] = command.name.startsWith("XREAD") ? TorcCommand.word(millis) : TorcCommand.word(millis / 1e3);
+      var call = call(command, part, traits, Duration.ofMillis(millis));
+      var sent = submit.apply(call);
+      handle.onSubmitted(call);
+      sent.onComplete((reply, failure) -> {
         if (failure == null && reply.isNil() && leftMillis() > 0) {
           next();
         } else {

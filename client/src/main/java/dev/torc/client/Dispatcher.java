@@ -62,6 +62,7 @@ final class Dispatcher implements KnownNode.Owner {
   final ContextInternal context;
   final ClientMeters meters;
   final NearCache cache;
+  final Belongings belongings = new Belongings();
   private final NetClient client;
   private final ClientRing ring;
   private final String idPrefix = Long.toUnsignedString(new SecureRandom().nextLong(), 36) + ".";
@@ -82,7 +83,8 @@ final class Dispatcher implements KnownNode.Owner {
   private long tickTimer = -1;
   private long ringTimer = -1;
   private boolean isAskingRing;
-  private boolean hasEnded;
+  private volatile boolean hasEnded;
+  private boolean isCleanedUp;
   private int credit = MOST_CREDIT;
   private long ids;
   /** Why the last connection could not open; null if one has opened since. */
@@ -115,7 +117,7 @@ final class Dispatcher implements KnownNode.Owner {
     call.startNanos = System.nanoTime();
     int calls = openCalls.incrementAndGet();
     long bytes = openBytes.addAndGet(call.bytes);
-    if (isClosing) {
+    if (call.isCleanup ? hasEnded : isClosing) {
       end(call, null, new TorcException.Unavailable("the client is closed", null));
     } else if (calls > options.maxOpenRequests || bytes > options.maxOpenBytes) {
       end(call, null, new TorcException.Overloaded("the client would have " + calls + " open requests with " + bytes
@@ -140,16 +142,28 @@ final class Dispatcher implements KnownNode.Owner {
     }
   }
 
+  /** Ends the wait of a call that blocks. Its reply is nil, unless a node has served it by then. */
+  void cancel(ClientCall call) {
+    context.runOnContext(nothing -> {
+      takeInbox();
+      call.isCancelled = true;
+      if (call.isOpen() && call.underWay > 0) {
+        call.socket.hangUp();
+      }
+    });
+  }
+
   /** Open calls may end first, unless they block. */
   Future<Void> close() {
     var done = NodeSocket.<Void>promise();
     closed.future().onComplete(done);
     if (!isClosing) {
       isClosing = true;
-      context.runOnContext(nothing -> {
+      context.runOnContext(nothing -> belongings.close().onComplete(ended -> context.runOnContext(back -> {
+        isCleanedUp = true;
         takeInbox();
         onTick();
-      });
+      })));
     }
     return done.future();
   }
@@ -197,7 +211,7 @@ final class Dispatcher implements KnownNode.Owner {
       }
     }
     due.forEach(call -> onDue(call, now));
-    if (isClosing && open.stream().allMatch(call -> call.blocks)) {
+    if (isCleanedUp && open.stream().allMatch(call -> call.blocks)) {
       shutDown();
     } else if (!open.isEmpty()) {
       keepTicking();
@@ -238,7 +252,7 @@ final class Dispatcher implements KnownNode.Owner {
   }
 
   /** A question that any node answers. */
-  ClientCall controlCall() {
+  private ClientCall controlCall() {
     var call = new ClientCall(TorcCommand.words("PING"), null, Safety.READ, cluster.options().timeout);
     call.lane = Lane.CONTROL;
     return call;
@@ -249,6 +263,7 @@ final class Dispatcher implements KnownNode.Owner {
       hasEnded = true;
       context.owner().cancelTimer(ringTimer);
       lifetime.remove(closeHook);
+      belongings.close();
       List.copyOf(open).forEach(call -> finish(call, null, call.failure("the client is closed", null)));
       ring.nodes().forEach(node -> node.retire("the client is closed"));
       meters.close();
@@ -270,8 +285,18 @@ final class Dispatcher implements KnownNode.Owner {
     });
   }
 
-  /** A connection for the caller alone. From any thread. */
-  Future<TorcConnection> connectAlone(KnownNode node) {
+  /** A connection for the caller alone, to a node that answers. From any thread. */
+  Future<TorcConnection> connectAlone() {
+    var call = controlCall();
+    return submit(call).compose(pong -> connectAlone(call.node)).andThen(opened -> {
+      if (opened.succeeded()) {
+        belongings.add(opened.result(), opened.result()::close);
+        opened.result().closed().onComplete(ended -> belongings.remove(opened.result()));
+      }
+    });
+  }
+
+  private Future<TorcConnection> connectAlone(KnownNode node) {
     return TorcConnection.open(context.owner(), node.host, cluster).compose(connection -> ring.isSeed(node)
         ? Future.succeededFuture(connection)
         : connection.send("KV.RING", (Object) ring.question()[1]).compose(answer -> ring.check(node, answer))
@@ -289,8 +314,7 @@ final class Dispatcher implements KnownNode.Owner {
   @Override
   public void onUnreachable(KnownNode node, Throwable cause) {
     unreachable = new IOException(node.host + ": " + cause.getMessage(), cause);
-    boolean isFinal = cause instanceof TorcException.Rejected rejected && !TorcReply.REFUSALS.contains(rejected.code())
-        && !rejected.getMessage().contains("max number of clients")
+    boolean isFinal = cause instanceof TorcException.Rejected rejected && rejected.isFinal()
         && ring.isSeed(node) && ring.nodes().stream().allMatch(other -> other.connections() == 0);
     for (var lane : Lane.values()) {
       for (var call : isFinal ? List.copyOf(parked.get(lane)) : List.<ClientCall>of()) {
@@ -313,6 +337,10 @@ final class Dispatcher implements KnownNode.Owner {
 
   /** False if the call waits for a connection. */
   private boolean attempt(ClientCall call, long nowNanos) {
+    if (call.isCancelled && (call.doubts == 0 || call.safety == Safety.READ)) {
+      finish(call, TorcReply.NIL, null);
+      return true;
+    }
     var choice = ring.choose(call, nowNanos);
     if (choice == null) {
       parked.get(call.lane).add(call);
@@ -360,6 +388,9 @@ final class Dispatcher implements KnownNode.Owner {
     choice.socket().send(call.safety == Safety.EXACTLY_ONCE ? withId(call, nowNanos) : call.words, attempt);
     for (int i = 0; i < call.after.size(); i++) {
       choice.socket().send(call.after.get(i), attempt);
+    }
+    if (call.isCancelled) {
+      choice.socket().hangUp();
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.client;
 
+import io.netty.channel.socket.DuplexChannel;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -11,7 +12,9 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
@@ -26,6 +29,7 @@ final class NodeSocket {
   private static final int FIRST_BYTES = 1 << 10;
   private static final int KEPT_BYTES = 256 << 10;
   private static final int HEADER_BYTES = 16;
+  private static final long LEAST_ATTEMPT_MILLIS = 1_000;
 
   /** Gets exactly one of the two events for each of its commands. */
   interface Receiver {
@@ -43,6 +47,7 @@ final class NodeSocket {
   private Consumer<TorcReply> onPush = push -> {};
   private byte[] out = new byte[FIRST_BYTES];
   private int size;
+  private boolean hasHungUp;
   /** When bytes last arrived, or when a command followed a time without any. */
   private long activeNanos = System.nanoTime();
 
@@ -66,11 +71,24 @@ final class NodeSocket {
     return Vertx.currentContext() instanceof ContextInternal own ? own.promise() : Promise.promise();
   }
 
-  /** Connects, logs in and selects the database. A refusal of the node fails it with a rejection. */
+  /** Connects to the first address of the host that answers, logs in and selects the database. A refusal of the node fails it with a rejection. */
   static Future<NodeSocket> open(ContextInternal context, NetClient client, ClusterAddress.Host host,
       ClusterAddress cluster, long timeoutMillis) {
+    return context.owner().nameResolver().resolveAll(host.name()).compose(addresses -> {
+      long eachMillis = Math.max(timeoutMillis / addresses.size(), Math.min(timeoutMillis, LEAST_ATTEMPT_MILLIS));
+      Future<NodeSocket> opened = Future.failedFuture(host + " has no address");
+      for (var address : addresses) {
+        var target = new ConnectOptions().setHost(host.name()).setPort(host.port())
+            .setRemoteAddress(SocketAddress.inetSocketAddress(new InetSocketAddress(address.getAddress(), host.port())));
+        opened = opened.recover(failure -> failure instanceof TorcException.Rejected it && it.isFinal()
+            ? Future.failedFuture(failure) : openAt(context, client, target, cluster, eachMillis));
+      }
+      return opened;
+    });
+  }
+
+  private static Future<NodeSocket> openAt(ContextInternal context, NetClient client, ConnectOptions target, ClusterAddress cluster, long timeoutMillis) {
     var options = cluster.options();
-    var target = new ConnectOptions().setHost(host.name()).setPort(host.port());
     if (options.tls != null) {
       var tls = options.tls.copy();
       tls.setHostnameVerificationAlgorithm(Objects.requireNonNullElse(tls.getHostnameVerificationAlgorithm(), "HTTPS"));
@@ -221,7 +239,16 @@ final class NodeSocket {
   }
 
   /** Whether the node reads more slowly than the client writes. */
-  boolean isFull() { return socket.writeQueueFull(); }
+  boolean isFull() { return hasHungUp || socket.writeQueueFull(); }
+
+  /** Closes the sending side. The node then ends the wait of a command, answers it, and closes the connection. */
+  void hangUp() {
+    if (!hasHungUp) {
+      hasHungUp = true;
+      var channel = (DuplexChannel) ((NetSocketInternal) socket).channelHandlerContext().channel();
+      context.runOnContext(behindFlush -> socket.write(Buffer.buffer()).onSuccess(sent -> channel.shutdownOutput()));
+    }
+  }
 
   boolean isClosed() { return closed.future().isComplete(); }
 

@@ -19,7 +19,7 @@ public final class TorcClient {
   private final Dispatcher dispatcher;
   private final CommandSender sender;
 
-  private TorcClient(Dispatcher dispatcher) {
+  TorcClient(Dispatcher dispatcher) {
     this.dispatcher = dispatcher;
     this.sender = new CommandSender(dispatcher);
   }
@@ -56,7 +56,27 @@ public final class TorcClient {
    * @throws IllegalArgumentException if the command needs a connection of its own, such as {@code SUBSCRIBE}
    */
   public Future<TorcReply> send(TorcCommand command) {
+    return begin(command).reply();
+  }
+
+  /** As {@link #send(TorcCommand)}, for a command that blocks and may be cancelled. */
+  public TorcWait begin(TorcCommand command) {
     return sender.send(command, dispatcher::submit);
+  }
+
+  /** Runs a Lua script exactly once. Its text is sent only if the cluster lacks it. */
+  public Future<TorcReply> eval(String script, List<String> keys, Object... arguments) {
+    return sender.eval(script, keys, arguments);
+  }
+
+  /** Listens to channels, through any node. It succeeds when a node has confirmed that. */
+  public Future<TorcSubscription> subscribe(List<String> channels, TorcSubscriber subscriber) {
+    return TorcSubscription.open(dispatcher, TorcCommand.of("SUBSCRIBE", channels.toArray()), subscriber);
+  }
+
+  /** As {@link #subscribe}, for the channels that match patterns such as {@code news:*}. */
+  public Future<TorcSubscription> subscribeMatching(List<String> patterns, TorcSubscriber subscriber) {
+    return TorcSubscription.open(dispatcher, TorcCommand.of("PSUBSCRIBE", patterns.toArray()), subscriber);
   }
 
   /**
@@ -94,12 +114,10 @@ public final class TorcClient {
 
   /** Opens a connection to a node that answers, for commands such as {@code WATCH} and {@code SUBSCRIBE}. */
   public Future<TorcConnection> connect() {
-    var call = dispatcher.controlCall();
-    return dispatcher.submit(call)
-        .compose(pong -> dispatcher.connectAlone(call.node));
+    return dispatcher.connectAlone();
   }
 
-  /** Refuses new requests, and closes the connections when the open ones have ended. Commands that block fail. */
+  /** Refuses new requests, releases all locks, and closes all connections when the open requests have ended. Commands that block fail. */
   public Future<Void> close() {
     return dispatcher.close();
   }

@@ -49,6 +49,11 @@ public abstract sealed class TorcException extends RuntimeException {
     public String code() {
       return TorcReply.codeOf(getMessage());
     }
+
+    /** Whether each node would refuse a login so. */
+    boolean isFinal() {
+      return !TorcReply.REFUSALS.contains(code()) && !getMessage().contains("max number of clients");
+    }
   }
 
   /** A write was sent, and its outcome is not known. It may be applied now, later or never. */

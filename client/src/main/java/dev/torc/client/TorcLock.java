@@ -43,7 +43,19 @@ public final class TorcLock {
 
   static Future<Optional<TorcLock>> acquire(Dispatcher dispatcher, String key, Duration lease, Duration wait) {
     var result = NodeSocket.<Optional<TorcLock>>promise();
-    new TorcLock(dispatcher, key, lease).attempt(System.nanoTime() + wait.toNanos(), result);
+    var lock = new TorcLock(dispatcher, key, lease);
+    var taken = Promise.<Optional<TorcLock>>promise();
+    taken.future().onComplete((found, failure) -> {
+      if (failure != null || found.isEmpty()) {
+        dispatcher.belongings.remove(lock);
+      }
+      result.complete(found, failure);
+    });
+    dispatcher.belongings.add(lock, () -> taken.future().compose(found -> {
+      lock.lose();
+      return lock.release();
+    }));
+    lock.attempt(System.nanoTime() + wait.toNanos(), taken);
     return result.future();
   }
 
@@ -92,6 +104,7 @@ public final class TorcLock {
   private void lose() {
     if (!hasEnded) {
       hasEnded = true;
+      dispatcher.belongings.remove(this);
       lost.tryComplete();
     }
   }
@@ -106,8 +119,9 @@ public final class TorcLock {
   }
 
   private Future<TorcReply> submit(Duration timeout, Object... words) {
-    return dispatcher.submit(new ClientCall(TorcCommand.words(words), TorcCommand.word(key), Safety.EXACTLY_ONCE,
-        timeout));
+    var call = new ClientCall(TorcCommand.words(words), TorcCommand.word(key), Safety.EXACTLY_ONCE, timeout);
+    call.isCleanup = hasEnded;
+    return dispatcher.submit(call);
   }
 
   /** Greater than the token of each earlier holder of this lock. */
@@ -120,7 +134,7 @@ public final class TorcLock {
     return !hasEnded && leftNanos() > 0;
   }
 
-  /** Succeeds if the lock ends without a release, because the client could not renew it. */
+  /** Succeeds if the lock ends without a release, because the client could not renew it or was closed. */
   public Future<Void> lost() {
     return lost.future();
   }
@@ -132,6 +146,7 @@ public final class TorcLock {
    */
   public Future<Boolean> release() {
     hasEnded = true;
+    dispatcher.belongings.remove(this);
     return submit(dispatcher.cluster.options().timeout, "DELIFEQ", key, holder).map(deleted -> deleted.asLong() == 1);
   }
 }

@@ -2,9 +2,13 @@ package dev.torc.client;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.TrustOptions;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.TrustManagerFactory;
 
 /** The settings of a client. They are immutable: each method returns changed settings. */
 public final class TorcOptions {
@@ -63,6 +67,17 @@ public final class TorcOptions {
   /** All connections use TLS. A node's certificate must name its host, unless the settings say otherwise. */
   public TorcOptions withTls(ClientSSLOptions settings) {
     return copy(it -> it.tls = settings.copy());
+  }
+
+  /**
+   * All connections use TLS, with the types of the JDK. A node's certificate must name its host.
+   *
+   * @param trust null for the authorities of the system
+   * @param keys null if the client shows no certificate
+   */
+  public TorcOptions withTls(TrustManagerFactory trust, KeyManagerFactory keys) {
+    return withTls(new ClientSSLOptions().setTrustOptions(trust == null ? null : TrustOptions.wrap(trust))
+        .setKeyCertOptions(keys == null ? null : KeyCertOptions.wrap(keys)));
   }
 
   /** Above one of these limits, a request fails at once. The defaults are 10,000 requests and 128 MiB of arguments. */

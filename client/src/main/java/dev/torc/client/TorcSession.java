@@ -27,6 +27,10 @@ public final class TorcSession {
 
   /** As {@link TorcClient#send(TorcCommand)}, within this session. */
   public Future<TorcReply> send(TorcCommand command) {
+    return begin(command).reply();
+  }
+
+  TorcWait begin(TorcCommand command) {
     return sender.send(command, this::submit);
   }
 

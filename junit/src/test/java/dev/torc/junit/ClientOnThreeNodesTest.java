@@ -11,6 +11,7 @@ import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
 import dev.torc.client.TorcOptions;
 import dev.torc.client.TorcReply;
+import dev.torc.client.TorcSubscriber;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -195,5 +197,46 @@ class ClientOnThreeNodesTest {
     var value = keys.value(key);
     boolean isAtOnce = value.isComplete();
     return value.await().isPresent() && isAtOnce;
+  }
+
+  @Test
+  void aReaderAndASubscriberLeaveANodeThatIsCutOffOrDead() {
+    var torc = client(1, Waiting.PATIENT);
+    var heard = new ConcurrentLinkedQueue<String>();
+    torc.send("XADD", "events", "1-1", "n", 1).await();
+    var read = torc.send("XREAD", "BLOCK", 0, "STREAMS", "events", "$");
+    torc.subscribeMatching(List.of("news:*"), new TorcSubscriber() {
+      @Override
+      public void onMessage(String channel, TorcReply message) {
+        heard.add(channel + " " + message);
+      }
+
+      @Override
+      public void onGap() {
+        heard.add("gap");
+      }
+    }).await();
+
+    int first = nodeWith("cmd=xread", List.of(1, 2, 3));
+    var others = List.of(first % 3 + 1, (first + 1) % 3 + 1);
+    CLUSTER.node(first).cutOff();
+    pinnedTo(others.getFirst()).send("XADD", "events", "2-1", "n", 2).await();
+    assertThat(read.await().toString()).contains("2-1").doesNotContain("1-1");
+
+    int second = nodeWith("psub=1", others);
+    CLUSTER.node(first).reconnect();
+    heard.clear();
+    CLUSTER.node(second).kill();
+    Waiting.until(() -> heard.contains("gap"));
+    pinnedTo(first).send("PUBLISH", "news:1", "moved").await();
+    Waiting.until(() -> heard.contains("news:1 moved"));
+  }
+
+  /** Waits until one of the nodes has such a client. */
+  private int nodeWith(String word, List<Integer> nodes) {
+    var connections = nodes.stream().map(node -> pinnedTo(node).connect().await()).toList();
+    var turn = new AtomicInteger();
+    Waiting.until(() -> connections.get(turn.incrementAndGet() % nodes.size()).send("CLIENT", "LIST").await().asText().contains(word));
+    return nodes.get(turn.get() % nodes.size());
   }
 }

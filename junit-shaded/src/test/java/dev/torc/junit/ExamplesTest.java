@@ -11,24 +11,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example builds outside the checkout, from the jars and poms that mvn install would put into a repository. */
+/** The examples build outside the checkout, from the jars and poms that mvn install would put into a repository. */
 @Tag("system")
 @Timeout(900)
-class ExampleShopTest {
+class ExamplesTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String VERSION = System.getProperty("torc.version");
   private static final List<String> MODULES = List.of("protocol", "script", "commands", "cluster", "engine", "client",
-      "verticles", "junit");
+      "verticles", "junit", "client-shaded", "junit-shaded");
 
   @TempDir
   Path directory;
 
   @Test
+  void theShadedJarsWorkUnderSpringBoot() throws Exception {
+    build("example-spring");
+  }
+
+  @Tag("long")
+  @Test
+  void theShadedJarsWorkUnderQuarkus() throws Exception {
+    build("example-quarkus");
+  }
+
+  @Tag("long")
+  @Test
   void theShopBuildsAndItsCartsMergeAfterAPartition() throws Exception {
-    var project = copy(HOME.resolve("client/example"), directory.resolve("shop"));
+    build("example");
+  }
+
+  private void build(String example) throws Exception {
+    var project = copy(HOME.resolve("client").resolve(example), directory.resolve(example));
     takeLibrariesFromTheUser(project.resolve("pom.xml"));
     var log = directory.resolve("maven.log");
-    var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test",
+    var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test", "-Dquarkus.analytics.disabled=true",
         "-Dmaven.repo.local=" + repository(),
         "-Dtorc.test.ports=" + System.getProperty("torc.test.ports"))
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -1,0 +1,41 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>org.springframework.boot</groupId>
+    <artifactId>spring-boot-starter-parent</artifactId>
+    <version>3.5.16</version>
+    <relativePath/>
+  </parent>
+  <groupId>example</groupId>
+  <artifactId>visits-spring</artifactId>
+  <version>1.0</version>
+  <properties>
+    <java.version>21</java.version>
+    <torc.version>0.1.0-SNAPSHOT</torc.version>
+    <!-- The nodes in the tests load RocksDB. -->
+    <argLine>--enable-native-access=ALL-UNNAMED</argLine>
+  </properties>
+  <dependencies>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webflux</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-client-shaded</artifactId>
+      <version>${torc.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.torc</groupId>
+      <artifactId>torc-junit-shaded</artifactId>
+      <version>${torc.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
