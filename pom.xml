@@ -53,6 +53,7 @@
     <netty.version>4.2.22.Final</netty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <micrometer.version>1.17.3</micrometer.version>
+    <aws.version>2.59.7</aws.version>
     <hash4j.version>0.31.0</hash4j.version>
     <uplot.version>1.6.30</uplot.version>
     <picocli.version>4.7.7</picocli.version>

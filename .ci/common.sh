@@ -45,6 +45,7 @@ install_for_system_tests() {
   command -v redis-server >/dev/null || missing+=(redis-server)
   command -v ip >/dev/null || missing+=(iproute2)
   command -v nft >/dev/null || missing+=(nftables)
+  command -v haproxy >/dev/null || missing+=(haproxy)
   command -v gcc >/dev/null || missing+=(gcc libc6-dev)
   command -v git >/dev/null || missing+=(git)
   command -v tclsh >/dev/null || missing+=(tcl)
@@ -70,7 +71,7 @@ install_for_system_tests() {
     install "${missing[@]}"
     # Debian starts these on installation; the tests start their own.
     local service
-    for service in redis-server prometheus prometheus-redis-exporter; do
+    for service in haproxy redis-server prometheus prometheus-redis-exporter; do
       if [[ " ${missing[*]} " == *" $service "* ]]; then
         $sudo service "$service" stop >/dev/null 2>&1 || true
       fi

@@ -142,6 +142,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "a script on {{ $labels.instance }} has reached a limit, so a queue may be stuck: see the log"
+      - alert: TorcBackupOverdue
+        expr: torc_backup_overdue == 1
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} knows no recent backup: see torc status and the logs"
       - alert: TorcWrongPasswords
         expr: rate(torc_clients_denied_total{reason="auth"}[5m]) > 1
         for: 5m

@@ -1,88 +1,99 @@
+# Do not edit: deploy/helm/generate prints this file from the chart.
 # Three nodes in Kubernetes, each with a volume of its own. docs/install.md explains how to use this file.
 # The pods start when the Secret torc exists. It is not part of this file, so that no two clusters share its values.
 #   kubectl create secret generic torc \
 #     --from-literal=TORC_REQUIREPASS="$(openssl rand -hex 24)" \
 #     --from-literal=TORC_CLUSTER_SECRET="$(openssl rand -hex 32)"
 #   kubectl apply -f kubernetes.yaml
-apiVersion: v1
-kind: Service
-metadata:
-  # The names of the nodes, such as torc-0.torc. Other nodes and cluster clients use them.
-  name: torc
-  labels: {app: torc}
-spec:
-  clusterIP: None
-  # The nodes must find each other before they are ready.
-  publishNotReadyAddresses: true
-  selector: {app: torc}
-  ports:
-  - {name: clients, port: 7001}
-  - {name: http, port: 8001}
-  - {name: cluster-clients, port: 9001}
-  - {name: peers, port: 17001}
-  - {name: gossip, port: 17001, protocol: UDP}
 ---
-apiVersion: v1
-kind: Service
-metadata:
-  # Any node that is ready. Plain clients use this name.
-  name: torc-clients
-  labels: {app: torc}
-spec:
-  selector: {app: torc}
-  ports:
-  - {name: clients, port: 7001}
----
+# Source: torc/templates/network.yaml
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
   name: torc
-  labels: {app: torc}
+  labels: {app: "torc"}
 spec:
   podSelector:
-    matchLabels: {app: torc}
+    matchLabels: {app: "torc"}
   policyTypes: [Ingress]
   ingress:
   # Only the nodes reach the port for peers.
   - from:
     - podSelector:
-        matchLabels: {app: torc}
+        matchLabels: {app: "torc"}
     ports:
     - {port: 17001}
     - {port: 17001, protocol: UDP}
   # Clients and Prometheus need the password. To admit only some pods, add "from" here.
   - ports:
     - {port: 7001}
-    - {port: 8001}
     - {port: 9001}
+    - {port: 8001}
+    - {port: 27001}
+
 ---
+# Source: torc/templates/nodes.yaml
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
   name: torc
-  labels: {app: torc}
+  labels: {app: "torc"}
 spec:
   # Two of three replicas are a quorum.
   maxUnavailable: 1
   selector:
-    matchLabels: {app: torc}
+    matchLabels: {app: "torc"}
 ---
+# Source: torc/templates/network.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  # The names of the nodes, such as torc-0.torc. Other nodes and cluster clients use them.
+  name: torc
+  labels: {app: "torc"}
+spec:
+  clusterIP: None
+  # The nodes must find each other before they are ready.
+  publishNotReadyAddresses: true
+  selector: {app: "torc"}
+  ports:
+  - {name: clients, port: 7001}
+  - {name: cluster-clients, port: 9001}
+  - {name: http, port: 8001}
+  - {name: sentinel, port: 27001}
+  - {name: peers, port: 17001}
+  - {name: gossip, port: 17001, protocol: UDP}
+---
+# Source: torc/templates/network.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  # Any node that is ready. Plain clients and Sentinel clients use this name.
+  name: torc-clients
+  labels: {app: "torc"}
+spec:
+  selector: {app: "torc"}
+  ports:
+  - {name: clients, port: 7001}
+  - {name: sentinel, port: 27001}
+---
+# Source: torc/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: torc
-  labels: {app: torc}
+  labels: {app: "torc"}
 spec:
   # A greater number adds nodes. Before you choose a smaller one, read docs/topology.md.
   replicas: 3
   serviceName: torc
-  # The first three pods become ready together.
+  # The founders become ready together.
   podManagementPolicy: Parallel
   selector:
-    matchLabels: {app: torc}
+    matchLabels: {app: "torc"}
   template:
     metadata:
-      labels: {app: torc}
+      labels: {app: "torc"}
     spec:
       # Kubernetes would describe these services in variables that begin with TORC_.
       enableServiceLinks: false
@@ -94,16 +105,21 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+          - weight: 100
+            podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: "torc"}}}
       topologySpreadConstraints:
       - maxSkew: 1
-        topologyKey: kubernetes.io/hostname
+        topologyKey: topology.kubernetes.io/zone
         whenUnsatisfiable: ScheduleAnyway
         labelSelector:
-          matchLabels: {app: torc}
+          matchLabels: {app: "torc"}
       containers:
       - name: torc
         image: torc:0.1.0-SNAPSHOT
-        # The first three pods found the cluster. Further ones join it.
+        # The first pods found the cluster. Further ones join it.
         command:
         - bash
         - -c
@@ -120,28 +136,41 @@ spec:
         - name: NAMESPACE
           valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
         - {name: TORC_ANNOUNCE_HOST, value: $(TORC_NAME).torc.$(NAMESPACE).svc}
-        # Services need some seconds to notice that a pod stops.
-        - {name: TORC_CLIENT_STOP_DELAY, value: 10s}
-        - {name: TORC_CLUSTER_EXPECT, value: "3"}
-        - {name: TORC_CLUSTER_SEEDS, value: "torc-0.torc:7001,torc-1.torc:7001,torc-2.torc:7001"}
+        - name: TORC_CLIENT_STOP_DELAY
+          value: "10s"
+        - name: TORC_CLUSTER_EXPECT
+          value: "3"
+        - name: TORC_CLUSTER_SEEDS
+          value: "torc-0.torc:7001,torc-1.torc:7001,torc-2.torc:7001"
+        - name: TORC_SENTINEL_NAMES
+          value: "mymaster,torc"
         ports:
         - {name: clients, containerPort: 7001}
-        - {name: http, containerPort: 8001}
         - {name: cluster-clients, containerPort: 9001}
+        - {name: http, containerPort: 8001}
+        - {name: sentinel, containerPort: 27001}
         - {name: peers, containerPort: 17001}
         - {name: gossip, containerPort: 17001, protocol: UDP}
+        # A restore or a migration may take hours.
+        startupProbe:
+          httpGet: {path: /live, port: http}
+          periodSeconds: 2
+          failureThreshold: 43200
+        # A node is ready when it has caught up. So a rolling update stops the next one only then.
         readinessProbe:
           httpGet: {path: /health, port: http}
           periodSeconds: 2
         # A node whose disk is full, or that waits for other nodes, is not ready. A restart would not help.
         livenessProbe:
           httpGet: {path: /live, port: http}
-          initialDelaySeconds: 60
           periodSeconds: 10
           failureThreshold: 6
         resources:
-          requests: {cpu: "1", memory: 1536Mi}
-          limits: {memory: 1536Mi}
+          limits:
+            memory: 1536Mi
+          requests:
+            cpu: "1"
+            memory: 1536Mi
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

@@ -76,7 +76,7 @@ archive_path() {
   local release kind=jsa
   release=$(dirname "$(dirname "$(readlink -f "$java")")")/release
   local more="${TORC_JAVA_OPTS:-} ${JDK_JAVA_OPTIONS:-} ${JAVA_TOOL_OPTIONS:-}"
-  if (($(major "$java") >= 25)) && ! grep -q '^-Xshare' "$options" && [[ $more != *-Xshare* ]]; then
+  if (($(major "$java") >= 25)) && [[ $'\n'$(<"$options") != *$'\n'-Xshare* && $more != *-Xshare* ]]; then
     kind=aot
   fi
   if [[ $java == "${runtime:-/nonexistent}/bin/java" ]]; then
@@ -125,7 +125,7 @@ use_archive() {
 use_unicode() {
   local locale
   [[ $(locale charmap 2>/dev/null || true) == ANSI_X3.4-1968 ]] || return 0
-  for locale in C.UTF-8 $(locale -a 2>/dev/null | grep -i -m 1 'utf-\?8' || true); do
+  for locale in C.UTF-8 $(locale -a 2>/dev/null | sed -n '/[uU][tT][fF]-*8/{p;q;}' || true); do
     if [[ $(env LC_ALL="$locale" locale charmap 2>/dev/null) == UTF-8 ]]; then
       export LC_ALL=$locale
       return
@@ -235,7 +235,7 @@ launch() {
       exec "$java" "${sizes[@]}" "@$options" ${share[@]+"${share[@]}"} "${self_options[@]}" ${extra[@]+"${extra[@]}"} \
         -jar "$jar" "$@"
       ;;
-    import | export)
+    import | export | backups)
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
       exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${self_options[@]}" \
         ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"

@@ -23,6 +23,10 @@
       <!-- A test keeps its own logging. Native code of Netty would have to fit the version that the test has. -->
       <exclusions>
         <exclusion>
+          <groupId>software.amazon.awssdk</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>*</artifactId>
         </exclusion>

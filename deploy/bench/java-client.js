@@ -3,7 +3,7 @@
 const fs = require('node:fs');
 const path = require('node:path');
 const readline = require('node:readline');
-const { jdk, key, load } = require('./load');
+const { compile, jdk, key, load } = require('./load');
 const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, until, work } = require('./processes');
 const { PATIENT, ask, printHeading, start } = require('./servers');
 const { Table } = require('./table');
@@ -11,22 +11,9 @@ const { Table } = require('./table');
 const CLIENTS = ['torc', 'torc-one-address', 'lettuce', 'vertx-redis', 'vertx-redis-task'];
 const KILLS = 6;
 
-/** The client of this checkout, and the other clients in the versions of the tests. */
-async function classPath() {
-  const version = name => fs.readFileSync(path.join(CHECKOUT, 'pom.xml'), 'utf8').match(`<${name}.version>(.*)<`)[1];
-  const dependency = name => name.split(':').map((text, i) => [['groupId', 'artifactId', 'version'][i], text])
-    .map(([tag, text]) => `<${tag}>${text}</${tag}>`).join('');
-  fs.writeFileSync(work('pom.xml'), `<project><modelVersion>4.0.0</modelVersion>${dependency('bench:clients:1')}
-    <dependencies><dependency>${dependency(`io.lettuce:lettuce-core:${version('lettuce')}`)}</dependency>
-    <dependency>${dependency(`io.vertx:vertx-redis-client:${version('vertx')}`)}</dependency>
-    </dependencies></project>`);
-  await output(['mvn', '-B', '-q', '-f', work('pom.xml'), `-Dmdep.outputFile=${work('class-path')}`,
-    'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath']);
-  const libraries = [path.join(CHECKOUT, 'verticles/target/lib/*'), fs.readFileSync(work('class-path'), 'utf8')];
-  await output([await jdk('javac'), '-proc:none', '-cp', libraries.join(':'), '-d', work('classes'),
-    path.join(__dirname, 'ClientLoad.java')]);
-  return [work('classes'), ...libraries].join(':');
-}
+/** The client of this checkout, and the other clients. */
+const classPath = () => compile('ClientLoad.java', { lettuce: 'io.lettuce:lettuce-core', vertx: 'io.vertx:vertx-redis-client' },
+  path.join(CHECKOUT, 'verticles/target/lib/*'));
 
 /** A process with one client. `run` returns the figures of a run, and calls `onProgress` meanwhile if it is given. */
 async function startClient(name, port, classes, { keys, bytes, connections }) {

@@ -173,6 +173,22 @@ function findClients() {
   }
 }
 
+/** Returns the class path of a program. The keys of `artifacts` name their versions in the build. */
+async function compile(source, artifacts, ...libraries) {
+  const version = name => fs.readFileSync(path.join(CHECKOUT, 'pom.xml'), 'utf8').match(`<${name}.version>(.*)<`)[1];
+  const tags = name => name.split(':').map((text, i) => [['groupId', 'artifactId', 'version'][i], text])
+    .map(([tag, text]) => `<${tag}>${text}</${tag}>`).join('');
+  const dependencies = Object.entries(artifacts)
+    .map(([key, name]) => `<dependency>${tags(`${name}:${version(key)}`)}</dependency>`);
+  fs.writeFileSync(work('pom.xml'), `<project><modelVersion>4.0.0</modelVersion>${tags('bench:clients:1')}
+    <dependencies>${dependencies.join('')}</dependencies></project>`);
+  await output(['mvn', '-B', '-q', '-f', work('pom.xml'), `-Dmdep.outputFile=${work('class-path')}`,
+    'org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath']);
+  const classes = [work('classes'), ...libraries, fs.readFileSync(work('class-path'), 'utf8')].join(':');
+  await output([await jdk('javac'), '-proc:none', '-cp', classes, '-d', work('classes'), path.join(__dirname, source)]);
+  return classes;
+}
+
 module.exports = {
-  connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu,
+  compile, connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu,
 };

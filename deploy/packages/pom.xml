@@ -480,6 +480,7 @@
                       <port>9001</port>
                       <port>17001</port>
                       <port>17001/udp</port>
+                      <port>27001</port>
                     </ports>
                     <volumes>
                       <volume>/var/lib/torc</volume>

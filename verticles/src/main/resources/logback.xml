@@ -7,6 +7,8 @@
   <logger name="io.netty.bootstrap.ServerBootstrap" level="ERROR"/>
   <!-- Vert.x registers a gauge again each time that it needs it. Micrometer warns of that, but the value is right. -->
   <logger name="io.micrometer.core.instrument.MeterRegistry" level="ERROR"/>
+  <!-- Its debug lines have the signatures of requests. -->
+  <logger name="software.amazon.awssdk" level="WARN"/>
   <root level="${torc.log.level:-info}">
     <appender-ref ref="OUT"/>
   </root>

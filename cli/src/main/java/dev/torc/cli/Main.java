@@ -9,6 +9,7 @@ import dev.torc.cli.node.RehearseCommand;
 import dev.torc.cli.node.ReplaceCommand;
 import dev.torc.cli.profile.ProfileCommand;
 import dev.torc.cli.remote.BackupCommand;
+import dev.torc.cli.remote.BackupsCommand;
 import dev.torc.cli.remote.HotCommand;
 import dev.torc.cli.remote.LeaveCommand;
 import dev.torc.cli.remote.OkToStopCommand;
@@ -20,6 +21,7 @@ import dev.torc.cli.remote.WeightCommand;
 import dev.torc.cli.transfer.ExportCommand;
 import dev.torc.cli.transfer.ImportCommand;
 import dev.torc.verticles.NodeLife;
+import dev.torc.verticles.backup.BackupException;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.transfer.TransferException;
@@ -80,7 +82,7 @@ public final class Main implements Runnable {
         .addSubcommand(new ReplicasCommand()).addSubcommand(new TopologyCommand())
         .addSubcommand(new CertificatesCommand()).addSubcommand(new CheckConfigCommand())
         .addSubcommand(new GenerateCompletion()).addSubcommand(new BackupCommand())
-        .addSubcommand(new RestoreCommand()).addSubcommand(new ImportCommand())
+        .addSubcommand(new BackupsCommand()).addSubcommand(new RestoreCommand()).addSubcommand(new ImportCommand(starter))
         .addSubcommand(new ExportCommand(starter)).addSubcommand(new ProfileCommand())
         .setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
         .setExecutionExceptionHandler(Main::fail);
@@ -121,7 +123,7 @@ public final class Main implements Runnable {
 
   private static int fail(Exception failure, CommandLine command, ParseResult parsed) throws Exception {
     if (failure instanceof ConfigException || failure instanceof StartException
-        || failure instanceof TransferException) {
+        || failure instanceof TransferException || failure instanceof BackupException) {
       command.getErr().println("torc: " + oneLine(failure.getMessage()));
       return 1;
     }

@@ -1,16 +1,21 @@
 package dev.torc.cli;
 
+import dev.torc.cli.remote.TargetOptions;
+import dev.torc.cli.transfer.BackupCopies;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.Restore;
+import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,14 +43,21 @@ final class RestoreCommand implements Callable<Integer> {
   private boolean force;
 
   @Parameters(arity = "1..*", paramLabel = "COPY",
-      description = "The directories that torc backup made, one of each node.")
-  private List<Path> copies;
+      description = "The directories that torc backup made, one of each node. Or one target of backups.")
+  private List<String> sources;
+
+  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST, description = "Which backup of a target (default ${DEFAULT-VALUE}).")
+  private String backup;
+
+  @Mixin
+  private TargetOptions targets;
 
   @Override
   public Integer call() {
-    try {
-      var out = spec.commandLine().getOut();
-      new Restore(copies, addresses(), target, force).run()
+    var out = spec.commandLine().getOut();
+    var addresses = addresses();
+    try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out::println)) {
+      new Restore(copies.directories(), addresses, target, force).run()
           .forEach(node -> out.println(node.directory() + "  for " + node.address().host() + ":"
               + node.address().port() + ", " + node.keys() + " keys"));
       out.println("Move each directory to its machine, as the data directory of the node, and start all nodes.");
@@ -53,6 +65,8 @@ final class RestoreCommand implements Callable<Integer> {
       return 0;
     } catch (EngineException | MalformedException failed) {
       throw new StartException(failed.getMessage(), failed);
+    } catch (IOException failed) {
+      throw new StartException("the backup cannot be stored beside " + target + ": " + failed, failed);
     }
   }
 

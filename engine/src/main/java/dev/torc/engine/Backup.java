@@ -51,6 +51,10 @@ public record Backup(Path directory, NodeId node, long takenMillis, String name,
     SyncedFile.write(directory.resolve(LIST), (list + end).getBytes(StandardCharsets.UTF_8));
   }
 
+  public static boolean isIn(Path directory) {
+    return Files.exists(directory.resolve(LIST));
+  }
+
   /** @throws EngineException if the directory holds no copy, or if one of its files is missing or damaged */
   public static Backup in(Path directory) {
     var list = directory.resolve(LIST);

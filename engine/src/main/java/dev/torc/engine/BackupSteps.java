@@ -1,5 +1,6 @@
 package dev.torc.engine;
 
+import dev.torc.cluster.key.Slot;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.files.DirectoryTree;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ public final class BackupSteps {
   private static final Logger LOG = LoggerFactory.getLogger(BackupSteps.class);
   /** After this time a node continues as usual, because the program that asked for the backup may have ended. */
   public static final long HOLD_MILLIS = 10_000;
+  /** The directory of a copy while it is uploaded. */
+  public static final String UPLOAD = ".upload";
+
   private static final long LOCKS_MILLIS = HOLD_MILLIS / 2;
   private static final long LOOK_NANOS = 2_000_000;
 
@@ -100,17 +105,39 @@ public final class BackupSteps {
 
   /** @param id the same word for all nodes, and another one for each backup */
   public Path finish(String name, String id, byte[] policies) {
+    return finish(name, name, id, policies);
+  }
+
+  public Path finish(String directory, String name, String id, byte[] policies) {
     database.keepAll(0);
-    requireNone(name);
+    requireNone(directory);
     step(open -> {
       var copy = backups.resolve(UNFINISHED);
       SyncedFile.write(copy.resolve(Backup.POLICIES), policies);
       new Backup(copy, NodeIdentity.inDirectory(data).id(), database.now().wallMillis(), name, id).seal();
-      Files.move(copy, backups.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(copy, backups.resolve(directory), StandardCopyOption.ATOMIC_MOVE);
       SyncedFile.sync(backups);
     });
-    LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(name));
-    return backups.resolve(name);
+    LOG.info("this node's copy of the backup {} is complete, in {}", name, backups.resolve(directory));
+    return backups.resolve(directory);
+  }
+
+  /** Whether the database has all that this node has acknowledged. */
+  public boolean isWhole() {
+    return IntStream.range(0, Slot.COUNT).noneMatch(slot -> database.book().wholeness(slot).hasForgotten());
+  }
+
+  /** @param isUnfinished whether the upload has ended between {@link #hold} and {@link #finish} */
+  public void discardUpload(boolean isUnfinished) {
+    try {
+      if (isUnfinished) {
+        database.keepAll(0);
+        DirectoryTree.delete(backups.resolve(UNFINISHED));
+      }
+      DirectoryTree.delete(backups.resolve(UPLOAD));
+    } catch (IOException failed) {
+      LOG.warn("the copy in {} cannot be deleted: {}", backups, failed.toString());
+    }
   }
 
   private void requireNone(String name) {

@@ -144,6 +144,7 @@ final class LoopVerticle extends VerticleBase {
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
       case MASTERS -> node.sentinel().onGossip(it.text());
+      case BACKUP -> Polls.answer(it, node.backups().answer(it.text()), node.shared());
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);
       case CHANGED -> node.notifications().invalidations().onReport(it);
@@ -167,6 +168,9 @@ final class LoopVerticle extends VerticleBase {
     if (hasLeft) {
       opened.complete();
     } else if (reachesAll || SystemClock.nanos() - latestNanos >= 0) {
+      if (!tasks.isEmpty()) {
+        node.sentinel().onTick(links::isLive);
+      }
       clients.listen().onSuccess(opened::complete).onFailure(opened::fail);
     } else {
       vertx.setTimer(LOOK_MILLIS, timer -> open(latestNanos, opened));

@@ -49,6 +49,7 @@ public final class NodeLife implements TorcNode.Listener {
 
   /** @param exit called when the node has ended by itself, in a process that continues without it */
   public static Future<NodeLife> start(NodeConfig config, Consumer<End> exit) {
+    new OwnRestore(config).runIfDue();
     var life = new NodeLife(config, exit);
     return life.begin().map(life);
   }

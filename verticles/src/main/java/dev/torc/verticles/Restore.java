@@ -24,21 +24,24 @@ import dev.torc.engine.BackupSet;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
+import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import dev.torc.verticles.security.Credential;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * Founds a new cluster from the copies of a backup. All nodes are new: their ids, their actors, and the digest of the
@@ -52,8 +55,10 @@ import java.util.TreeMap;
  * @param nodes the addresses of the new nodes
  * @param target gets a directory for each new node
  * @param isForced whether to restore although acknowledged writes may be missing
+ * @param secret random. The ids and the cluster key follow from it
+ * @param isWritten which of the nodes get a directory
  */
-public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced) {
+public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret, Predicate<Seed> isWritten) {
   private static final long MEMORY_BYTES = 512 << 20;
   private static final String DEFAULT = "default";
   /** The new nodes, until all of them are complete. */
@@ -68,6 +73,18 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
   /** What all new nodes have in common. */
   private record Plan(List<Member> members, Ring ring, Topology topology, PolicyTable policies, ReplicaCounts counts,
       ConfiguredPlace place) {}
+
+  public Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced) {
+    this(copies, nodes, target, isForced, ClusterKey.drawn(), node -> true);
+  }
+
+  static NodeId idOf(int node, String secret) {
+    return new NodeId(HexFormat.fromHexDigitsToLong(derived("node " + node, secret), 0, 16));
+  }
+
+  private static String derived(String purpose, String secret) {
+    return BackupArchive.hash((purpose + " " + secret).getBytes(StandardCharsets.UTF_8));
+  }
 
   /**
    * @throws StartException if the copies do not fit together, or if the target is not empty
@@ -122,13 +139,14 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     var made = new ArrayList<NewNode>();
     try {
       try {
-        var plan = plan(reader, former, policies, unfinished);
-        for (var member : plan.members) {
+        var plan = plan(reader, former, policies);
+        for (var member : plan.members.stream().filter(it -> isWritten.test(addressOf(it))).toList()) {
+ NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
           made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size()));
         }
         fill(reader, former, plan, made);
         var key = ClusterKey.none(Optional.empty());
-        key.take(ClusterKey.drawn(), Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
+        key.take(derived("key", secret), Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
           save(node, plan);
           key.keepIn(unfinished.resolve(node.member().name()));
@@ -140,12 +158,16 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       for (int i = 0; i < made.size(); i++) {
         var name = made.get(i).member().name();
         Files.move(unfinished.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        restored.add(new Restored(target.resolve(name), nodes.get(i), made.get(i).keys()));
+        restored.add(new Restored(target.resolve(name), addressOf(made.get(i).member()), made.get(i).keys()));
       }
       return restored;
     } finally {
       DirectoryTree.delete(unfinished);
     }
+  }
+
+  private static Seed addressOf(Member member) {
+    return new Seed(member.host(), member.clientPort(), member.peerPort());
   }
 
   private void requireEmptyTarget() throws IOException {
@@ -157,12 +179,11 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     }
   }
 
-  private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies, Path unfinished) {
-    var random = new SecureRandom();
+  private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies) {
     var founders = new ArrayList<Member>();
     for (var address : nodes) {
       var name = "n" + (founders.size() + 1);
-      var id = NodeIdentity.ofDirectory(unfinished.resolve(name), random).id();
+      var id = idOf(founders.size(), secret);
       founders
           .add(Member.founding(id, name, 0, address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
     }
@@ -203,7 +224,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     // A new cluster has no older value that a deletion would have to outweigh.
     if (!ReapStep.isDeleted(record)) {
       for (var holder : plan.ring.preferenceList(key.slot(), plan.counts.of(key.bytes())).nodes()) {
-        nodes.get(holder).add(key, record);
+        Optional.ofNullable(nodes.get(holder)).ifPresent(node -> node.add(key, record));
       }
     }
   }

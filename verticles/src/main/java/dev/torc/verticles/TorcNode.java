@@ -19,12 +19,7 @@ import dev.torc.engine.config.OpenFiles;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.admission.PeerCall;
-import dev.torc.verticles.client.command.Arrivals;
-import dev.torc.verticles.client.command.Invalidations;
-import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.client.command.Notifications;
-import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.CommandMeters;
@@ -40,11 +35,7 @@ import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.gossip.StateFetch;
 import dev.torc.verticles.gossip.Topologies;
 import dev.torc.verticles.http.HttpVerticle;
-import dev.torc.verticles.loop.EventCounts;
 import dev.torc.verticles.loop.LoopRelay;
-import dev.torc.verticles.loop.PendingHints;
-import dev.torc.verticles.loop.ReplicaRounds;
-import dev.torc.verticles.loop.UpkeepFigures;
 import dev.torc.verticles.metrics.LoopFigures;
 import dev.torc.verticles.metrics.NodeMetrics;
 import dev.torc.verticles.start.FormerIdentity;
@@ -169,6 +160,7 @@ public final class TorcNode {
   /** Closes all connections, and marks the data directory as cleanly closed. */
   public Future<Void> stop() {
     isStopping = true;
+    state.backups().close();
     if (fitness != null) {
       fitness.close();
     }
@@ -221,15 +213,7 @@ public final class TorcNode {
         var clients = new ClientRegistry(config.client().maxClients(),
             ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
         var shared = new SharedView(view, keys.key());
-        var meters = new CommandMeters(registry);
-        var state = new NodeState(config, shared, engine,
-            NodeSettings.memory(config, engine.figures().estimatedRecords() > 0),
-            clients, new NodeSentinel(shared, clients, config.sentinel().names()), new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
-            new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
-                new Invalidations(shared, clients.trackers(), config.request().timeoutMillis())),
-            meters, new EventCounts(), new ReplicaRounds(), new PendingHints(),
-            new UpkeepFigures(),
-            runId(random), SystemClock.wallMillis());
+        var state = NodeState.of(config, shared, engine, NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry), runId(random));
         LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
             config.data().toAbsolutePath());
         var keeping = new KeyKeeping(keys.key(), new PeerCall(config.peer(), keys.key()), config.cluster().name(),
@@ -253,6 +237,7 @@ public final class TorcNode {
     var config = state.config();
     var metrics = new NodeMetrics(registry);
     metrics.watch(state);
+    state.backups().start();
     var loopFigures = new LoopFigures();
     metrics.watch(loopFigures);
     fitness = new OwnFitness(state, opened.isFounding);

@@ -9,20 +9,11 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.config.EngineHost;
-import dev.torc.verticles.client.command.Arrivals;
-import dev.torc.verticles.client.command.Invalidations;
-import dev.torc.verticles.client.command.NodeSentinel;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.client.command.Notifications;
-import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.EventCounts;
-import dev.torc.verticles.loop.PendingHints;
-import dev.torc.verticles.loop.ReplicaRounds;
-import dev.torc.verticles.loop.UpkeepFigures;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -49,13 +40,7 @@ public final class StateFixture implements AutoCloseable {
     var clients = new ClientRegistry(10, 1_000_000, 2_000);
     var shared = new SharedView(view(), ClusterKey.none(Optional.empty()));
     var meters = new CommandMeters(new SimpleMeterRegistry());
-    state = new NodeState(config, shared, engine, NodeSettings.memory(config, false), clients, new NodeSentinel(shared, clients, List.of()),
-        new RuntimeSettings(config, clients, meters.slowLog(), shared::current),
-        new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
-            new Invalidations(shared, clients.trackers(), 2_000)),
-        meters, new EventCounts(),
-        new ReplicaRounds(), new PendingHints(),
-        new UpkeepFigures(), "0".repeat(40), 0);
+    state = NodeState.of(config, shared, engine, NodeSettings.memory(config, false), clients, meters, "0".repeat(40));
   }
 
   private static ClusterView view() {

@@ -4,6 +4,7 @@ import dev.torc.cli.local.ProgramName;
 import dev.torc.cli.ring.NodeQuery;
 import dev.torc.engine.BackupSteps;
 import dev.torc.protocol.command.parse.server.BackupParsing;
+import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.time.SystemClock;
@@ -19,14 +20,16 @@ import java.util.concurrent.Future;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /** Has each node copy its database, while the nodes serve. */
 @Command(name = "backup", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Has each node copy its database, and prints where the copies are.", footer = {
+    description = "Has each node copy its database, to a target or on its own disk.", footer = {
         "",
-        "The copies are hard links: they are made at once, and take space only when the data changes.",
+        "With --to, or without DIR, the nodes upload what the target lacks. Otherwise the copies stay on the nodes.",
+ "These copies are hard links: they are made at once, and take space only when the data changes.",
         "Copy them to another machine, and delete them. ${ROOT-COMMAND-NAME} restore founds a cluster from them."})
 public final class BackupCommand implements Callable<Integer> {
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -37,19 +40,33 @@ public final class BackupCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Parameters(paramLabel = "DIR", description = "The name of the new directories: backups/DIR, where each node has its"
-      + " data.")
+  @Parameters(arity = "0..1", paramLabel = "DIR", description = "The name of the new directories: backups/DIR, where each node has its"
+      + " data. At a target, the name of a backup that no retention deletes.")
   private String name;
+
+  @Option(names = "--to", paramLabel = "TARGET", description = BackupSettings.TARGETS + " (default: backup.target).")
+  private String target;
 
   @Mixin
   private AskedNode asked;
 
   @Override
   public Integer call() {
-    if (!BackupParsing.isName(name)) {
+    if (name != null && !BackupParsing.isName(name)) {
       throw new ConfigException("DIR", name,
           BackupParsing.ALLOWED + ". Each node makes this directory where it has its data");
     }
+    return name == null || target != null ? upload() : copyOnTheNodes();
+  }
+
+  /** The node continues if this process ends. */
+  private int upload() {
+    var words = List.of("KV.BACKUP", "UPLOAD", name == null ? "" : name, target == null ? "" : TargetOptions.checked("--to", target));
+    spec.commandLine().getOut().println(asked.<String>answer(Integer.MAX_VALUE, node -> node.text(words)));
+    return 0;
+  }
+
+  private int copyOnTheNodes() {
     var nodes = asked.answer(TIMEOUT_MILLIS, NodeQuery::ask).queries(TIMEOUT_MILLIS, asked.login());
     var failures = new TreeMap<String, String>();
     // Each step begins when all nodes have completed the one before.

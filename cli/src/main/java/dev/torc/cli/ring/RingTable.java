@@ -47,6 +47,9 @@ public final class RingTable {
     }
     view.field(isSecure ? "sentinels_tls" : "sentinels").ifPresent(addresses -> table.append("Sentinel clients ask ")
         .append(addresses.replace(",", ", ")).append(" for the name mymaster.\n"));
+    if (view.backupAgeSeconds() >= 0) {
+      table.append("The last complete backup is ").append(age(view.backupAgeSeconds())).append(" old.\n");
+    }
     var ends = view.nodes().stream().filter(node -> node.certificateEndSeconds() > 0)
         .map(node -> node.name() + " "
             + LocalDate.ofInstant(Instant.ofEpochSecond(node.certificateEndSeconds()), ZoneOffset.UTC))

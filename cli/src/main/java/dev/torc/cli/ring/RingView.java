@@ -120,6 +120,11 @@ public record RingView(boolean ready, String digest, String name, String catchin
         List.copyOf(nodes), Map.copyOf(said));
   }
 
+  /** Of the newest backup at a target; -1 if none is known. */
+  long backupAgeSeconds() {
+    return Long.parseLong(field("backup_age_s").orElse("-1"));
+  }
+
   /** Empty if the line is empty, or the node's release lacks it. */
   public Optional<String> field(String line) {
     return Optional.ofNullable(fields.get(line)).filter(value -> !value.isEmpty());

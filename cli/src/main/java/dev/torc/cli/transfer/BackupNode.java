@@ -35,7 +35,7 @@ final class BackupNode implements AutoCloseable {
   /** @param scratch has room for one copy of the data */
   static BackupNode start(List<Path> copies, Path scratch, NodeStarter starter, TransferReport report)
       throws IOException {
-    var backup = new BackupNode(Files.createTempDirectory(scratch, "export-"), RehearseCommand.freePorts(3));
+    var backup = new BackupNode(Files.createTempDirectory(Files.createDirectories(scratch), "export-"), RehearseCommand.freePorts(3));
     try {
       report.say("Restoring the backup into %s.", backup.directory);
       var restored = new Restore(copies, List.of(new Seed(HOST, backup.ports[0], backup.ports[1])), backup.directory,
@@ -63,6 +63,15 @@ final class BackupNode implements AutoCloseable {
   /** @param login of a user of the backup */
   ClusterAccess access(Login login) {
     return new ClusterAccess(new NodeQuery(HOST, ports[0], TIMEOUT_MILLIS, new Login(login.user(), login.password())));
+  }
+
+  /** The selected keys as an RDB file, which outlasts this node. */
+  SourceFiles export(String source, KeySelection selection, Login login, TransferReport report) throws IOException {
+    var file = directory.resolve("selected.rdb");
+    try (var cluster = access(login)) {
+      ExportCommand.write(cluster, selection::includes, file, report);
+    }
+    return SourceFiles.opened(source, file);
   }
 
   @Override

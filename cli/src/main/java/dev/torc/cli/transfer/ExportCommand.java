@@ -4,6 +4,7 @@ import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
 import dev.torc.cluster.key.Key;
 import dev.torc.engine.files.SyncedFile;
+import dev.torc.protocol.Bytes;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.TransferException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -55,7 +57,7 @@ public final class ExportCommand implements Callable<Integer> {
     try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr());
         var backup = copies.isEmpty() ? null : BackupNode.start(copies, directory, starter, report);
         var cluster = backup == null ? ClusterAccess.of(node) : backup.access(node.login())) {
-      write(cluster, directory, report);
+      write(cluster, (database, name) -> true, file, report);
       return report.exitCode();
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException(file + " cannot be written: " + failed.getMessage(), failed);
@@ -63,13 +65,14 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** The file gets its name when it is complete. */
-  private void write(ClusterAccess cluster, Path directory, TransferReport report) throws IOException {
+  static void write(ClusterAccess cluster, BiPredicate<Integer, Bytes> isWanted, Path file, TransferReport report) throws IOException {
+    var directory = file.toAbsolutePath().getParent();
     var unfinished = Files.createTempFile(directory, "export-", ".unfinished");
     unfinished.toFile().deleteOnExit();
     var keys = report.begin("exporting", "keys", cluster.keys());
     boolean hasFieldExpiries;
     try (var out = new BufferedOutputStream(Files.newOutputStream(unfinished), 1 << 16)) {
-      hasFieldExpiries = RdbExport.write(cluster.connect(), Key.DATABASES, directory, bytes -> {
+      hasFieldExpiries = RdbExport.write(cluster.connect(), Key.DATABASES, isWanted, directory, bytes -> {
         try {
           out.write(bytes);
         } catch (IOException failed) {

@@ -1,7 +1,13 @@
 package dev.torc.cli.transfer;
 
+import dev.torc.cli.node.NodeStarter;
 import dev.torc.cli.remote.AskedNode;
+import dev.torc.cli.remote.TargetOptions;
+import dev.torc.verticles.backup.BackupArchive;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.transfer.TransferException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,11 +23,13 @@ import picocli.CommandLine.Spec;
 
 /** Copies the keys and functions of an RDB file or a Redis server into the cluster. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Copies the files of Redis, a Redis server or a Redis Cluster into a running cluster.", footer = {
+    description = "Copies a backup, the files of Redis, a Redis server or a Redis Cluster into a running cluster.", footer = {
         "",
         "An import may be interrupted. The same command then continues it.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
 public final class ImportCommand implements Callable<Integer> {
+  private final NodeStarter starter;
+
   @Spec
   private CommandSpec spec;
 
@@ -72,12 +80,22 @@ public final class ImportCommand implements Callable<Integer> {
   @Mixin
   private AskedNode node;
 
+  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST, description = "Which backup of a target (default ${DEFAULT-VALUE}).")
+  private String backup;
+
+  @Mixin
+  private TargetOptions targets;
+
+  public ImportCommand(NodeStarter starter) {
+    this.starter = starter;
+  }
+
   @Override
   public Integer call() {
     if (Stream.of(isDryRun, verifies, follows, finishes).filter(given -> given).count() > 1) {
       throw ConfigException.line("only one of --dry-run, --verify, --follow and --finish is allowed");
     }
-    var server = source.contains("://")
+    var server = source.contains("://") && !BackupCopies.areIn(source)
         ? Optional.of(RedisSource.of(source, System.getenv(RedisSource.VARIABLE), Optional.ofNullable(authorities),
             Optional.ofNullable(certificate), Optional.ofNullable(key)))
         : Optional.<RedisSource>empty();
@@ -86,7 +104,7 @@ public final class ImportCommand implements Callable<Integer> {
     }
     var selection = selection();
     try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr())) {
-      var files = server.isPresent() ? null : SourceFiles.of(source, state.toAbsolutePath().getParent(), report);
+      var files = server.isPresent() ? null : files(selection, report);
       try (var cluster = ClusterAccess.of(node)) {
         if (isDryRun || verifies) {
           check(server.isPresent() ? server.get() : new FileSource(files), selection, cluster, report);
@@ -101,8 +119,21 @@ public final class ImportCommand implements Callable<Integer> {
     }
   }
 
+  private SourceFiles files(KeySelection selection, TransferReport report) {
+    var scratch = state.toAbsolutePath().getParent();
+    if (!BackupCopies.areIn(source)) {
+      return SourceFiles.of(source, scratch, report);
+    }
+    try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
+        var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {
+      return restored.export(source, selection, node.login(), report);
+    } catch (IOException | UncheckedIOException failed) {
+      throw new TransferException("the backup cannot be unpacked in " + scratch + ": " + failed, failed);
+    }
+  }
+
   private KeySelection selection() {
-    var named = RedisSource.database(source);
+    var named = BackupCopies.areIn(source) ? Optional.<String>empty() : RedisSource.database(source);
     if (named.isPresent() && !databases.isEmpty()) {
       throw ConfigException.line("SOURCE names the database " + named.get() + ", so --db is not allowed");
     }

@@ -25,7 +25,8 @@ import java.util.zip.GZIPInputStream;
 
 /** The bytes of a SOURCE that is no server: a file, a pipe, or an append-only directory. Each may be compressed. */
 final class SourceFiles {
-  static final String FORMS = "an RDB or append-only file, also with gzip; an appendonlydir; - for standard input; or "
+  static final String FORMS = "an RDB or append-only file, also with gzip; an appendonlydir; - for standard input;"
+ + " a target of backups, or a directory with the copies of one; or "
       + RedisSource.FORM;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final Pattern LISTED = Pattern.compile("file \"?([^/]+?)\"? seq \\d+ type ([bhi])( .*)?");
@@ -71,6 +72,11 @@ final class SourceFiles {
     } catch (IOException failed) {
       throw new TransferException(name + " cannot be read: " + failed, failed);
     }
+  }
+
+  /** The file may be deleted now. */
+  static SourceFiles opened(String name, Path file) throws IOException {
+    return new SourceFiles(name, name, List.of(), FileChannel.open(file));
   }
 
   private static SourceFiles stored(String name, InputStream pipe, Path scratch) throws IOException {

@@ -67,7 +67,7 @@ class NodeStartTest {
       assertThat(free.number()).isNotEqualTo(port + 2_000);
       assertThat(warnings).singleElement().asString().contains("port " + (port + 2_000) + " is in use",
           "port " + free.number(), "torc.client.cluster-port");
-      assertStartsAndServes(config.with(free));
+      assertStartsAndServes(config.with(free, config.sentinel()));
     }
   }
 
@@ -138,5 +138,15 @@ class NodeStartTest {
     assertThat(line).as("of %s", failure).isPresent();
     assertThat(line.get()).hasLineCount(1);
     return line.get();
+  }
+
+  @Test
+  void aNodeDoesWithoutAnAutomaticSentinelPortThatIsTaken() throws Exception {
+    try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      var warnings = new ArrayList<String>();
+      var config = NodeConfig.of(Map.of("torc.client.port", "" + (taken.getLocalPort() - 20_000)));
+      assertThat(PortCheck.freeSentinelPorts(config, warnings::add).plain().number()).isZero();
+      assertThat(warnings).singleElement().asString().contains("port " + taken.getLocalPort(), "torc.sentinel.port");
+    }
   }
 }

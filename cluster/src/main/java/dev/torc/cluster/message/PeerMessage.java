@@ -102,7 +102,9 @@ public sealed interface PeerMessage {
     /** A question that ends the long scripts of the receiver. From format 4 on. */
     KILL,
     /** The masters that the Sentinel protocol names. From format 4 on. */
-    MASTERS
+    MASTERS,
+    /** A question that has the receiver do its part of a backup. From format 4 on. */
+    BACKUP
   }
 
   /**

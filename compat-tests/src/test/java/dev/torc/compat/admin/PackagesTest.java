@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.Manifests;
 import dev.torc.compat.process.OciImage;
 import dev.torc.compat.process.Packages;
 import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -166,21 +169,37 @@ class PackagesTest {
     assertThat(image.settings().getJsonObject("Volumes").fieldNames()).containsExactly("/var/lib/torc");
     var line = new ArrayList<>(List.of(Packages.PROGRAMS.resolve("as-container").toString(), image.root().toString(),
         image.settings().getString("User"), "/var/lib/torc,/run/torc,/tmp"));
-    line.addAll(image.commandLine("TORC_CLIENT_PORT=" + port));
+    var status = new ArrayList<>(line);
+    status.addAll(image.commandLine("REDISCLI_AUTH=secret"));
+    status.removeLast();
+    status.addAll(List.of("status", "--port", "" + port));
+    var chart = Manifests.of("founders=1", "zones=true", "settings.cluster\\.seeds=127.0.0.1:" + port);
+    image.settings().getJsonArray("Env").forEach(variable -> line.add(variable.toString()));
+    chart.variables().forEach((name, value) -> line.add(name + "=" + value));
+    line.addAll(List.of("TORC_CLIENT_PORT=" + port, "TORC_NAME=torc-0", "ZONE=north", "TORC_ANNOUNCE_HOST=127.0.0.1", "TORC_REQUIREPASS=secret"));
+    ((List<?>) chart.ofContainer("command")).forEach(word -> line.add(word.toString()));
     var log = directory.resolve("log").toFile();
     var node = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log).start();
     try {
-      Eventually.that("the node serves", Duration.ofSeconds(60), () -> {
-        try (var socket = RespSocket.connect(port)) {
-          return "OK".equals(socket.call("SET", "a", "1"));
-        }
-      });
+      assertServes(chart, port);
+      assertThat(Program.run(status.toArray(String[]::new)).text()).contains("torc-0", "north").doesNotContain("not found");
     } finally {
       node.destroy();
       assertThat(node.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue()).as(log.toString()).isEqualTo(143);
     }
-    assertThat(log).content().doesNotContain("ERROR", "cannot be written");
+    assertThat(log).content().doesNotContain("ERROR", "cannot be written", "not found");
     assertThat(Program.run("rm", "-r", directory.toString()).exit()).isZero();
+  }
+
+  private static void assertServes(Manifests chart, int port) {
+    for (var probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
+      var address = URI.create("http://127.0.0.1:" + (port + 1_000) + chart.ofContainer(probe + "/httpGet/path"));
+      Eventually.that(probe, Duration.ofSeconds(60), () -> ((HttpURLConnection) address.toURL().openConnection()).getResponseCode() == 200);
+    }
+    try (var socket = RespSocket.connect(port)) {
+      socket.call("AUTH", "secret");
+      assertThat(socket.call("SET", "a", "1")).isEqualTo("OK");
+    }
   }
 
   /** The commands that the README shows first, as a script that fails if one has another answer there. */

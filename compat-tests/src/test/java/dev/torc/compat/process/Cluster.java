@@ -78,6 +78,10 @@ public final class Cluster implements AutoCloseable {
     return port(node) + 2_000;
   }
 
+  public int sentinelPort(int node) {
+    return port(node) + 20_000;
+  }
+
   public List<Integer> ports() {
     return IntStream.range(0, nodes).mapToObj(this::port).toList();
   }

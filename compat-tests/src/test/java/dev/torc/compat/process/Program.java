@@ -73,6 +73,12 @@ public record Program(int exit, String out, String err) {
         "no " + program + "; install it (Debian: apt install " + debianPackage + ")");
   }
 
+  public static String fetched(String folder, String name) {
+    var program = Path.of("servers", folder, "bin", name).toAbsolutePath();
+    Requirement.check(Files.isExecutable(program), "no " + program + "; run compat-tests/servers/fetch");
+    return program.toString();
+  }
+
   public static boolean isInstalled(String program) {
     return Arrays.stream(System.getenv("PATH").split(":"))
         .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));

@@ -1,10 +1,8 @@
 package dev.torc.compat.process;
 
-import dev.torc.cluster.environment.Requirement;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,9 +27,7 @@ public final class RedisServer implements AutoCloseable {
 
   /** @param name redis or valkey, as {@code compat-tests/servers/fetch} installs them */
   public static RedisServer startRecent(String name, String... options) {
-    var program = Path.of("servers", name, "bin", name + "-server").toAbsolutePath();
-    Requirement.check(Files.isExecutable(program), "no " + program + "; run compat-tests/servers/fetch");
-    return startProgram(program.toString(), options);
+    return startProgram(Program.fetched(name, name + "-server"), options);
   }
 
   private static RedisServer startProgram(String program, String... options) {

@@ -17,7 +17,7 @@ import java.util.zip.CRC32;
  * @param generation raised at each start, so that members recognise messages about an earlier run of this node as old
  */
 public record NodeIdentity(NodeId id, long generation) {
-  private static final String FILE = "torc.node";
+  public static final String FILE = "torc.node";
   private static final String FORMAT = "torc-node-1";
 
   /** The identity in the directory. If it has none, a new one of generation 0 is written. */

@@ -186,6 +186,9 @@ public sealed interface KvCommand extends Command {
    */
   record BackupFinish(String name, String id) implements Backup {}
 
+  /** A whole backup of the cluster, at a target. Both words may be empty. */
+  record BackupUpload(String name, String target) implements Backup {}
+
   /** KV.POLICY GET: the policy of exactly this prefix. */
   record PolicyGet(Bytes prefix) implements KvCommand {}
 

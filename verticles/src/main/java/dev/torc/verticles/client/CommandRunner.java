@@ -91,7 +91,7 @@ public final class CommandRunner implements CommandHandler {
     this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive);
-    this.backups = new BackupCommands(vertx, node.engine().backup(), () -> node.view().policies());
+    this.backups = new BackupCommands(vertx, node.backups());
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());

@@ -97,7 +97,7 @@ final class SnapshotSender implements KeyServer {
       new SecureRandom().nextBytes(random);
       var mark = HexFormat.of().formatHex(random);
       write(Bytes.of("$EOF:" + mark + "\r\n").array());
-      RdbExport.write(this, databases, scratch, this::write, new AtomicLong(), (key, why) -> {
+      RdbExport.write(this, databases, (database, name) -> true, scratch, this::write, new AtomicLong(), (key, why) -> {
         throw new TransferException("the snapshot would lack " + key + ": " + why);
       });
       chunk.writeBytes(Bytes.of(mark).array());

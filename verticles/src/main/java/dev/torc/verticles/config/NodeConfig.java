@@ -38,7 +38,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     SessionSettings session,
     GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy, ReapingSettings reaping,
     EngineSettings engine, LoopSettings loops,
-    LogSettings log, AccessSettings access, TlsSettings tls, SentinelSettings sentinel, MemorySettings memory) {
+    LogSettings log, AccessSettings access, TlsSettings tls, SentinelSettings sentinel, BackupSettings backup, MemorySettings memory) {
 
   private static final long MOST_JOURNAL_BYTES = 32 << 20;
   /** What the executor of an event loop caches of keys at other nodes. */
@@ -85,14 +85,14 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
   public NodeConfig with(ClusterPort port, SentinelSettings free) {
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, port, maxClockSkewMillis,
         client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy, reaping, engine, loops,
-        log, access, tls, free, memory);
+        log, access, tls, free, backup, memory);
   }
 
   /** The same node with a login that it tries first when it asks for the cluster key. */
   public NodeConfig with(Credential login) {
     return new NodeConfig(name, bind, announceHost, data, zone, dataCenter, weight, httpPort, clusterPort,
         maxClockSkewMillis, client, peer, cluster, request, hint, siblings, session, gossip, topology, antiEntropy,
-        reaping, engine, loops, log, access.with(login), tls, sentinel, memory);
+        reaping, engine, loops, log, access.with(login), tls, sentinel, backup, memory);
   }
 
   /** The configuration that results from the sources. */
@@ -136,7 +136,7 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
         ReapingSettings.from(settings, request.maxTimeoutMillis(), maxSkew), EngineSettings.from(settings, memory),
         LoopSettings.from(settings, memory.heap()),
         LogSettings.from(settings), AccessSettings.from(settings), tls,
- SentinelSettings.from(settings, List.of(client.port(), peer.port(), httpPort, clusterPort.number()), tls), memory);
+ SentinelSettings.from(settings, List.of(client.port(), peer.port(), httpPort, clusterPort.number()), tls), BackupSettings.from(settings), memory);
   }
 
   private static Path directory(Settings settings) {

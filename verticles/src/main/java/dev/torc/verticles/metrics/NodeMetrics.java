@@ -73,6 +73,7 @@ public final class NodeMetrics {
     watchRounds(node);
     watchBatches(node);
     watchHints(node);
+    watchBackups(node);
     gauge("torc.clients.open", "connections of clients", node, state -> state.clients().open());
     counter("torc.clients.accepted", "accepted connections", node, state -> state.clients().accepted());
     counter("torc.clients.rejected", "connections over the limit", node, state -> state.clients().rejected());
@@ -178,6 +179,11 @@ public final class NodeMetrics {
         state -> state.rounds().bytes());
     gauge("torc.trees.complete", "0 while the hashes of all records are built again, otherwise 1", node,
         state -> state.engine().trees().isComplete() ? 1 : 0);
+  }
+
+  private void watchBackups(NodeState node) {
+    gauge("torc.backup.age.seconds", "age of the newest complete backup at a target; -1 if none is known", node, state -> state.backups().ageSeconds().orElse(-1));
+    gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late", node, state -> state.backups().isOverdue() ? 1 : 0);
   }
 
   private void watchHints(NodeState node) {

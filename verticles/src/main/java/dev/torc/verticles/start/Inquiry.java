@@ -68,6 +68,11 @@ public final class Inquiry {
     return AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList();
   }
 
+  /** The members of a formed cluster that the seeds know; empty if none runs. */
+  public List<Member> runningCluster() {
+    return ask(seeds()).stream().flatMap(answer -> answer.entries().stream()).filter(Member::isInRing).toList();
+  }
+
   /** The latest topology of all answers so far. */
   public Optional<Topology> latest() {
     return latest;

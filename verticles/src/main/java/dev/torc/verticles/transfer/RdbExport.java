@@ -1,11 +1,13 @@
 package dev.torc.verticles.transfer;
 
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.rdb.KeySink;
 import dev.torc.protocol.rdb.RdbFileWriter;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -28,7 +30,7 @@ public final class RdbExport implements KeySink {
    * @param unfit gets each key that the file lacks, with the reason
    * @return whether the file has fields that expire
    */
-  public static boolean write(KeyServer server, int databases, Path scratch, Consumer<byte[]> output, AtomicLong keys,
+  public static boolean write(KeyServer server, int databases, BiPredicate<Integer, Bytes> isWanted, Path scratch, Consumer<byte[]> output, AtomicLong keys,
       BiConsumer<DumpedPart.Head, String> unfit) {
     try (var spool = new FileSpool(scratch)) {
       var scanner = new KeyScanner(server, Integer.MAX_VALUE, scratch);
@@ -36,7 +38,7 @@ public final class RdbExport implements KeySink {
       var export = new RdbExport(new RdbFileWriter(output, spool), keys, unfit);
       libraries.forEach(export.file::addLibrary);
       IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START,
-          (names, cursor) -> scanner.read(database, names, export)));
+          (names, cursor) -> scanner.read(database, names.stream().filter(name -> isWanted.test(database, name)).toList(), export)));
       export.file.end();
       return export.file.hasFieldExpiries();
     }

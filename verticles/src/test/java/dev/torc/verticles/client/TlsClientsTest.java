@@ -50,8 +50,9 @@ class TlsClientsTest {
     write("node", "localhost", Use.NODE);
     write("shop", "shop@clients", Use.CLIENT);
     write("unknown", "unknown@clients", Use.CLIENT);
-    var port = OneNode.freePorts(1)[0];
-    node = OneNode.start(directory.resolve("data"), Map.of("client.port", "" + port, "tls.port", "" + port,
+    var ports = OneNode.freePorts(2);
+    int port = ports[0];
+    node = OneNode.start(directory.resolve("data"), Map.of("client.port", "" + port, "tls.port", "" + port, "sentinel.port", "" + ports[1],
         "tls.cert-file", directory.resolve("node.pem").toString(),
         "tls.ca-cert-file", directory.resolve("ca.pem").toString(),
         "tls.auth-clients", "optional", "tls.auth-clients-user", "(.+)@clients", "tls.http", "yes",
@@ -157,6 +158,13 @@ class TlsClientsTest {
       return context.getSocketFactory();
     } catch (Exception failed) {
       throw new AssertionError(failed);
+    }
+  }
+
+  @Test
+  void theSentinelPortHasTheSameTlsAndUsers() {
+    try (var shop = RespClient.to(node.config().sentinel().secure().number(), tls(Optional.of("shop")))) {
+      assertThat(shop.ask("SENTINEL GET-MASTER-ADDR-BY-NAME any")).isEqualTo("['127.0.0.1', '" + node.config().tls().port() + "']");
     }
   }
 }

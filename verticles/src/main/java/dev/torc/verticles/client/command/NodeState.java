@@ -1,9 +1,12 @@
 package dev.torc.verticles.client.command;
 
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.Levels;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
+import dev.torc.verticles.backup.BackupHost;
+import dev.torc.verticles.backup.NodeBackups;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.config.NodeConfig;
@@ -15,6 +18,7 @@ import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PendingHints;
 import dev.torc.verticles.loop.ReplicaRounds;
 import dev.torc.verticles.loop.UpkeepFigures;
+import dev.torc.verticles.time.SystemClock;
 
 /**
  * The state that all event loops of a node share, and the sources of its figures.
@@ -23,10 +27,20 @@ import dev.torc.verticles.loop.UpkeepFigures;
  */
 public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine, NodeMemory memory,
     ClientRegistry clients,
-    NodeSentinel sentinel, RuntimeSettings settings, Notifications notifications,
+    NodeSentinel sentinel, NodeBackups backups, RuntimeSettings settings, Notifications notifications,
     CommandMeters meters, EventCounts events, ReplicaRounds rounds, PendingHints hints, UpkeepFigures upkeep,
     String runId,
     long startedAtMillis) {
+
+  /** Of a node that starts now. */
+  public static NodeState of(NodeConfig config, SharedView shared, RocksEngine engine, NodeMemory memory, ClientRegistry clients, CommandMeters meters, String runId) {
+    var backups = new NodeBackups(new BackupHost(config.backup(), shared::current, engine.backup(), meters::processed,
+        order -> clients.polls().ask(PeerMessage.Subject.BACKUP, order, shared).join()));
+    var notifications = new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
+        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()));
+    return new NodeState(config, shared, engine, memory, clients, new NodeSentinel(shared, clients, config.sentinel().names()), backups,
+        new RuntimeSettings(config, clients, meters.slowLog(), shared::current), notifications, meters, new EventCounts(), new ReplicaRounds(), new PendingHints(), new UpkeepFigures(), runId, SystemClock.wallMillis());
+  }
 
   public ClusterView view() {
     return shared.current();

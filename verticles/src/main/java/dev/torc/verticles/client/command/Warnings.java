@@ -44,6 +44,7 @@ public final class Warnings {
     var warnings = new ArrayList<String>();
     view.ringMembers().stream().filter(member -> view.isFormed() && view.isAlive(member.id()))
         .forEach(member -> view.fitness(member).complaint().ifPresent(it -> warnings.add(member.name() + " " + it)));
+    node.backups().warning().ifPresent(warnings::add);
     if (node.events().hasMergedLately()) {
       warnings
           .add("commands at level sloppy have merged at " + view.self().name() + " within the last minute, because most"

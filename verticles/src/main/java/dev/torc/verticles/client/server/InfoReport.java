@@ -332,6 +332,7 @@ public final class InfoReport {
     line(text, "disk", node.engine().refusal().orElse("ok"));
     line(text, "catching_up", catchingUp());
     line(text, "salvage", salvage());
+    line(text, "backup_age_s", node.backups().ageSeconds().orElse(-1));
     line(text, "http_port", config.httpPort());
     line(text, "sentinels", sentinels(view, Member.SentinelPorts::plain));
     line(text, "sentinels_tls", sentinels(view, Member.SentinelPorts::tls));

@@ -1,0 +1,57 @@
+package dev.torc.cli.transfer;
+
+import dev.torc.cli.remote.TargetOptions;
+import dev.torc.engine.Backup;
+import dev.torc.engine.files.DirectoryTree;
+import dev.torc.verticles.backup.BackupArchive;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** The copies of one backup, as directories. Those from a target are downloaded, and deleted at the end. */
+public record BackupCopies(List<Path> directories, Optional<Path> downloaded) implements AutoCloseable {
+  /** Whether the source is a target, a copy, or a directory of copies. */
+  static boolean areIn(String source) {
+    return isTarget(source) || (!source.contains("://") && !copiesIn(Path.of(source)).isEmpty());
+  }
+
+  private static boolean isTarget(String source) {
+    return source.startsWith("s3://") || BackupArchive.isIn(Path.of(source));
+  }
+
+  private static List<Path> copiesIn(Path directory) {
+    return Stream.concat(Stream.of(directory), Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).map(File::toPath))
+        .filter(Backup::isIn).sorted().toList();
+  }
+
+  /**
+   * @param name of a backup at a target
+   * @param scratch has room for all copies
+   */
+  public static BackupCopies of(List<String> sources, String name, TargetOptions options, Path scratch, Consumer<String> notes) throws IOException {
+    if (sources.size() > 1 || !isTarget(sources.getFirst())) {
+      return new BackupCopies(sources.stream().map(Path::of).flatMap(it -> copiesIn(it).isEmpty() ? Stream.of(it) : copiesIn(it).stream()).toList(), Optional.empty());
+    }
+    var directory = Files.createTempDirectory(Files.createDirectories(scratch), "backup-");
+    try (var archive = options.open(sources.getFirst())) {
+      var manifest = archive.named(name);
+      notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
+      return new BackupCopies(archive.download(manifest, directory, warning -> notes.accept("Warning: " + warning)), Optional.of(directory));
+    } catch (IOException | RuntimeException failed) {
+      DirectoryTree.delete(directory);
+      throw failed;
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    if (downloaded.isPresent()) {
+      DirectoryTree.delete(downloaded.get());
+    }
+  }
+}

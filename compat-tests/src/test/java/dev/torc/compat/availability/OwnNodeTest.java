@@ -1,0 +1,106 @@
+package dev.torc.compat.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.compat.client.SentinelClients;
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.Packages;
+import dev.torc.compat.process.Ports;
+import dev.torc.compat.process.Program;
+import dev.torc.compat.process.Torc;
+import dev.torc.compat.resp.RespSocket;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Programs with one connection leave their own node when it fails: through Sentinel, or behind the documented HAProxy. */
+@Tag("system")
+@Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class OwnNodeTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  private static Cluster cluster;
+
+  @BeforeAll
+  static void start() {
+    cluster = Cluster.start("own-node", 3, Cluster.HASTE);
+  }
+
+  @AfterAll
+  static void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void eachSentinelClientFollowsWhenItsNodeIsKilled() throws IOException {
+    var sentinels = IntStream.range(0, 3).mapToObj(cluster::sentinelPort).toList();
+    assertThat(cluster.up().text()).contains("Sentinel clients ask 127.0.0.1:" + sentinels.getFirst());
+    try (var clients = new SentinelClients()) {
+      var servedBy = clients.open(sentinels);
+      var ports = cluster.ports().stream().map(String::valueOf).toList();
+      servedBy.forEach((name, port) -> Eventually.that(name + " is served", PATIENCE, () -> ports.contains(port.call())));
+      int own = ports.indexOf(master(0));
+      cluster.kill(own);
+      servedBy.forEach((name, port) -> Eventually.that(name + " has followed", PATIENCE, () -> ports.contains(port.call())));
+      Eventually.that("the others agree", PATIENCE, () -> master((own + 1) % 3).equals(master((own + 2) % 3)));
+      assertThat(master((own + 1) % 3)).isNotEqualTo(ports.get(own));
+    }
+  }
+
+  private static String master(int node) {
+    try (var sentinel = RespSocket.connect(cluster.sentinelPort(node))) {
+      return ((List<?>) sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")).getLast().toString();
+    }
+  }
+
+  @Test
+  void haproxyEndsTheConnectionsOfAFrozenNode() throws IOException {
+    Program.assumeInstalled("haproxy", "haproxy");
+    cluster.up();
+    int port = Ports.base(1);
+    var haproxy = new ProcessBuilder("haproxy", "-db", "-q", "-f", printedConfiguration(port).toString()).start();
+    try {
+      Eventually.that("HAProxy serves", PATIENCE, () -> increment(port) instanceof Long);
+      try (var subscriber = RespSocket.connect(port)) {
+        long pid = Long.parseLong(subscriber.call("INFO", "server").toString().replaceFirst("(?s).*process_id:(\\d+).*", "$1"));
+        subscriber.call("SUBSCRIBE", "news");
+        Torc.signal("STOP", pid);
+        try {
+          assertThat(subscriber.isClosedByServer()).isTrue();
+          Eventually.that("the other nodes serve", PATIENCE, () -> IntStream.range(0, 3).allMatch(turn -> increment(port) instanceof Long));
+        } finally {
+          Torc.signal("CONT", pid);
+        }
+      }
+    } finally {
+      haproxy.destroyForcibly();
+    }
+  }
+
+  private static Object increment(int port) {
+    try (var socket = RespSocket.connect(port)) {
+      return socket.call("INCR", "balanced");
+    }
+  }
+
+  /** Only the addresses differ from the page. */
+  private static Path printedConfiguration(int port) throws IOException {
+    var text = Files.readString(Packages.CHECKOUT.resolve("docs/failover.md")).replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1").replace("bind :7001", "bind 127.0.0.1:" + port);
+    for (int node = 0; node < 3; node++) {
+      text = text.replace("n" + (node + 1) + ".example.org:7001 port 8001", "127.0.0.1:" + cluster.port(node) + " port " + (cluster.port(node) + 1_000));
+    }
+    assertThat(text).doesNotContain("example.org");
+    var file = Files.writeString(Cluster.fresh("haproxy").resolve("haproxy.cfg"), text);
+    assertThat(Program.run("haproxy", "-c", "-f", file.toString()).text()).doesNotContain("WARNING", "ALERT");
+    return file;
+  }
+}

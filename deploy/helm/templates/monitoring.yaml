@@ -1,0 +1,27 @@
+{{- if .Values.monitoring.enabled }}
+{{- $labels := merge (dict "app" .Release.Name) .Values.monitoring.labels | toJson }}
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ $labels }}
+spec:
+  selector:
+    matchLabels: {app: {{ .Release.Name | quote }}}
+  podMetricsEndpoints:
+  - port: http
+    basicAuth:
+      username: {name: {{ include "torc.secret" . }}, key: MONITORING_USER}
+      password: {name: {{ include "torc.secret" . }}, key: MONITORING_PASSWORD}
+    # The rules expect a job for each cluster, whose name begins with torc.
+    relabelings:
+    - {targetLabel: job, replacement: torc/{{ .Release.Namespace }}/{{ .Release.Name }}}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{ $labels }}
+spec:
+  {{- .Files.Get "alerts.yml" | fromYaml | toYaml | nindent 2 }}
+{{- end }}

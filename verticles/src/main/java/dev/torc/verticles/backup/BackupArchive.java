@@ -1,0 +1,244 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.protocol.command.parse.server.BackupParsing;
+import dev.torc.verticles.backup.BackupManifest.Copy;
+import dev.torc.verticles.config.BackupSettings;
+import dev.torc.verticles.config.file.ConfigException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The backups at one target. Files are cut into pieces, and a piece has the SHA-256 of its content as its name. So
+ * backups share what is equal, whatever the files are called.
+ *
+ * <pre>
+ * manifests/NAME.json   {@link BackupManifest}. It is written last, and deleted first
+ * pieces/NODE/HASH      up to 4 MiB of a file, or an index with a line "PATH HASH ..." for each file of a copy
+ * leases/               {@link TargetLease}
+ * </pre>
+ */
+public final class BackupArchive implements AutoCloseable {
+  public static final String LATEST = "latest";
+
+  static final String DRAFT = ".draft";
+
+  private static final String MANIFESTS = "manifests/";
+  private static final String PIECES = "pieces/";
+  private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + "([\\w.-]+)\\.json");
+  private static final Pattern PIECE = Pattern.compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|torc-\\d+\\" + DRAFT + ")");
+
+  final BackupTarget target;
+
+  private final String address;
+
+  /** @param address as {@link BackupSettings#checkedTarget} returns it */
+  public BackupArchive(String address, BackupSettings settings) {
+    this.address = address;
+    this.target = address.startsWith("/") ? new DirectoryTarget(Path.of(address)) : new S3Target(address, settings.s3());
+  }
+
+  public static boolean isIn(Path directory) {
+    return Files.isDirectory(directory.resolve(MANIFESTS));
+  }
+
+  public static String hash(byte[] content) {
+    try {
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
+    } catch (NoSuchAlgorithmException absent) {
+      throw new IllegalStateException("each Java has SHA-256", absent);
+    }
+  }
+
+  // ---- manifests
+
+  /** The newest first. Each manifest that cannot be read goes to the handler. */
+  public List<BackupManifest> list(Consumer<BackupException> onUnreadable) {
+    var found = new ArrayList<BackupManifest>();
+    for (var listed : target.list(MANIFESTS)) {
+      var name = MANIFEST.matcher(listed.name());
+      try {
+        if (name.matches()) {
+          find(name.group(1)).ifPresent(found::add);
+        }
+      } catch (BackupException unreadable) {
+        onUnreadable.accept(unreadable);
+      }
+    }
+    found.sort(Comparator.comparingLong(BackupManifest::takenMillis).thenComparing(BackupManifest::name).reversed());
+    return found;
+  }
+
+  public List<BackupManifest> list() {
+    return list(unreadable -> {
+      throw unreadable;
+    });
+  }
+
+  Optional<BackupManifest> find(String name) {
+    return target.read(manifestOf(name)).map(bytes -> BackupManifest.parse(name, bytes));
+  }
+
+  /** @param name or {@link #LATEST} */
+  public BackupManifest named(String name) {
+    return (name.equals(LATEST) ? list().stream().findFirst() : find(name)).orElseThrow(() -> absent(name));
+  }
+
+  private BackupException absent(String name) {
+    return new BackupException(address + " has no backup " + name + "; torc backups lists those that it has");
+  }
+
+  private static String manifestOf(String name) {
+    if (!BackupParsing.isName(name)) {
+      throw new ConfigException("NAME", name, BackupParsing.ALLOWED);
+    }
+    return MANIFESTS + name + ".json";
+  }
+
+  /** From here on, the backup exists. */
+  void complete(BackupManifest manifest, TargetLease lease) {
+    for (var copy : manifest.copies()) {
+      if (!pieces(copy.node()).containsAll(needed(copy))) {
+        throw new BackupException(address + " has lost pieces of " + copy.name() + " during the backup");
+      }
+      lease.renew();
+    }
+    target.write(manifestOf(manifest.name()), manifest.encoded());
+  }
+
+  // ---- pieces
+
+  Set<String> pieces(String node) {
+    var folder = PIECES + node + "/";
+    return target.list(folder).stream().map(it -> it.name().substring(folder.length())).collect(Collectors.toCollection(HashSet::new));
+  }
+
+  void add(String node, String hash, byte[] piece) {
+    target.write(PIECES + node + "/" + hash, piece);
+  }
+
+  private byte[] piece(Copy copy, String hash) {
+    var name = PIECES + copy.node() + "/" + hash;
+    var piece = Optional.of(name).filter(PIECE.asMatchPredicate()).flatMap(target::read).orElseThrow(() -> new BackupException(address + "/" + name + " is missing"));
+    if (!hash(piece).equals(hash)) {
+      throw new BackupException(address + "/" + name + " is damaged; delete it, so that the next backup uploads it again");
+    }
+    return piece;
+  }
+
+  /** Each line has a path and its hashes. */
+  private List<List<String>> index(Copy copy) {
+    return new String(piece(copy, copy.index()), StandardCharsets.UTF_8).lines().map(line -> List.of(line.split(" "))).toList();
+  }
+
+  private List<String> needed(Copy copy) {
+    return Stream.concat(Stream.of(copy.index()), index(copy).stream().flatMap(line -> line.stream().skip(1))).toList();
+  }
+
+  /** Reads each piece, and compares its hash. */
+  public void verify(Copy copy) {
+    needed(copy).forEach(hash -> piece(copy, hash));
+  }
+
+  /** Returns a directory for each copy, as {@code torc backup NAME} makes it. One that fails is left out, with a warning. */
+  public List<Path> download(BackupManifest manifest, Path directory, Consumer<String> warnings) throws IOException {
+    long freeBytes = Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
+    if (freeBytes < manifest.bytes()) {
+      throw new BackupException("the backup " + manifest + " has " + manifest.bytes() + " bytes, and " + directory + " has room for " + freeBytes);
+    }
+    var copies = new ArrayList<Path>();
+    for (var copy : manifest.copies()) {
+      try {
+        copies.add(download(copy, directory.resolve(copy.node()).toAbsolutePath().normalize()));
+      } catch (BackupException failed) {
+        warnings.accept("the copy of " + copy.name() + " is left out: " + failed.getMessage());
+      }
+    }
+    if (copies.isEmpty()) {
+      throw new BackupException("no copy of the backup " + manifest + " can be read");
+    }
+    return copies;
+  }
+
+  private Path download(Copy copy, Path directory) throws IOException {
+    for (var line : index(copy)) {
+      var file = directory.resolve(line.getFirst()).normalize();
+      if (!file.startsWith(directory)) {
+        throw new BackupException("its file " + line.getFirst() + " lies outside of its directory");
+      }
+      Files.createDirectories(file.getParent());
+      try (var out = Files.newOutputStream(file)) {
+        for (var hash : line.subList(1, line.size())) {
+          out.write(piece(copy, hash));
+        }
+      }
+    }
+    return directory;
+  }
+
+  // ---- retention
+
+  /** Its pieces stay until {@link #sweep}. */
+  public void delete(String name) {
+    if (target.read(manifestOf(name)).isEmpty()) {
+      throw absent(name);
+    }
+    target.delete(manifestOf(name));
+  }
+
+  /** Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. */
+  void retain(String cluster, int count) {
+    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed()).skip(count).forEach(it -> target.delete(manifestOf(it.name())));
+  }
+
+  /**
+   * Deletes the pieces of this age that no manifest needs.
+   *
+   * @return false if it has deleted nothing, because a backup is running
+   */
+  public boolean sweep(long leastAgeMillis) {
+    try (var lease = new TargetLease(target, TargetLease.Use.DELETE)) {
+      var admittedMillis = lease.admission();
+      if (admittedMillis.isEmpty()) {
+        return false;
+      }
+      var copies = list().stream().flatMap(it -> it.copies().stream()).toList();
+      for (var node : target.folders(PIECES)) {
+        var needed = new HashSet<String>();
+        copies.stream().filter(it -> it.node().equals(node)).forEach(it -> needed.addAll(needed(it)));
+        for (var piece : target.list(PIECES + node + "/")) {
+          var name = PIECE.matcher(piece.name());
+          lease.renew();
+          if (name.matches() && !needed.contains(name.group(2)) && admittedMillis.getAsLong() - piece.modifiedMillis() >= leastAgeMillis) {
+            target.delete(piece.name());
+          }
+        }
+      }
+      return true;
+    }
+  }
+
+  @Override
+  public void close() {
+    target.close();
+  }
+
+  @Override
+  public String toString() {
+    return address;
+  }
+}

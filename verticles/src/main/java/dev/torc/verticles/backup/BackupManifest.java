@@ -1,0 +1,65 @@
+package dev.torc.verticles.backup;
+
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * One complete backup.
+ *
+ * @param id random. A restored cluster derives its key from it, so it is never shown
+ * @param cluster its id
+ * @param isNamed whether an operator has named it. Then no retention deletes it
+ */
+public record BackupManifest(String name, String id, String cluster, long takenMillis, boolean isNamed, List<Copy> copies) {
+  private static final String FORMAT = "torc-manifest-1";
+
+  /**
+   * The files of one node.
+   *
+   * @param index the hash of the piece that lists them
+   * @param newBytes that the target lacked
+   */
+  public record Copy(String node, String name, String index, long bytes, long newBytes) {
+    static Copy of(JsonObject json) {
+      if (!json.getString("node").matches("\\p{XDigit}{16}")) {
+        throw new IllegalArgumentException("a node has no valid id");
+      }
+      return new Copy(json.getString("node"), json.getString("name"), json.getString("index"), json.getLong("bytes"), json.getLong("new_bytes"));
+    }
+
+    JsonObject json() {
+      return JsonObject.of("node", node, "name", name, "index", index, "bytes", bytes, "new_bytes", newBytes);
+    }
+  }
+
+  static BackupManifest parse(String name, byte[] bytes) {
+    try {
+      var json = new JsonObject(Buffer.buffer(bytes));
+      if (!FORMAT.equals(json.getString("format"))) {
+        throw new IllegalArgumentException("its format is " + json.getString("format"));
+      }
+      return new BackupManifest(name, json.getString("id"), json.getString("cluster"), json.getInstant("taken").toEpochMilli(), json.getBoolean("named"),
+          json.getJsonArray("copies").stream().map(copy -> Copy.of((JsonObject) copy)).toList());
+    } catch (RuntimeException malformed) {
+      throw new BackupException("the manifest of the backup " + name + " is damaged, or of a later release", malformed);
+    }
+  }
+
+  byte[] encoded() {
+    return JsonObject.of("format", FORMAT, "id", id, "cluster", cluster, "taken", Instant.ofEpochMilli(takenMillis).toString(), "named", isNamed,
+        "copies", new JsonArray(copies.stream().map(Copy::json).toList())).encodePrettily().getBytes(StandardCharsets.UTF_8);
+  }
+
+  public long bytes() {
+    return copies.stream().mapToLong(Copy::bytes).sum();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

@@ -1,0 +1,47 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.cluster.restore.BackupRound;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.Bytes;
+import io.vertx.core.json.JsonObject;
+import java.util.Optional;
+
+/**
+ * What the node that leads a backup asks of all nodes, again and again.
+ *
+ * @param lease an object that the leader has written. A node that does not find it has another target
+ * @param takenMillis of a backup that is complete; else 0
+ */
+record BackupOrder(String id, String name, String target, String lease, BackupRound.Step step, long takenMillis) {
+  /**
+   * The answer of one node.
+   *
+   * @param steps that it has completed
+   * @param failure empty if there is none
+   * @param isWhole whether its copy has all that it has acknowledged
+   */
+  record Progress(NodeId node, int steps, String failure, boolean isWhole, Optional<BackupManifest.Copy> copy) {
+    static Progress failed(NodeId node, String why) {
+      return new Progress(node, 0, why, false, Optional.empty());
+    }
+
+    static Progress of(Bytes encoded) {
+      var json = new JsonObject(encoded.text());
+      return new Progress(new NodeId(json.getLong("node")), json.getInteger("steps"), json.getString("failure"), json.getBoolean("whole"),
+          Optional.ofNullable(json.getJsonObject("copy")).map(BackupManifest.Copy::of));
+    }
+
+    Bytes encoded() {
+      return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole", isWhole, "copy", copy.map(BackupManifest.Copy::json).orElse(null)).encode());
+    }
+  }
+
+  static BackupOrder of(Bytes encoded) {
+    var json = new JsonObject(encoded.text());
+    return new BackupOrder(json.getString("id"), json.getString("name"), json.getString("target"), json.getString("lease"), BackupRound.Step.valueOf(json.getString("step")), json.getLong("taken"));
+  }
+
+  Bytes encoded() {
+    return Bytes.of(JsonObject.of("id", id, "name", name, "target", target, "lease", lease, "step", step.name(), "taken", takenMillis).encode());
+  }
+}

@@ -1,0 +1,135 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.restore.BackupRound;
+import dev.torc.cluster.restore.BackupRound.Step;
+import dev.torc.cluster.restore.FormerCluster;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.verticles.backup.BackupOrder.Progress;
+import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes one backup of the whole cluster, and applies the retention. */
+final class BackupRun {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupRun.class);
+  /** The pieces of a run that has failed stay for this time, so that the next one continues it. */
+  private static final long RESUME_MILLIS = 86_400_000;
+  private static final long HELD_POLL_MILLIS = 2;
+  private static final long POLL_MILLIS = 200;
+
+  private final BackupHost host;
+  private final Function<BackupOrder, Progress> own;
+  private final BackupArchive archive;
+  private final String name;
+  private final String id = UUID.randomUUID().toString();
+  private final Map<NodeId, Progress> reports = new TreeMap<>();
+  private final List<String> lines = new ArrayList<>();
+  private final Set<Topology> topologies = new LinkedHashSet<>();
+
+  /** @param own passes an order to this node */
+  BackupRun(BackupHost host, Function<BackupOrder, Progress> own, BackupArchive archive, String name) {
+    this.host = host;
+    this.own = own;
+    this.archive = archive;
+    this.name = name;
+  }
+
+  /** Returns lines for the operator. */
+  List<String> run(boolean isNamed) throws InterruptedException {
+    if (name.equals(BackupArchive.LATEST) || archive.find(name).isPresent()) {
+      throw new BackupException("the name " + name + " is taken at " + archive + "; choose another one");
+    }
+    long completeMillis = 0;
+    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+      while (lease.admission().isEmpty()) {
+        Thread.sleep(1_000);
+        lease.renew();
+      }
+      long takenMillis = SystemClock.wallMillis();
+      archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, enough(lead(lease))), lease);
+      completeMillis = takenMillis;
+    } finally {
+      ask(new BackupOrder(id, name, archive.toString(), "", Step.END, completeMillis));
+      tidy(completeMillis != 0);
+    }
+    lines.add("The backup " + name + " is complete at " + archive + ".");
+    return lines;
+  }
+
+  private Map<NodeId, String> lead(TargetLease lease) throws InterruptedException {
+    var view = host.view().get();
+    var members = view.ringMembers().stream().map(Member::id).toList();
+    var round = new BackupRound(members, nowMillis());
+    members.stream().filter(node -> !view.isAlive(node)).forEach(node -> round.onFailure(node, "it is down"));
+    for (var step = Step.PREPARE; step != Step.END; step = round.next(nowMillis())) {
+      boolean isHeld = step == Step.HOLD || step == Step.TAKE;
+      for (var report : ask(new BackupOrder(id, name, archive.toString(), lease.name(), step, 0))) {
+        reports.put(report.node(), report);
+        round.onProgress(report.node(), report.steps(), nowMillis());
+        if (!report.failure().isEmpty()) {
+          round.onFailure(report.node(), report.failure());
+        }
+      }
+      if (isHeld) {
+        host.view().get().ring().topology().ifPresent(topologies::add);
+      }
+      if (round.next(nowMillis()) == step) {
+        Thread.sleep(isHeld ? HELD_POLL_MILLIS : POLL_MILLIS);
+        lease.renew();
+      }
+    }
+    reports.keySet().removeIf(node -> !members.contains(node) || round.failures().containsKey(node));
+    return round.failures();
+  }
+
+  private List<Progress> ask(BackupOrder order) {
+    return Stream.concat(Stream.of(own.apply(order)), host.others().apply(order.encoded()).stream().map(Progress::of)).toList();
+  }
+
+  /** A backup that may lack acknowledged writes must not replace a complete one. */
+  private List<BackupManifest.Copy> enough(Map<NodeId, String> failures) {
+    var view = host.view().get();
+    var byReason = failures.keySet().stream().sorted(Comparator.comparing(view::name))
+        .collect(Collectors.groupingBy(failures::get, TreeMap::new, Collectors.mapping(view::name, Collectors.joining(", "))));
+    var lacks = byReason.entrySet().stream().map(it -> "no copy of " + it.getValue() + ": " + it.getKey()).toList();
+    if (topologies.isEmpty() || new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(view.policies()))
+        .slotsInDoubt((node, slot) -> reports.containsKey(node) && reports.get(node).isWhole()) > 0) {
+      throw new BackupException("there is no backup, because it needs half of the replicas of each key; " + (lacks.isEmpty() ? "nodes are catching up" : String.join("; ", lacks)));
+    }
+    var copies = reports.values().stream().map(it -> it.copy().orElseThrow()).sorted(Comparator.comparing(BackupManifest.Copy::name)).toList();
+    copies.forEach(it -> lines.add(String.format(Locale.ROOT, "%s  %,d bytes, %,d uploaded", it.name(), it.bytes(), it.newBytes())));
+    lacks.forEach(it -> lines.add("Warning: there is " + it));
+    return copies;
+  }
+
+  private void tidy(boolean isComplete) {
+    try {
+      if (isComplete) {
+        archive.retain(host.cluster(), host.settings().keep());
+      }
+      archive.sweep(isComplete ? 0 : RESUME_MILLIS);
+    } catch (BackupException failed) {
+      LOG.warn("old backups were not deleted: {}", failed.getMessage());
+      lines.add("Warning: old backups were not deleted: " + failed.getMessage());
+    }
+  }
+
+  private static long nowMillis() {
+    return SystemClock.now().steadyMillis();
+  }
+}

@@ -1,0 +1,101 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.engine.files.SyncedFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** A mounted directory. It must exist, so that a missing mount is noticed. */
+record DirectoryTarget(Path root) implements BackupTarget {
+  /** A twentieth of the disk stays free, up to this size. A node may have its data there. */
+  private static final long MOST_RESERVE_BYTES = 4L << 30;
+  /** Smaller objects may use the reserve, so that backups can be deleted. */
+  private static final int SMALL_BYTES = 1 << 10;
+
+  private interface FileStep<T> {
+    T run() throws IOException;
+  }
+
+  private <T> T perform(FileStep<T> step) {
+    if (!Files.isDirectory(root)) {
+      throw new BackupException(root + " is no directory; mount it on each node");
+    }
+    try {
+      return step.run();
+    } catch (IOException | UncheckedIOException failed) {
+      throw new BackupException(root + " cannot be used: " + failed, failed);
+    }
+  }
+
+  @Override
+  public List<Listed> list(String folder) {
+    return perform(() -> collect(root.resolve(folder), new ArrayList<>()));
+  }
+
+  private List<Listed> collect(Path path, List<Listed> found) throws IOException {
+    try {
+      var attributes = Files.readAttributes(path, BasicFileAttributes.class);
+      if (!attributes.isDirectory()) {
+        found.add(new Listed(root.relativize(path).toString(), attributes.size(), attributes.lastModifiedTime().toMillis()));
+        return found;
+      }
+      try (var children = Files.list(path)) {
+        for (var child : children.toList()) {
+          collect(child, found);
+        }
+      }
+      return found;
+    } catch (NoSuchFileException absentOrJustDeleted) {
+      return found;
+    }
+  }
+
+  @Override
+  public List<String> folders(String folder) {
+    return perform(() -> {
+      try (var children = Files.list(Files.createDirectories(root.resolve(folder)))) {
+        return children.filter(Files::isDirectory).map(it -> it.getFileName().toString()).toList();
+      }
+    });
+  }
+
+  @Override
+  public Optional<byte[]> read(String name) {
+    return perform(() -> SyncedFile.exists(root.resolve(name)) ? Optional.of(Files.readAllBytes(root.resolve(name))) : Optional.empty());
+  }
+
+  /** Each writer has its own draft. Only the owner can read it. */
+  @Override
+  public void write(String name, byte[] content) {
+    perform(() -> {
+      var disk = Files.getFileStore(root);
+      long reserveBytes = Math.min(MOST_RESERVE_BYTES, disk.getTotalSpace() / 20);
+      if (content.length > SMALL_BYTES && disk.getUsableSpace() - content.length < reserveBytes) {
+        throw new BackupException(root + " is full: " + disk.getUsableSpace() + " bytes are free, and " + reserveBytes + " must stay. Add space, or delete backups");
+      }
+      var draft = Files.createTempFile(Files.createDirectories(root.resolve(name).getParent()), "torc-", BackupArchive.DRAFT);
+      try {
+        SyncedFile.sync(Files.write(draft, content));
+        Files.move(draft, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        for (var folder = draft.getParent(); folder.startsWith(root); folder = folder.getParent()) {
+          SyncedFile.sync(folder);
+        }
+        return name;
+      } finally {
+        Files.deleteIfExists(draft);
+      }
+    });
+  }
+
+  @Override
+  public void delete(String name) {
+    perform(() -> Files.deleteIfExists(root.resolve(name)));
+  }
+}

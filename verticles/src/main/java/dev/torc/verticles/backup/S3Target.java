@@ -1,0 +1,102 @@
+package dev.torc.verticles.backup;
+
+import dev.torc.verticles.config.BackupSettings;
+import java.io.ByteArrayInputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/** A prefix in a bucket of S3, or of a server with its protocol. */
+final class S3Target implements BackupTarget {
+  private static final Duration CONNECT = Duration.ofSeconds(5);
+  private static final Duration SILENCE = Duration.ofSeconds(20);
+  /** It also ends a write that the server does not read. */
+  private static final Duration CALL = Duration.ofMinutes(2);
+
+  private final String described;
+  private final String bucket;
+  private final String prefix;
+  private final S3Client client;
+
+  /** Many servers know neither the newer checksums nor a bucket in the host name. */
+  S3Target(String address, BackupSettings.S3 settings) {
+    var parts = (address.substring("s3://".length()) + "/").split("/", 2);
+    this.described = address + " at " + settings;
+    this.bucket = parts[0];
+    this.prefix = parts[1];
+    var builder = S3Client.builder().region(Region.of(settings.region())).defaultsMode(DefaultsMode.STANDARD)
+        .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE))
+        .overrideConfiguration(it -> it.apiCallTimeout(CALL)).serviceConfiguration(it -> it.chunkedEncodingEnabled(false))
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED).responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    if (!settings.endpoint().isEmpty()) {
+      builder.endpointOverride(URI.create(settings.endpoint())).forcePathStyle(true);
+    }
+    if (!settings.accessKey().isEmpty()) {
+      builder.credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(settings.accessKey(), settings.secret())));
+    }
+    this.client = builder.build();
+  }
+
+  private <T> T perform(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (SdkException | UncheckedIOException failed) {
+      throw new BackupException(described + " cannot be used: " + failed.getMessage(), failed);
+    }
+  }
+
+  @Override
+  public List<Listed> list(String folder) {
+    return perform(() -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder)).contents().stream()
+        .filter(it -> !it.key().endsWith("/"))
+        .map(it -> new Listed(it.key().substring(prefix.length()), it.size(), it.lastModified().toEpochMilli())).toList());
+  }
+
+  @Override
+  public List<String> folders(String folder) {
+    return perform(() -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder).delimiter("/")).commonPrefixes().stream()
+        .map(it -> it.prefix().substring((prefix + folder).length()).replace("/", "")).toList());
+  }
+
+  @Override
+  public Optional<byte[]> read(String name) {
+    return perform(() -> {
+      try {
+        return Optional.of(client.getObjectAsBytes(it -> it.bucket(bucket).key(prefix + name)).asByteArrayUnsafe());
+      } catch (NoSuchKeyException absent) {
+        return Optional.empty();
+      }
+    });
+  }
+
+  @Override
+  public void write(String name, byte[] content) {
+    perform(() -> client.putObject(it -> it.bucket(bucket).key(prefix + name).contentMD5(Md5Utils.md5AsBase64(content)),
+        RequestBody.fromContentProvider(() -> new ByteArrayInputStream(content), content.length, "application/octet-stream")));
+  }
+
+  @Override
+  public void delete(String name) {
+    perform(() -> client.deleteObject(it -> it.bucket(bucket).key(prefix + name)));
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+}

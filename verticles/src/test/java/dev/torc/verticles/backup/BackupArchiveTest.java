@@ -1,0 +1,119 @@
+package dev.torc.verticles.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.protocol.Bytes;
+import dev.torc.verticles.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class BackupArchiveTest {
+  private static final String NODE = "00000000000000aa";
+
+  private final PieceUpload upload = new PieceUpload();
+
+  @TempDir
+  private Path root;
+  @TempDir
+  private Path files;
+  @TempDir
+  private Path restored;
+  private BackupArchive archive;
+  private long millis;
+
+  @BeforeEach
+  void open() {
+    archive = new BackupArchive(root.toString(), NodeConfig.of(Map.of()).backup());
+  }
+
+  private BackupManifest.Copy copy(String content) throws IOException {
+    Files.writeString(files.resolve("7.sst"), content);
+    return upload.upload(files, NODE, "n1", archive, bytes -> {});
+  }
+
+  private BackupManifest backUp(String name, String cluster, boolean isNamed) throws IOException {
+    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+      archive.complete(new BackupManifest(name, "id", cluster, ++millis, isNamed, List.of(copy(name))), lease);
+    }
+    return archive.named(name);
+  }
+
+  private Path download(String name) throws IOException {
+    return archive.download(archive.named(name), restored, warning -> {}).getFirst();
+  }
+
+  @Test
+  void onlyNewContentIsUploadedAlsoUnderAKnownName() throws IOException {
+    var large = new byte[2 * PieceUpload.PIECE_BYTES + 1];
+    new SplittableRandom(1).nextBytes(large);
+    Files.write(files.resolve("large"), large);
+    Files.createFile(files.resolve("empty"));
+    backUp("one", "c", false);
+    assertThat(backUp("two", "c", false).copies().getFirst().newBytes()).isLessThan(1_000);
+    assertThat(download("one").resolve("7.sst")).hasContent("one");
+    assertThat(download("latest").resolve("7.sst")).hasContent("two");
+    assertThat(Files.mismatch(download("two").resolve("large"), files.resolve("large"))).isEqualTo(-1);
+    assertThat(download("two").resolve("empty")).isEmptyFile();
+  }
+
+  @Test
+  void retentionKeepsNamedBackupsThoseOfOtherClustersAndOtherFiles() throws IOException {
+    var kept = List.of(backUp("named", "c", true), backUp("foreign", "d", false));
+    backUp("old", "c", false);
+    backUp("new", "c", false);
+    var note = Files.createFile(root.resolve("pieces/" + NODE + "/note"));
+    archive.retain("c", 1);
+    assertThat(archive.sweep(0)).isTrue();
+    assertThat(archive.list()).hasSize(3).containsAll(kept).allSatisfy(it -> archive.verify(it.copies().getFirst()));
+    assertThat(archive.pieces(NODE)).hasSize(3 * 2 + 1);
+    assertThat(note).exists();
+  }
+
+  @Test
+  void thePiecesOfARunningBackupStayUntilItsLeaseEnds() throws IOException {
+    var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD);
+    var manifest = new BackupManifest("late", "id", "c", 1, false, List.of(copy("unfinished")));
+    assertThat(archive.sweep(0)).isFalse();
+    assertThat(archive.pieces(NODE)).hasSize(2);
+
+    Files.setLastModifiedTime(root.resolve(lease.name()), FileTime.fromMillis(0));
+    assertThat(archive.sweep(0)).isTrue();
+    assertThatThrownBy(() -> archive.complete(manifest, lease)).isInstanceOf(BackupException.class);
+    assertThat(archive.list()).isEmpty();
+  }
+
+  @Test
+  void noUploadBeginsWhilePiecesAreDeleted() {
+    var deleting = new TargetLease(archive.target, TargetLease.Use.DELETE);
+    var uploading = new TargetLease(archive.target, TargetLease.Use.UPLOAD);
+    assertThat(uploading.admission()).isEmpty();
+    deleting.close();
+    assertThat(uploading.admission()).isPresent();
+  }
+
+  @Test
+  void damageIsNamedAndStopsTheDeletionOfPieces() throws IOException {
+    var copy = backUp("one", "c", false).copies().getFirst();
+    var piece = Files.writeString(root.resolve("pieces/" + NODE + "/" + BackupArchive.hash(Bytes.of("one").array())), "two");
+    assertThatThrownBy(() -> archive.verify(copy)).hasMessageContaining(piece + " is damaged");
+    Files.writeString(root.resolve("manifests/one.json"), "{");
+    assertThatThrownBy(() -> archive.sweep(0)).hasMessageContaining("one is damaged");
+    assertThat(archive.pieces(NODE)).hasSize(2);
+  }
+
+  @Test
+  void noRefusalRepeatsASecret() {
+    for (var key : List.of("target", "endpoint", "secret")) {
+      assertThatThrownBy(() -> NodeConfig.of(Map.of("torc.backup." + key, "s3://id:hidden@bucket"))).hasMessageContaining("torc.backup." + key).hasMessageNotContaining("id:hidden");
+    }
+  }
+}
