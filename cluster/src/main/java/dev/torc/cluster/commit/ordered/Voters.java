@@ -32,7 +32,7 @@ final class Voters {
     voters.removeIf(node -> !context.isLive(node));
     unsettled.keySet().removeIf(node -> !context.isLive(node));
     for (var node : draft.replicas) {
-      if ((!stores(node, draft, context) || isUnsettled(node, voters)) && !draft.needsEveryVote()
+      if ((!stores(node, draft, context) || isUnsettled(node, voters, draft)) && !draft.needsEveryVote()
           && draft
               .hasMajorities(other -> !other.equals(node) && voters.contains(other) && stores(other, draft, context))) {
         voters.remove(node);
@@ -47,9 +47,13 @@ final class Voters {
         || (!fitness.has(Fitness.Trouble.DISK_FAILING) && draft.partsOf(node).stream().noneMatch(KeyPart::addsValues));
   }
 
-  private boolean isUnsettled(NodeId node, List<NodeId> voters) {
-    return !unsettled.isEmpty()
-        && voters.stream().anyMatch(voter -> unsettled.getOrDefault(voter, List.of()).contains(node));
+  /**
+   * A ledger that lacks the watermarks of a majority is the one that is cut off. It may also hold locks that it cannot
+   * recover, so a batch that keeps failing does not depend on any such report.
+   */
+  private boolean isUnsettled(NodeId node, List<NodeId> voters, Draft draft) {
+    return !unsettled.isEmpty() && draft.failures() <= Executor.QUICK_FAILURES
+        && voters.stream().map(voter -> unsettled.getOrDefault(voter, List.of())).anyMatch(lacked -> lacked.contains(node) && !draft.hasMajorities(lacked::contains));
   }
 
   void onYes(NodeId voter, BatchAnswer.Yes yes) {

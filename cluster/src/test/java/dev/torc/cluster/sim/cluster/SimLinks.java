@@ -39,7 +39,7 @@ public final class SimLinks {
     Arrays.fill(silentSince[node], NEVER);
   }
 
-  /** All connections to the node end, because it left the cluster. */
+  /** All connections to the node end, because it left the cluster or has started again. */
   void drop(int leaving) {
     for (int node = 0; node < believedUp.length; node++) {
       if (believedUp[node].remove(leaving) && cluster.node(node).isUp()) {

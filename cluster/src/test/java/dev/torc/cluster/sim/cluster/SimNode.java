@@ -213,6 +213,10 @@ public final class SimNode {
     disk.store().trees().setComplete(cluster.compares());
     perform(loops.first(), upkeep.onRing(ring, moment()));
     cluster.links().forget(index);
+    if (cluster.gossips()) {
+      // A request that is lost without notice must fail. But no real connection outlives its process.
+      cluster.links().drop(index);
+    }
   }
 
   private Loop newLoop(int number, long floor) {
