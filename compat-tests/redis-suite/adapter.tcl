@@ -16,6 +16,9 @@ proc r {args} {
     list $name [expr {[dict exists $::encodingParameters $name] ? [dict get $::encodingParameters $name] : 128}]
 }
 
+# Since 7.2, Redis prints the shortest form of a double. The tests compare it with the form that Tcl prints.
+set tcl_precision 0
+
 # Tests count the clients that wait. A test that fails does not close its clients, and a node needs some milliseconds to
 # end the wait of a closed one. So each test ends with that.
 rename test testAlone

@@ -1,10 +1,11 @@
 // Sends requests: the keys before a measurement, redis-benchmark at full speed, and OpenLoop.java at a steady rate.
 'use strict';
 const { once } = require('node:events');
+const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
 const readline = require('node:readline');
-const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep, until } = require('./processes');
+const { CHECKOUT, Failure, cpuMicros, nowSeconds, output, sleep, until, work } = require('./processes');
 
 const BATCH = 100;
 const PAIRS = 20;

@@ -14,11 +14,16 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -74,17 +79,22 @@ final class NodeSocket {
   /** Connects to the first address of the host that answers, logs in and selects the database. A refusal of the node fails it with a rejection. */
   static Future<NodeSocket> open(ContextInternal context, NetClient client, ClusterAddress.Host host,
       ClusterAddress cluster, long timeoutMillis) {
-    return context.owner().nameResolver().resolveAll(host.name()).compose(addresses -> {
-      long eachMillis = Math.max(timeoutMillis / addresses.size(), Math.min(timeoutMillis, LEAST_ATTEMPT_MILLIS));
-      Future<NodeSocket> opened = Future.failedFuture(host + " has no address");
+    var tried = new HashSet<InetAddress>();
+    BiFunction<List<InetAddress>, Throwable, Future<NodeSocket>> inTurn = (addresses, earlier) -> {
+      long eachMillis = Math.max(timeoutMillis / Math.max(1, addresses.size()), Math.min(timeoutMillis, LEAST_ATTEMPT_MILLIS));
+      Future<NodeSocket> opened = Future.failedFuture(earlier);
       for (var address : addresses) {
         var target = new ConnectOptions().setHost(host.name()).setPort(host.port())
-            .setRemoteAddress(SocketAddress.inetSocketAddress(new InetSocketAddress(address.getAddress(), host.port())));
-        opened = opened.recover(failure -> failure instanceof TorcException.Rejected it && it.isFinal()
+            .setRemoteAddress(SocketAddress.inetSocketAddress(new InetSocketAddress(address, host.port())));
+        opened = opened.recover(failure -> (failure instanceof TorcException.Rejected it && it.isFinal()) || !tried.add(address)
             ? Future.failedFuture(failure) : openAt(context, client, target, cluster, eachMillis));
       }
       return opened;
-    });
+    };
+    // The resolver of Vert.x takes only the first line of a name in /etc/hosts, so that of the system follows.
+    return context.owner().nameResolver().resolveAll(host.name())
+        .compose(found -> inTurn.apply(found.stream().map(InetSocketAddress::getAddress).toList(), new UnknownHostException(host.name()))
+        .recover(failure -> context.executeBlocking(() -> List.of(InetAddress.getAllByName(host.name())), false).otherwise(List.of()).compose(more -> inTurn.apply(more, failure))));
   }
 
   private static Future<NodeSocket> openAt(ContextInternal context, NetClient client, ConnectOptions target, ClusterAddress cluster, long timeoutMillis) {

@@ -15,6 +15,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.dns.AddressResolverOptions;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.locks.LockSupport;
@@ -105,12 +106,20 @@ class ClientWithoutVertxTest {
 
   @Test
   void eachAddressOfANameIsTried() {
-    var hosts = new AddressResolverOptions().setHostsValue(Buffer.buffer("127.0.0.2 nodes\n127.0.0.1 nodes\n"));
-    var vertx = Vertx.vertx(new VertxOptions().setAddressResolverOptions(hosts));
+    var names = CLUSTER.vertx().createDatagramSocket();
+    names.handler(query -> names.send(answer(query.data()), query.sender().port(), "127.0.0.1")).listen(0, "127.0.0.1").await();
+    var resolver = new AddressResolverOptions().addServer("127.0.0.1:" + names.localAddress().port());
+    var vertx = Vertx.vertx(new VertxOptions().setAddressResolverOptions(resolver));
     try {
-      assertThat(TorcClient.create(vertx, "nodes:" + CLUSTER.node(1).port()).send("PING").await().asText()).isEqualTo("PONG");
+      assertThat(TorcClient.create(vertx, "nodes.test:" + CLUSTER.node(1).port()).send("PING").await().asText()).isEqualTo("PONG");
     } finally {
       vertx.close().await();
     }
+  }
+
+  /** A reply of DNS with two A records. No node listens at the first one, 127.0.0.2. */
+  private static Buffer answer(Buffer query) {
+    return query.copy().setShort(2, (short) 0x8180).setShort(6, (short) 2)
+        .appendBytes(HexFormat.of().parseHex("c00c000100010000003c00047f000002" + "c00c000100010000003c00047f000001"));
   }
 }
