@@ -82,7 +82,8 @@ public final class Main implements Runnable {
         .addSubcommand(new ReplicasCommand()).addSubcommand(new TopologyCommand())
         .addSubcommand(new CertificatesCommand()).addSubcommand(new CheckConfigCommand())
         .addSubcommand(new GenerateCompletion()).addSubcommand(new BackupCommand())
-        .addSubcommand(new BackupsCommand()).addSubcommand(new RestoreCommand()).addSubcommand(new ImportCommand(starter))
+        .addSubcommand(new BackupsCommand()).addSubcommand(new RestoreCommand())
+        .addSubcommand(new ImportCommand(starter))
         .addSubcommand(new ExportCommand(starter)).addSubcommand(new ProfileCommand())
         .setUsageHelpAutoWidth(true).setExecutionStrategy(Main::run).setParameterExceptionHandler(Main::refuse)
         .setExecutionExceptionHandler(Main::fail);

@@ -46,7 +46,8 @@ final class RestoreCommand implements Callable<Integer> {
       description = "The directories that torc backup made, one of each node. Or one target of backups.")
   private List<String> sources;
 
-  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST, description = "Which backup of a target (default ${DEFAULT-VALUE}).")
+  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
+      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
   private String backup;
 
   @Mixin

@@ -26,6 +26,7 @@ final class Belongings {
   /** Complete when all have ended, or have failed to. */
   Future<?> close() {
     isClosed = true;
-    return Future.join(ends.keySet().stream().map(ends::remove).filter(Objects::nonNull).<Future<?>>map(Supplier::get).toList());
+    return Future
+        .join(ends.keySet().stream().map(ends::remove).filter(Objects::nonNull).<Future<?>>map(Supplier::get).toList());
   }
 }

@@ -90,7 +90,8 @@ final class CommandSender {
   /** The text is sent only if the cluster lacks it. */
   Future<TorcReply> eval(String script, List<String> keys, Object[] arguments) {
     var rest = Stream.of(List.of(keys.size()), keys, Arrays.asList(arguments)).<Object>flatMap(List::stream).toList();
-    BiFunction<String, String, TorcCommand> command = (name, first) -> TorcCommand.of(name, Stream.concat(Stream.of(first), rest.stream()).toArray());
+    BiFunction<String, String, TorcCommand> command = (name, first) -> TorcCommand.of(name,
+        Stream.concat(Stream.of(first), rest.stream()).toArray());
     var whole = command.apply("EVAL", script);
     return send(command.apply("EVALSHA", sha1(whole.words[1])), dispatcher::submit).reply()
         .recover(failure -> failure instanceof TorcException.Rejected it && it.code().equals("NOSCRIPT")
@@ -230,7 +231,8 @@ final class CommandSender {
     private final byte[][] words;
     private volatile long partMillis = PART_MILLIS;
 
-    private Wait(TorcCommand command, Traits traits, int waitAt, long waitMillis, Function<ClientCall, Future<TorcReply>> submit, TorcWait handle) {
+    private Wait(TorcCommand command, Traits traits, int waitAt, long waitMillis,
+        Function<ClientCall, Future<TorcReply>> submit, TorcWait handle) {
       this.handle = handle;
       this.words = command.words.clone();
       this.command = command;
@@ -241,7 +243,8 @@ final class CommandSender {
     }
 
     private Future<TorcReply> begin() {
-      int firstKey = 1 + IntStream.range(0, words.length).filter(at -> command.option(at).equals("STREAMS")).findFirst().orElse(words.length);
+      int firstKey = 1 + IntStream.range(0, words.length).filter(at -> command.option(at).equals("STREAMS")).findFirst()
+          .orElse(words.length);
       int streams = command.name.equals("XREAD") ? (words.length - firstKey) / 2 : 0;
       var fixed = IntStream.range(words.length - streams, words.length).filter(at -> command.option(at).equals("$"))
           .mapToObj(at -> lastId(words[at - streams]).map(id -> words[at] = id)).toList();
@@ -251,13 +254,19 @@ final class CommandSender {
 
     /** With {@code $}, each part and each repetition would skip the entries before it. */
     private Future<byte[]> lastId(byte[] stream) {
-      var call = new ClientCall(TorcCommand.words("XREVRANGE", stream, "+", "-", "COUNT", 1), stream, Safety.READ, timeout(command));
+      var call = new ClientCall(TorcCommand.words("XREVRANGE", stream, "+", "-", "COUNT", 1), stream, Safety.READ,
+          timeout(command));
       call.lane = Lane.ORDERED;
-      return submit.apply(call).map(last -> last.asList().isEmpty() ? TorcCommand.word("0") : last.asList().getFirst().asList().getFirst().asBytes())
+      return submit.apply(call)
+          .map(last -> last.asList().isEmpty()
+              ? TorcCommand.word("0")
+              : last.asList().getFirst().asList().getFirst().asBytes())
           .recover(failure -> {
             // A user without the right waits in one part.
             partMillis = waitMillis;
-            return failure instanceof TorcException.Rejected ? Future.succeededFuture(TorcCommand.word("$")) : Future.failedFuture(failure);
+            return failure instanceof TorcException.Rejected
+                ? Future.succeededFuture(TorcCommand.word("$"))
+                : Future.failedFuture(failure);
           });
     }
 

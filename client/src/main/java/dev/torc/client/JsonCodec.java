@@ -17,18 +17,25 @@ import java.util.function.Supplier;
 
 /** JSON by Jackson. */
 record JsonCodec<V>(Class<V> type, Supplier<ObjectMapper> mapper) implements Codec<V> {
-  /** A copy of the mapper of Vert.x at the first use. So it has the application's modules, and stored values keep their form. */
+  /**
+   * A copy of the mapper of Vert.x at the first use. So it has the application's modules, and stored values keep their
+   * form.
+   */
   private static final class Usual {
-    private static final ObjectMapper MAPPER = DatabindCodec.mapper().copy().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+    private static final ObjectMapper MAPPER = DatabindCodec.mapper().copy()
+        .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     static {
       var time = new JavaTimeModule();
       if (!MAPPER.getRegisteredModuleIds().contains(time.getTypeId())) {
         if (MAPPER.isEnabled(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)) {
-          List.of(Date.class, Calendar.class).forEach(old -> MAPPER.configOverride(old).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER)));
+          List.of(Date.class, Calendar.class)
+              .forEach(old -> MAPPER.configOverride(old).setFormat(JsonFormat.Value.forShape(JsonFormat.Shape.NUMBER)));
         }
-        MAPPER.registerModule(time).disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
-            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID).disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
+        MAPPER.registerModule(time)
+            .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, SerializationFeature.WRITE_DURATIONS_AS_TIMESTAMPS)
+            .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+            .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE);
       }
     }
   }

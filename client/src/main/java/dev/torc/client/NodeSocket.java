@@ -76,28 +76,37 @@ final class NodeSocket {
     return Vertx.currentContext() instanceof ContextInternal own ? own.promise() : Promise.promise();
   }
 
-  /** Connects to the first address of the host that answers, logs in and selects the database. A refusal of the node fails it with a rejection. */
+  /**
+   * Connects to the first address of the host that answers, logs in and selects the database. A refusal of the node
+   * fails it with a rejection.
+   */
   static Future<NodeSocket> open(ContextInternal context, NetClient client, ClusterAddress.Host host,
       ClusterAddress cluster, long timeoutMillis) {
     var tried = new HashSet<InetAddress>();
     BiFunction<List<InetAddress>, Throwable, Future<NodeSocket>> inTurn = (addresses, earlier) -> {
-      long eachMillis = Math.max(timeoutMillis / Math.max(1, addresses.size()), Math.min(timeoutMillis, LEAST_ATTEMPT_MILLIS));
+      long eachMillis = Math.max(timeoutMillis / Math.max(1, addresses.size()),
+          Math.min(timeoutMillis, LEAST_ATTEMPT_MILLIS));
       Future<NodeSocket> opened = Future.failedFuture(earlier);
       for (var address : addresses) {
         var target = new ConnectOptions().setHost(host.name()).setPort(host.port())
             .setRemoteAddress(SocketAddress.inetSocketAddress(new InetSocketAddress(address, host.port())));
-        opened = opened.recover(failure -> (failure instanceof TorcException.Rejected it && it.isFinal()) || !tried.add(address)
-            ? Future.failedFuture(failure) : openAt(context, client, target, cluster, eachMillis));
+        opened = opened
+            .recover(failure -> (failure instanceof TorcException.Rejected it && it.isFinal()) || !tried.add(address)
+                ? Future.failedFuture(failure)
+                : openAt(context, client, target, cluster, eachMillis));
       }
       return opened;
     };
     // The resolver of Vert.x takes only the first line of a name in /etc/hosts, so that of the system follows.
     return context.owner().nameResolver().resolveAll(host.name())
-        .compose(found -> inTurn.apply(found.stream().map(InetSocketAddress::getAddress).toList(), new UnknownHostException(host.name()))
-        .recover(failure -> context.executeBlocking(() -> List.of(InetAddress.getAllByName(host.name())), false).otherwise(List.of()).compose(more -> inTurn.apply(more, failure))));
+        .compose(found -> inTurn
+            .apply(found.stream().map(InetSocketAddress::getAddress).toList(), new UnknownHostException(host.name()))
+            .recover(failure -> context.executeBlocking(() -> List.of(InetAddress.getAllByName(host.name())), false)
+                .otherwise(List.of()).compose(more -> inTurn.apply(more, failure))));
   }
 
-  private static Future<NodeSocket> openAt(ContextInternal context, NetClient client, ConnectOptions target, ClusterAddress cluster, long timeoutMillis) {
+  private static Future<NodeSocket> openAt(ContextInternal context, NetClient client, ConnectOptions target,
+      ClusterAddress cluster, long timeoutMillis) {
     var options = cluster.options();
     if (options.tls != null) {
       var tls = options.tls.copy();
@@ -249,7 +258,9 @@ final class NodeSocket {
   }
 
   /** Whether the node reads more slowly than the client writes. */
-  boolean isFull() { return hasHungUp || socket.writeQueueFull(); }
+  boolean isFull() {
+    return hasHungUp || socket.writeQueueFull();
+  }
 
   /** Closes the sending side. The node then ends the wait of a command, answers it, and closes the connection. */
   void hangUp() {

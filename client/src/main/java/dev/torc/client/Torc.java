@@ -29,10 +29,10 @@ public final class Torc implements AutoCloseable {
       return cancellable(inner.begin(command));
     }
 
-  /** See {@link TorcSession#token()}. */
-  public TorcFuture<String> token() {
-    return new TorcFuture<>(inner.token());
-  }
+    /** See {@link TorcSession#token()}. */
+    public TorcFuture<String> token() {
+      return new TorcFuture<>(inner.token());
+    }
   }
 
   /** As {@link TorcLock}. */
@@ -43,20 +43,18 @@ public final class Torc implements AutoCloseable {
       this.inner = inner;
     }
 
-  /** See {@link TorcLock#fencingToken()}. */
-  public long fencingToken() {
-    return inner.fencingToken();
-  }
+    /** See {@link TorcLock#fencingToken()}. */
+    public long fencingToken() {
+      return inner.fencingToken();
+    }
 
-  /** See {@link TorcLock#isHeld()}. */
-  public boolean isHeld() {
-    return inner.isHeld();
-  }
+    /** See {@link TorcLock#isHeld()}. */
+    public boolean isHeld() { return inner.isHeld(); }
 
-  /** See {@link TorcLock#release()}. */
-  public TorcFuture<Boolean> release() {
-    return new TorcFuture<>(inner.release());
-  }
+    /** See {@link TorcLock#release()}. */
+    public TorcFuture<Boolean> release() {
+      return new TorcFuture<>(inner.release());
+    }
 
     /** See {@link TorcLock#lost()}. */
     public CompletionStage<Void> lost() {
@@ -89,7 +87,8 @@ public final class Torc implements AutoCloseable {
   public static Torc connect(String address, TorcOptions options) {
     var cluster = ClusterAddress.parse(address, options);
     var vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1).setUseDaemonThread(true)
-        .setFileSystemOptions(new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
+        .setFileSystemOptions(
+            new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false)));
     return new Torc(vertx, new TorcClient(new Dispatcher(vertx, cluster)));
   }
 
@@ -103,7 +102,9 @@ public final class Torc implements AutoCloseable {
     return send(TorcCommand.of(name, arguments));
   }
 
-  /** See {@link TorcClient#send(TorcCommand)}. A command that blocks can be {@linkplain TorcFuture#cancel cancelled}. */
+  /**
+   * See {@link TorcClient#send(TorcCommand)}. A command that blocks can be {@linkplain TorcFuture#cancel cancelled}.
+   */
   public TorcFuture<TorcReply> send(TorcCommand command) {
     return cancellable(client.begin(command));
   }

@@ -117,7 +117,10 @@ public final class TorcClient {
     return dispatcher.connectAlone();
   }
 
-  /** Refuses new requests, releases all locks, and closes all connections when the open requests have ended. Commands that block fail. */
+  /**
+   * Refuses new requests, releases all locks, and closes all connections when the open requests have ended. Commands
+   * that block fail.
+   */
   public Future<Void> close() {
     return dispatcher.close();
   }

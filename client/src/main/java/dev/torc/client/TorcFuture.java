@@ -21,7 +21,8 @@ public final class TorcFuture<T> extends CompletableFuture<T> {
 
   TorcFuture(Future<T> request, Runnable endWait) {
     this.endWait = endWait;
-    request.onComplete(result -> Thread.startVirtualThread(() -> complete(result)), failure -> Thread.startVirtualThread(() -> completeExceptionally(failure)));
+    request.onComplete(result -> Thread.startVirtualThread(() -> complete(result)),
+        failure -> Thread.startVirtualThread(() -> completeExceptionally(failure)));
   }
 
   /**

@@ -69,8 +69,10 @@ public final class TorcSubscription implements AutoCloseable {
       }
       place = next;
       Optional.ofNullable(old).ifPresent(it -> it.connection.close());
-      return isClosed ? next.connection.close() : next.connection.onPush(this::onPush).send(command).onFailure(failure -> next.connection.close())
-          .onSuccess(confirmed -> Optional.ofNullable(old).ifPresent(it -> subscriber.onGap())).mapEmpty();
+      return isClosed
+          ? next.connection.close()
+          : next.connection.onPush(this::onPush).send(command).onFailure(failure -> next.connection.close())
+              .onSuccess(confirmed -> Optional.ofNullable(old).ifPresent(it -> subscriber.onGap())).mapEmpty();
     });
   }
 
@@ -83,7 +85,8 @@ public final class TorcSubscription implements AutoCloseable {
       if (place.isOpen() && leftMillis > RETRY_MILLIS) {
         watch(leftMillis - RETRY_MILLIS);
       } else if (!isClosed) {
-        place.look().compose(it -> it.isOpen() && !it.isCutOff ? Future.succeededFuture() : move()).onComplete(looked -> watch(LOOK_MILLIS));
+        place.look().compose(it -> it.isOpen() && !it.isCutOff ? Future.succeededFuture() : move())
+            .onComplete(looked -> watch(LOOK_MILLIS));
       }
     });
   }

@@ -126,7 +126,8 @@ public final class TorcValues<V> {
 
   private static <T> Map<String, TorcFuture<T>> each(Map<String, AsyncResult<T>> results) {
     var futures = new LinkedHashMap<String, TorcFuture<T>>();
-    results.forEach((key, result) -> futures.put(key, new TorcFuture<>(Future.future(promise -> promise.handle(result)))));
+    results
+        .forEach((key, result) -> futures.put(key, new TorcFuture<>(Future.future(promise -> promise.handle(result)))));
     return Collections.unmodifiableMap(futures);
   }
 

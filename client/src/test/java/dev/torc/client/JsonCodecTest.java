@@ -19,7 +19,8 @@ class JsonCodecTest {
 
   @Test
   void timesAreTextsAndKeepTheirZone() {
-    var order = new Order(LocalDate.of(2026, 1, 2), ZonedDateTime.parse("2026-01-01T10:00+01:00[Europe/Paris]"), Duration.ofSeconds(90));
+    var order = new Order(LocalDate.of(2026, 1, 2), ZonedDateTime.parse("2026-01-01T10:00+01:00[Europe/Paris]"),
+        Duration.ofSeconds(90));
     var bytes = Codec.json(Order.class).encode(order);
     assertThat(bytes).asString().contains("\"2026-01-02\"", "\"PT1M30S\"");
     assertThat(Codec.json(Order.class).decode(bytes)).isEqualTo(order);
@@ -27,7 +28,8 @@ class JsonCodecTest {
 
   @Test
   void aFieldOfALaterVersionIsIgnored() {
-    assertThat(Codec.json(Order.class).decode(TorcCommand.word("{\"gift\":true}"))).isEqualTo(new Order(null, null, null));
+    assertThat(Codec.json(Order.class).decode(TorcCommand.word("{\"gift\":true}")))
+        .isEqualTo(new Order(null, null, null));
   }
 
   @Test

@@ -44,7 +44,8 @@ class ExamplesTest {
     var project = copy(HOME.resolve("client").resolve(example), directory.resolve(example));
     takeLibrariesFromTheUser(project.resolve("pom.xml"));
     var log = directory.resolve("maven.log");
-    var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test", "-Dquarkus.analytics.disabled=true",
+    var build = new ProcessBuilder(Path.of(System.getProperty("maven.home"), "bin", "mvn").toString(), "-B", "test",
+        "-Dquarkus.analytics.disabled=true",
         "-Dmaven.repo.local=" + repository(),
         "-Dtorc.test.ports=" + System.getProperty("torc.test.ports"))
         .directory(project.toFile()).redirectErrorStream(true).redirectOutput(log.toFile());

@@ -112,7 +112,8 @@ public final class TorcTestNode {
   Future<NodeLife> launch() {
     var settings = new HashMap<>(Map.of("torc.name", name, "torc.zone", name, "torc.data", data.toString(),
         "torc.client.port", "" + clientPort, "torc.peer.port", "" + peerPort, "torc.http.port", "" + httpPort,
-        "torc.client.cluster-port", "" + clusterPort, "torc.sentinel.port", "" + sentinelPort, "torc.sentinel.tls-port", "off"));
+        "torc.client.cluster-port", "" + clusterPort, "torc.sentinel.port", "" + sentinelPort, "torc.sentinel.tls-port",
+        "off"));
     cluster.settings(joins).forEach((key, value) -> settings.put(key, value.replace("{port}", "" + clientPort)));
     isCutOff = false;
     return NodeLife.start(NodeConfig.of(settings), end -> {

@@ -236,7 +236,8 @@ class ClientOnThreeNodesTest {
   private int nodeWith(String word, List<Integer> nodes) {
     var connections = nodes.stream().map(node -> pinnedTo(node).connect().await()).toList();
     var turn = new AtomicInteger();
-    Waiting.until(() -> connections.get(turn.incrementAndGet() % nodes.size()).send("CLIENT", "LIST").await().asText().contains(word));
+    Waiting.until(() -> connections.get(turn.incrementAndGet() % nodes.size()).send("CLIENT", "LIST").await().asText()
+        .contains(word));
     return nodes.get(turn.get() % nodes.size());
   }
 }

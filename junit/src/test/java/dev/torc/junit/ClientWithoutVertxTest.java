@@ -40,8 +40,11 @@ class ClientWithoutVertxTest {
 
   @Test
   void itsMethodsNameNoTypeOfVertx() {
-    assertThat(Stream.of(Torc.class, Torc.Lock.class, Torc.Session.class, TorcValues.class, TorcFuture.class, TorcSubscription.class, Codec.class)
-        .flatMap(type -> Stream.of(type.getMethods())).map(method -> method.toGenericString())).noneMatch(it -> it.contains("vertx"));
+    assertThat(Stream
+        .of(Torc.class, Torc.Lock.class, Torc.Session.class, TorcValues.class, TorcFuture.class, TorcSubscription.class,
+            Codec.class)
+        .flatMap(type -> Stream.of(type.getMethods())).map(method -> method.toGenericString()))
+        .noneMatch(it -> it.contains("vertx"));
   }
 
   @Test
@@ -51,13 +54,16 @@ class ClientWithoutVertxTest {
     assertThat(texts.getAll(List.of("a:1")).await().get("a:1").await().value()).contains("x");
     assertThat(texts.scan("a:*")).containsExactly("a:1");
     assertThatThrownBy(torc.send("INCR", "a:1")::await).isInstanceOf(TorcException.Rejected.class);
-    assertThatThrownBy(texts.updateAtomically("a:1", old -> torc.send("PING").await().asText())::await).hasMessageContaining("must not wait");
+    assertThatThrownBy(texts.updateAtomically("a:1", old -> torc.send("PING").await().asText())::await)
+        .hasMessageContaining("must not wait");
   }
 
   @Test
   void theTextOfAScriptIsSentOnce() {
     long before = Waiting.calls(CLUSTER, 1, "eval");
-    assertThat(Stream.of(5, 2).map(by -> torc.eval("return redis.call('INCRBY', KEYS[1], ARGV[1])", List.of("sum"), by).await().asLong())).containsExactly(5L, 7L);
+    assertThat(Stream.of(5, 2)
+        .map(by -> torc.eval("return redis.call('INCRBY', KEYS[1], ARGV[1])", List.of("sum"), by).await().asLong()))
+        .containsExactly(5L, 7L);
     assertThat(Waiting.calls(CLUSTER, 1, "eval")).isEqualTo(before + 1);
   }
 
@@ -71,7 +77,8 @@ class ClientWithoutVertxTest {
       LockSupport.parkNanos(job % 10 * 500_000);
       cancelled += pop.cancel(true) ? 1 : 0;
       push.await();
-      assertThat((pop.isCancelled() ? torc.send("LPOP", "jobs").await() : pop.await().asList().getLast()).asLong()).isEqualTo(job);
+      assertThat((pop.isCancelled() ? torc.send("LPOP", "jobs").await() : pop.await().asList().getLast()).asLong())
+          .isEqualTo(job);
     }
     assertThat(cancelled).isPositive();
   }
@@ -107,11 +114,13 @@ class ClientWithoutVertxTest {
   @Test
   void eachAddressOfANameIsTried() {
     var names = CLUSTER.vertx().createDatagramSocket();
-    names.handler(query -> names.send(answer(query.data()), query.sender().port(), "127.0.0.1")).listen(0, "127.0.0.1").await();
+    names.handler(query -> names.send(answer(query.data()), query.sender().port(), "127.0.0.1")).listen(0, "127.0.0.1")
+        .await();
     var resolver = new AddressResolverOptions().addServer("127.0.0.1:" + names.localAddress().port());
     var vertx = Vertx.vertx(new VertxOptions().setAddressResolverOptions(resolver));
     try {
-      assertThat(TorcClient.create(vertx, "nodes.test:" + CLUSTER.node(1).port()).send("PING").await().asText()).isEqualTo("PONG");
+      assertThat(TorcClient.create(vertx, "nodes.test:" + CLUSTER.node(1).port()).send("PING").await().asText())
+          .isEqualTo("PONG");
     } finally {
       vertx.close().await();
     }

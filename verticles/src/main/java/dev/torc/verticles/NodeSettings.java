@@ -53,7 +53,7 @@ final class NodeSettings {
     var tls = config.tls();
     return new Member.ClientPorts(config.clusterPort().number(),
         tls.clusterPort().isOn() ? tls.clusterPort().number() : tls.port(),
- new Member.SentinelPorts(config.sentinel().plain().number(), config.sentinel().secure().number(), tls.port()));
+        new Member.SentinelPorts(config.sentinel().plain().number(), config.sentinel().secure().number(), tls.port()));
   }
 
   /** @param life a random number, new at each start */

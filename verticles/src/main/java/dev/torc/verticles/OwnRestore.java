@@ -46,19 +46,23 @@ record OwnRestore(NodeConfig config) {
       return;
     }
     try (var archive = new BackupArchive(config.backup().target(), config.backup())) {
-      var manifest = running.isEmpty() ? Optional.of(archive.named(config.backup().restore())) : archive.list().stream().filter(it -> awaits(running, it)).findFirst();
+      var manifest = running.isEmpty()
+          ? Optional.of(archive.named(config.backup().restore()))
+          : archive.list().stream().filter(it -> awaits(running, it)).findFirst();
       if (manifest.isPresent()) {
         restore(archive, manifest.get(), scratch);
       }
     } catch (IOException | BackupException | EngineException failed) {
-      throw new StartException("the backup " + config.backup().restore() + " cannot be restored: " + failed.getMessage(), failed);
+      throw new StartException(
+          "the backup " + config.backup().restore() + " cannot be restored: " + failed.getMessage(), failed);
     }
   }
 
   /** Whether the other founders have begun from this backup, and this node has never run. */
   private boolean awaits(List<Member> running, BackupManifest manifest) {
     var id = Restore.idOf(founders().indexOf(self()), secret(manifest));
-    return running.stream().filter(member -> member.id().equals(id)).mapToLong(Member::generation).max().orElse(-1) == 0;
+    return running.stream().filter(member -> member.id().equals(id)).mapToLong(Member::generation).max()
+        .orElse(-1) == 0;
   }
 
   private void restore(BackupArchive archive, BackupManifest manifest, Path scratch) throws IOException {
@@ -66,7 +70,8 @@ record OwnRestore(NodeConfig config) {
     LOG.info("restoring the backup {} from {}, {} bytes", manifest, archive, manifest.bytes());
     DirectoryTree.delete(scratch);
     var copies = archive.download(manifest, scratch.resolve("copies"), LOG::warn);
-    var restored = new Restore(copies, founders(), scratch.resolve("nodes"), false, secret(manifest), self::equals).run().getFirst();
+    var restored = new Restore(copies, founders(), scratch.resolve("nodes"), false, secret(manifest), self::equals)
+        .run().getFirst();
     DirectoryTree.delete(scratch.resolve("copies"));
     try (var files = Files.list(restored.directory())) {
       // The identity comes last, and marks the directory as complete.
@@ -91,12 +96,17 @@ record OwnRestore(NodeConfig config) {
   private List<Seed> founders() {
     return config.cluster().seeds().isEmpty()
         ? List.of(new Seed(host(), config.client().port(), config.peer().port()))
-        : config.cluster().seeds().stream().distinct().sorted(Comparator.comparing(Seed::host).thenComparing(Seed::port)).toList();
+        : config.cluster().seeds().stream().distinct()
+            .sorted(Comparator.comparing(Seed::host).thenComparing(Seed::port)).toList();
   }
 
   /** A seed may have a shorter name of the host. */
   private Seed self() {
-    return founders().stream().filter(it -> founders().size() == config.cluster().expect() && it.peerPort() == config.peer().port() && (host() + ".").startsWith(it.host() + ".")).findFirst()
-        .orElseThrow(() -> new StartException("torc.backup.restore needs all " + config.cluster().expect() + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port()));
+    return founders().stream()
+        .filter(it -> founders().size() == config.cluster().expect() && it.peerPort() == config.peer().port()
+            && (host() + ".").startsWith(it.host() + "."))
+        .findFirst()
+        .orElseThrow(() -> new StartException("torc.backup.restore needs all " + config.cluster().expect()
+            + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port()));
   }
 }

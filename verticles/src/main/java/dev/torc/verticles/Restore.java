@@ -58,7 +58,8 @@ import java.util.function.Predicate;
  * @param secret random. The ids and the cluster key follow from it
  * @param isWritten which of the nodes get a directory
  */
-public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret, Predicate<Seed> isWritten) {
+public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret,
+    Predicate<Seed> isWritten) {
   private static final long MEMORY_BYTES = 512 << 20;
   private static final String DEFAULT = "default";
   /** The new nodes, until all of them are complete. */
@@ -141,12 +142,13 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       try {
         var plan = plan(reader, former, policies);
         for (var member : plan.members.stream().filter(it -> isWritten.test(addressOf(it))).toList()) {
- NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
+          NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
           made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size()));
         }
         fill(reader, former, plan, made);
         var key = ClusterKey.none(Optional.empty());
-        key.take(derived("key", secret), Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
+        key.take(derived("key", secret),
+            Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
           save(node, plan);
           key.keepIn(unfinished.resolve(node.member().name()));

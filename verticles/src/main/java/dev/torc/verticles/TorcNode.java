@@ -213,7 +213,9 @@ public final class TorcNode {
         var clients = new ClientRegistry(config.client().maxClients(),
             ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
         var shared = new SharedView(view, keys.key());
-        var state = NodeState.of(config, shared, engine, NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry), runId(random));
+        var state = NodeState.of(config, shared, engine,
+            NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry),
+            runId(random));
         LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
             config.data().toAbsolutePath());
         var keeping = new KeyKeeping(keys.key(), new PeerCall(config.peer(), keys.key()), config.cluster().name(),

@@ -46,7 +46,8 @@ public record PortCheck(String host, int client, int peer, int http, int cluster
   /** A node starts without an automatic port for Sentinel clients that another process has. */
   public static SentinelSettings freeSentinelPorts(NodeConfig config, Consumer<String> warnings) {
     return config.sentinel().keeping(port -> {
-      var line = of(config).tcp(port.number(), "Sentinel clients").map(it -> it + "; " + port.key() + " sets another one, or off");
+      var line = of(config).tcp(port.number(), "Sentinel clients")
+          .map(it -> it + "; " + port.key() + " sets another one, or off");
       if (line.isPresent() && !port.isAutomatic()) {
         throw new StartException(line.get());
       }

@@ -120,7 +120,8 @@ public class NodeCommand implements Callable<Integer> {
         .from(new ConfigSources(SetFlags.of(settings, warnings::add), environment, Optional.ofNullable(file),
             warnings::add));
     written.memory().checkLaunch(MemorySettings.launchedBytes());
-    NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add), PortCheck.freeSentinelPorts(written, warnings::add)));
+    NodeConfig config = withLogin(written.with(PortCheck.freeClusterPort(written, warnings::add),
+        PortCheck.freeSentinelPorts(written, warnings::add)));
     System.setProperty("torc.log.level", config.log().level().name());
     System.setProperty("torc.log.format", config.log().format().name().toLowerCase(Locale.ROOT));
     // The logger reads its level when it is created.

@@ -29,7 +29,7 @@ import picocli.CommandLine.Spec;
     description = "Has each node copy its database, to a target or on its own disk.", footer = {
         "",
         "With --to, or without DIR, the nodes upload what the target lacks. Otherwise the copies stay on the nodes.",
- "These copies are hard links: they are made at once, and take space only when the data changes.",
+        "These copies are hard links: they are made at once, and take space only when the data changes.",
         "Copy them to another machine, and delete them. ${ROOT-COMMAND-NAME} restore founds a cluster from them."})
 public final class BackupCommand implements Callable<Integer> {
   private static final int TIMEOUT_MILLIS = 5_000;
@@ -40,8 +40,9 @@ public final class BackupCommand implements Callable<Integer> {
   @Spec
   private CommandSpec spec;
 
-  @Parameters(arity = "0..1", paramLabel = "DIR", description = "The name of the new directories: backups/DIR, where each node has its"
-      + " data. At a target, the name of a backup that no retention deletes.")
+  @Parameters(arity = "0..1", paramLabel = "DIR",
+      description = "The name of the new directories: backups/DIR, where each node has its"
+          + " data. At a target, the name of a backup that no retention deletes.")
   private String name;
 
   @Option(names = "--to", paramLabel = "TARGET", description = BackupSettings.TARGETS + " (default: backup.target).")
@@ -61,7 +62,8 @@ public final class BackupCommand implements Callable<Integer> {
 
   /** The node continues if this process ends. */
   private int upload() {
-    var words = List.of("KV.BACKUP", "UPLOAD", name == null ? "" : name, target == null ? "" : TargetOptions.checked("--to", target));
+    var words = List.of("KV.BACKUP", "UPLOAD", name == null ? "" : name,
+        target == null ? "" : TargetOptions.checked("--to", target));
     spec.commandLine().getOut().println(asked.<String>answer(Integer.MAX_VALUE, node -> node.text(words)));
     return 0;
   }

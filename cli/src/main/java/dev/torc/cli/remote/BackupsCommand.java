@@ -17,14 +17,16 @@ import picocli.CommandLine.Spec;
 
 /** Lists, verifies and deletes the backups at a target. It needs no running node. */
 @Command(name = "backups", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Lists, verifies or deletes the backups at a target.", footer = {"", "The exit code is 1 if something is damaged."})
+    description = "Lists, verifies or deletes the backups at a target.",
+    footer = {"", "The exit code is 1 if something is damaged."})
 public final class BackupsCommand implements Callable<Integer> {
   private static final String ROW = "%-24s  %-20s  %-16s  %15s  %s%n";
 
   @Spec
   private CommandSpec spec;
 
-  @Parameters(arity = "0..1", paramLabel = "TARGET", description = BackupSettings.TARGETS + " (default: backup.target).")
+  @Parameters(arity = "0..1", paramLabel = "TARGET",
+      description = BackupSettings.TARGETS + " (default: backup.target).")
   private String target = "";
 
   @Option(names = "--verify", paramLabel = "NAME", description = "Reads all of this backup, or of the latest.")
@@ -49,12 +51,14 @@ public final class BackupsCommand implements Callable<Integer> {
         verify(archive, archive.named(verified), out);
       } else if (deleted != null) {
         archive.delete(deleted);
-        out.println("Deleted " + deleted + (archive.sweep(0) ? "." : ". A backup is running, and frees the space at its end."));
+        out.println(
+            "Deleted " + deleted + (archive.sweep(0) ? "." : ". A backup is running, and frees the space at its end."));
       } else {
         var all = archive.list(this::onDamage);
         out.printf(ROW, "name", "taken", "cluster", "bytes", "copies");
-        all.forEach(it -> out.printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(), it.bytes(),
-            String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
+        all.forEach(
+            it -> out.printf(ROW, it.name(), Instant.ofEpochSecond(it.takenMillis() / 1_000), it.cluster(), it.bytes(),
+                String.join(", ", it.copies().stream().map(BackupManifest.Copy::name).toList())));
       }
     }
     out.flush();

@@ -17,7 +17,8 @@ public final class RingJson {
         && view.slotsLeft() == 0;
     return new JsonObject().put("node", view.name()).put("ready", view.ready()).put("healthy", isHealthy)
         .put("slots_moving", view.slotsLeft()).put("nodes", new JsonArray(nodes)).put("repairs", new JsonArray(open))
-        .put("backup_age_seconds", known(view.backupAgeSeconds())).put("advice", new JsonArray(view.advice())).put("warnings", new JsonArray(view.warnings())).encodePrettily();
+        .put("backup_age_seconds", known(view.backupAgeSeconds())).put("advice", new JsonArray(view.advice()))
+        .put("warnings", new JsonArray(view.warnings())).encodePrettily();
   }
 
   private static JsonObject node(RingView.Member node, Repairs repairs) {

@@ -25,7 +25,9 @@ public record BackupCopies(List<Path> directories, Optional<Path> downloaded) im
   }
 
   private static List<Path> copiesIn(Path directory) {
-    return Stream.concat(Stream.of(directory), Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).map(File::toPath))
+    return Stream
+        .concat(Stream.of(directory),
+            Stream.ofNullable(directory.toFile().listFiles()).flatMap(Stream::of).map(File::toPath))
         .filter(Backup::isIn).sorted().toList();
   }
 
@@ -33,15 +35,18 @@ public record BackupCopies(List<Path> directories, Optional<Path> downloaded) im
    * @param name of a backup at a target
    * @param scratch has room for all copies
    */
-  public static BackupCopies of(List<String> sources, String name, TargetOptions options, Path scratch, Consumer<String> notes) throws IOException {
+  public static BackupCopies of(List<String> sources, String name, TargetOptions options, Path scratch,
+      Consumer<String> notes) throws IOException {
     if (sources.size() > 1 || !isTarget(sources.getFirst())) {
-      return new BackupCopies(sources.stream().map(Path::of).flatMap(it -> copiesIn(it).isEmpty() ? Stream.of(it) : copiesIn(it).stream()).toList(), Optional.empty());
+      return new BackupCopies(sources.stream().map(Path::of)
+          .flatMap(it -> copiesIn(it).isEmpty() ? Stream.of(it) : copiesIn(it).stream()).toList(), Optional.empty());
     }
     var directory = Files.createTempDirectory(Files.createDirectories(scratch), "backup-");
     try (var archive = options.open(sources.getFirst())) {
       var manifest = archive.named(name);
       notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
-      return new BackupCopies(archive.download(manifest, directory, warning -> notes.accept("Warning: " + warning)), Optional.of(directory));
+      return new BackupCopies(archive.download(manifest, directory, warning -> notes.accept("Warning: " + warning)),
+          Optional.of(directory));
     } catch (IOException | RuntimeException failed) {
       DirectoryTree.delete(directory);
       throw failed;

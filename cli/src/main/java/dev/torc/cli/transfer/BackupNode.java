@@ -35,7 +35,8 @@ final class BackupNode implements AutoCloseable {
   /** @param scratch has room for one copy of the data */
   static BackupNode start(List<Path> copies, Path scratch, NodeStarter starter, TransferReport report)
       throws IOException {
-    var backup = new BackupNode(Files.createTempDirectory(Files.createDirectories(scratch), "export-"), RehearseCommand.freePorts(3));
+    var backup = new BackupNode(Files.createTempDirectory(Files.createDirectories(scratch), "export-"),
+        RehearseCommand.freePorts(3));
     try {
       report.say("Restoring the backup into %s.", backup.directory);
       var restored = new Restore(copies, List.of(new Seed(HOST, backup.ports[0], backup.ports[1])), backup.directory,

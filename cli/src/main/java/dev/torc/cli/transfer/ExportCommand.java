@@ -65,7 +65,8 @@ public final class ExportCommand implements Callable<Integer> {
   }
 
   /** The file gets its name when it is complete. */
-  static void write(ClusterAccess cluster, BiPredicate<Integer, Bytes> isWanted, Path file, TransferReport report) throws IOException {
+  static void write(ClusterAccess cluster, BiPredicate<Integer, Bytes> isWanted, Path file, TransferReport report)
+      throws IOException {
     var directory = file.toAbsolutePath().getParent();
     var unfinished = Files.createTempFile(directory, "export-", ".unfinished");
     unfinished.toFile().deleteOnExit();

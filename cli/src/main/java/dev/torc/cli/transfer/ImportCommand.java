@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 
 /** Copies the keys and functions of an RDB file or a Redis server into the cluster. */
 @Command(name = "import", mixinStandardHelpOptions = true, sortOptions = false,
-    description = "Copies a backup, the files of Redis, a Redis server or a Redis Cluster into a running cluster.", footer = {
+    description = "Copies a backup, the files of Redis, a Redis server or a Redis Cluster into a running cluster.",
+    footer = {
         "",
         "An import may be interrupted. The same command then continues it.",
         "The exit code is 0 if nothing is missing, 2 if keys were skipped or differ, and 1 after an error."})
@@ -80,7 +81,8 @@ public final class ImportCommand implements Callable<Integer> {
   @Mixin
   private AskedNode node;
 
-  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST, description = "Which backup of a target (default ${DEFAULT-VALUE}).")
+  @Option(names = "--backup", paramLabel = "NAME", defaultValue = BackupArchive.LATEST,
+      description = "Which backup of a target (default ${DEFAULT-VALUE}).")
   private String backup;
 
   @Mixin

@@ -26,7 +26,7 @@ import java.util.zip.GZIPInputStream;
 /** The bytes of a SOURCE that is no server: a file, a pipe, or an append-only directory. Each may be compressed. */
 final class SourceFiles {
   static final String FORMS = "an RDB or append-only file, also with gzip; an appendonlydir; - for standard input;"
- + " a target of backups, or a directory with the copies of one; or "
+      + " a target of backups, or a directory with the copies of one; or "
       + RedisSource.FORM;
   private static final int BUFFER_BYTES = 64 << 10;
   private static final Pattern LISTED = Pattern.compile("file \"?([^/]+?)\"? seq \\d+ type ([bhi])( .*)?");

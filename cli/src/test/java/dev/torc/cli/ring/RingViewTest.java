@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +20,8 @@ class RingViewTest {
 
   @Test
   void theSectionOfInfoIsAView() {
-    assertThat(RingView.parse(INFO)).isEqualTo(new RingView(true, "ab12", "n1", "no", 10, 0, List.of(), List.of(),
+    assertThat(RingView.parse(INFO)).usingRecursiveComparison().ignoringFields("fields").isEqualTo(new RingView(true,
+        "ab12", "n1", "no", 10, 0, List.of(), List.of(),
         List.of(
             new RingView.Member("n1", "00000000000000aa", "127.0.0.1:7001", 0, 0, "up", "default", 50.25, 12, 0, -1, 0,
                 false, 12_345, 33,
@@ -28,7 +30,8 @@ class RingViewTest {
                 2,
                 false,
                 -1, -1,
-                "12.5", "n1, n3", 0))));
+                "12.5", "n1, n3", 0)),
+        Map.of()));
     assertThat(RingView.parse(INFO).isUp(7001)).isTrue();
     assertThat(RingView.parse(INFO).isUp(7002)).isFalse();
   }

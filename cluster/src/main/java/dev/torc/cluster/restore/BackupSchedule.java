@@ -26,6 +26,8 @@ public record BackupSchedule(long everyMillis, long offsetMillis) {
     long lateMillis = Math.floorMod(nowMillis - offsetMillis, everyMillis);
     long turnMillis = Math.min(MOST_TURN_MILLIS, everyMillis / TURNS);
     boolean hasTurn = lateMillis / turnMillis % TURNS == rank && triedMillis < nowMillis - lateMillis % turnMillis;
-    return hasTurn && coveredMillis < nowMillis - lateMillis ? OptionalLong.of(nowMillis - lateMillis) : OptionalLong.empty();
+    return hasTurn && coveredMillis < nowMillis - lateMillis
+        ? OptionalLong.of(nowMillis - lateMillis)
+        : OptionalLong.empty();
   }
 }

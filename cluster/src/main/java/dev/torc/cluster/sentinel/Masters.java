@@ -154,7 +154,9 @@ public final class Masters {
     for (var choice : List.copyOf(choices.values())) {
       if (!outlook.fit.contains(choice.node())) {
         long sinceMillis = unfitSinceMillis.computeIfAbsent(choice.node(), first -> now.steadyMillis());
-        if (choice.node().equals(self) ? outlook.reachesHalf : isSettled && now.steadyMillis() - sinceMillis >= UNFIT_MILLIS) {
+        if (choice.node().equals(self)
+            ? outlook.reachesHalf
+            : isSettled && now.steadyMillis() - sinceMillis >= UNFIT_MILLIS) {
           replace(choice, now);
         }
       }
@@ -185,7 +187,8 @@ public final class Masters {
       hasNews = false;
       gossipAtMillis = now.steadyMillis() + GOSSIP_MILLIS;
     }
-    receivers.forEach(peer -> effects.send(peer, new ByteWriter(256).all(List.copyOf(asked), (name, out) -> out.bytes(name))
-        .all(List.copyOf(choices.values()), MasterChoice::write).finish()));
+    receivers
+        .forEach(peer -> effects.send(peer, new ByteWriter(256).all(List.copyOf(asked), (name, out) -> out.bytes(name))
+            .all(List.copyOf(choices.values()), MasterChoice::write).finish()));
   }
 }

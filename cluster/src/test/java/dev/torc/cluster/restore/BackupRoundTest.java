@@ -22,7 +22,8 @@ class BackupRoundTest {
 
   @Test
   void noCopyIsTakenBeforeAllNodesAreHeld() {
-    assertThat(List.of(after(1, 1, 1), after(2, 1, 2), after(2, 2, 3), after(3, 3, 4), after(4, 3, HOUR), after(4, 4, 2 * HOUR)))
+    assertThat(List.of(after(1, 1, 1), after(2, 1, 2), after(2, 2, 3), after(3, 3, 4), after(4, 3, HOUR),
+        after(4, 4, 2 * HOUR)))
         .containsExactly(Step.HOLD, Step.HOLD, Step.TAKE, Step.UPLOAD, Step.UPLOAD, Step.END);
     assertThat(round.failures()).isEmpty();
   }

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Timeout;
 class BackupTargetTest {
   private static final String TARGET = "s3://torc/shop";
 
-  private final Map<String, String> variables = new HashMap<>(Map.of("TORC_BACKUP_TARGET", TARGET, "TORC_BACKUP_EVERY", "0", "TORC_BACKUP_KEEP", "1"));
+  private final Map<String, String> variables = new HashMap<>(
+      Map.of("TORC_BACKUP_TARGET", TARGET, "TORC_BACKUP_EVERY", "0", "TORC_BACKUP_KEEP", "1"));
 
   @Test
   void keysAndTheWholeClusterReturnFromTheTarget() throws IOException {
@@ -33,14 +34,18 @@ class BackupTargetTest {
       try (var cluster = Cluster.start("target", 3, variables, Cluster.HASTE)) {
         assertThat(call(cluster, 0, "MSET", "cart:1", "milk", "cart:2", "tea", "other", "x")).isEqualTo("OK");
         call(cluster, 0, "RPUSH", "cart:list", "a", "b");
-        assertThat(torc("backup", "first", "--to", TARGET, "--port", "" + cluster.port(0))).contains("n3 ", "first is complete");
+        assertThat(torc("backup", "first", "--to", TARGET, "--port", "" + cluster.port(0))).contains("n3 ",
+            "first is complete");
         bringDeletedKeysBack(cluster);
         loseAllDisks(cluster);
         followTheScheduleWithoutANode(cluster);
         s3.process().destroyForcibly();
-        Eventually.that("status warns", Duration.ofSeconds(90), () -> call(cluster, 1, "INFO", "torc").toString().contains("backups fail"));
-        Eventually.that("no copy is left", Duration.ofSeconds(90), () -> !Files.exists(cluster.home(1).resolve("backups/.upload")));
-        assertThat(cluster.log(1) + call(cluster, 1, "CONFIG", "GET", "*")).contains(TARGET).doesNotContain(S3Server.SECRET);
+        Eventually.that("status warns", Duration.ofSeconds(90),
+            () -> call(cluster, 1, "INFO", "torc").toString().contains("backups fail"));
+        Eventually.that("no copy is left", Duration.ofSeconds(90),
+            () -> !Files.exists(cluster.home(1).resolve("backups/.upload")));
+        assertThat(cluster.log(1) + call(cluster, 1, "CONFIG", "GET", "*")).contains(TARGET)
+            .doesNotContain(S3Server.SECRET);
       }
     }
   }
@@ -48,7 +53,8 @@ class BackupTargetTest {
   private void bringDeletedKeysBack(Cluster cluster) {
     call(cluster, 0, "DEL", "cart:1", "cart:list", "other");
     call(cluster, 0, "SET", "cart:2", "coffee");
-    torc("import", TARGET, "--match", "cart:*", "--port", "" + cluster.port(1), "--state", Cluster.fresh("import") + "/state");
+    torc("import", TARGET, "--match", "cart:*", "--port", "" + cluster.port(1), "--state",
+        Cluster.fresh("import") + "/state");
     assertThat(call(cluster, 2, "MGET", "cart:1", "cart:2", "other")).isEqualTo(Arrays.asList("milk", "coffee", null));
     assertThat(call(cluster, 2, "LRANGE", "cart:list", "0", "-1")).isEqualTo(List.of("a", "b"));
   }
@@ -67,7 +73,8 @@ class BackupTargetTest {
 
   private void followTheScheduleWithoutANode(Cluster cluster) {
     cluster.kill(0);
-    Eventually.that("two backups lack n1", Duration.ofMinutes(4), () -> (cluster.log(1) + cluster.log(2)).lines().filter(it -> it.contains("backup: Warning: there is no copy of n1")).count() > 1);
+    Eventually.that("two backups lack n1", Duration.ofMinutes(4), () -> (cluster.log(1) + cluster.log(2)).lines()
+        .filter(it -> it.contains("backup: Warning: there is no copy of n1")).count() > 1);
     assertThat(torc("backups")).contains("first", "  n2, n3");
     assertThat(torc("backups", "--verify", "first")).contains("n1  intact");
     assertThat(torc("status", "--port", "" + cluster.port(1))).contains("The last complete backup is ");

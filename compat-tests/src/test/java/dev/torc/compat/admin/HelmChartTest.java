@@ -29,7 +29,8 @@ class HelmChartTest {
   @Test
   void theFileIsWhatTheChartPrints() {
     assertThat(Packages.CHECKOUT.resolve("deploy/kubernetes.yaml")).hasContent(Manifests.of().text());
-    var lint = Program.run(Program.fetched("tools", "helm"), "lint", "--strict", Packages.CHECKOUT.resolve("deploy/helm").toString());
+    var lint = Program.run(Program.fetched("tools", "helm"), "lint", "--strict",
+        Packages.CHECKOUT.resolve("deploy/helm").toString());
     assertThat(lint.exit()).as(lint.text()).isZero();
   }
 
@@ -37,8 +38,10 @@ class HelmChartTest {
   void whatKubernetesCannotChangeIsAsInTheReleasedFile() throws IOException {
     var released = new Manifests(Files.readString(Path.of("src/test/resources/kubernetes-at-72395826.yaml")));
     var present = Manifests.of();
-    for (var path : List.of("StatefulSet torc/spec/selector", "StatefulSet torc/spec/serviceName", "StatefulSet torc/spec/podManagementPolicy",
-        "StatefulSet torc/spec/volumeClaimTemplates", "Service torc/spec/clusterIP", "Service torc-clients/spec/selector", "PodDisruptionBudget torc/spec", "NetworkPolicy torc/spec/podSelector")) {
+    for (var path : List.of("StatefulSet torc/spec/selector", "StatefulSet torc/spec/serviceName",
+        "StatefulSet torc/spec/podManagementPolicy",
+        "StatefulSet torc/spec/volumeClaimTemplates", "Service torc/spec/clusterIP",
+        "Service torc-clients/spec/selector", "PodDisruptionBudget torc/spec", "NetworkPolicy torc/spec/podSelector")) {
       assertThat(present.at(path)).as(path).isNotNull().isEqualTo(released.at(path));
     }
     assertThat(present.variables()).containsAllEntriesOf(released.variables());
@@ -46,8 +49,10 @@ class HelmChartTest {
 
   @Test
   void aNodeTakesTheSettingsOfAllOptions(@TempDir Path tls) throws Exception {
-    var all = Manifests.of("zones=true", "antiAffinity=required", "tls.secret=certificate", "tls.clients=optional", "backup.claim=shared", "backup.keep=3",
-        "backup.restore=latest", "monitoring.enabled=true", "sentinel.names={shop}", "settings.client\\.max-clients=1000000");
+    var all = Manifests.of("zones=true", "antiAffinity=required", "tls.secret=certificate", "tls.clients=optional",
+        "backup.claim=shared", "backup.keep=3",
+        "backup.restore=latest", "monitoring.enabled=true", "sentinel.names={shop}",
+        "settings.client\\.max-clients=1000000");
     var authority = Authority.create("tests", Duration.ofDays(1), Instant.now(), new SecureRandom());
     var issued = authority.issue("torc", List.of("localhost"), Authority.Use.NODE, Duration.ofDays(1));
     Files.writeString(tls.resolve("ca.crt"), authority.self().certificate());
@@ -59,9 +64,11 @@ class HelmChartTest {
     var node = NodeConfig.from(new ConfigSources(Map.of(), variables, Optional.empty(), warnings::add));
 
     assertThat(warnings).isEmpty();
-    assertThat(List.<Object>of(node.backup().keep(), node.backup().restore(), node.sentinel().names(), node.client().maxClients())).containsExactly(3, "latest", List.of("shop"), 1_000_000);
+    assertThat(List.<Object>of(node.backup().keep(), node.backup().restore(), node.sentinel().names(),
+        node.client().maxClients())).containsExactly(3, "latest", List.of("shop"), 1_000_000);
     assertThat(all.ofContainer("volumeMounts").toString()).contains("=/tls,", "=" + node.backup().target());
-    assertThat(all.ofContainer("ports").toString()).contains("=" + node.tls().port(), "=" + node.tls().clusterPort().number(), "=" + node.sentinel().secure().number());
+    assertThat(all.ofContainer("ports").toString()).contains("=" + node.tls().port(),
+        "=" + node.tls().clusterPort().number(), "=" + node.sentinel().secure().number());
     assertThat(all.at("PrometheusRule torc/spec/groups").toString()).contains("TorcBackupOverdue");
     assertThat(all.at("StatefulSet torc/spec/template/spec/affinity").toString()).contains("requiredDuringScheduling");
   }

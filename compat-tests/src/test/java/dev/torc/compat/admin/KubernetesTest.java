@@ -107,7 +107,8 @@ class KubernetesTest {
     assertThat(node.name()).isEqualTo("torc-0");
     var ports = ports(list(container, "ports"), "containerPort");
     assertThat(ports).containsExactlyElementsOf(Stream
-        .of(node.client().port(), node.httpPort(), node.clusterPort().number(), node.sentinel().plain().number(), node.peer().port(),
+        .of(node.client().port(), node.httpPort(), node.clusterPort().number(), node.sentinel().plain().number(),
+            node.peer().port(),
             node.peer().port() + "/udp")
         .map(Object::toString).sorted().toList());
     assertThat(ofImage("port")).containsExactlyInAnyOrderElementsOf(ports);
@@ -140,7 +141,8 @@ class KubernetesTest {
     assertThat(rules.getFirst().get("from")).isEqualTo(List.of(Map.of("podSelector", Map.of("matchLabels", labels))));
     assertThat(rules.stream().map(rule -> ports(list(rule, "ports"), "port"))).containsExactly(
         List.of("" + node.peer().port(), node.peer().port() + "/udp"),
-        List.of("" + node.sentinel().plain().number(), "" + node.client().port(), "" + node.httpPort(), "" + node.clusterPort().number()));
+        List.of("" + node.sentinel().plain().number(), "" + node.client().port(), "" + node.httpPort(),
+            "" + node.clusterPort().number()));
   }
 
   @Test

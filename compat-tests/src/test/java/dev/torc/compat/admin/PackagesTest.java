@@ -176,13 +176,15 @@ class PackagesTest {
     var chart = Manifests.of("founders=1", "zones=true", "settings.cluster\\.seeds=127.0.0.1:" + port);
     image.settings().getJsonArray("Env").forEach(variable -> line.add(variable.toString()));
     chart.variables().forEach((name, value) -> line.add(name + "=" + value));
-    line.addAll(List.of("TORC_CLIENT_PORT=" + port, "TORC_NAME=torc-0", "ZONE=north", "TORC_ANNOUNCE_HOST=127.0.0.1", "TORC_REQUIREPASS=secret"));
+    line.addAll(List.of("TORC_CLIENT_PORT=" + port, "TORC_NAME=torc-0", "ZONE=north", "TORC_ANNOUNCE_HOST=127.0.0.1",
+        "TORC_REQUIREPASS=secret"));
     ((List<?>) chart.ofContainer("command")).forEach(word -> line.add(word.toString()));
     var log = directory.resolve("log").toFile();
     var node = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log).start();
     try {
       assertServes(chart, port);
-      assertThat(Program.run(status.toArray(String[]::new)).text()).contains("torc-0", "north").doesNotContain("not found");
+      assertThat(Program.run(status.toArray(String[]::new)).text()).contains("torc-0", "north")
+          .doesNotContain("not found");
     } finally {
       node.destroy();
       assertThat(node.onExit().orTimeout(60, TimeUnit.SECONDS).join().exitValue()).as(log.toString()).isEqualTo(143);
@@ -194,7 +196,8 @@ class PackagesTest {
   private static void assertServes(Manifests chart, int port) {
     for (var probe : List.of("startupProbe", "readinessProbe", "livenessProbe")) {
       var address = URI.create("http://127.0.0.1:" + (port + 1_000) + chart.ofContainer(probe + "/httpGet/path"));
-      Eventually.that(probe, Duration.ofSeconds(60), () -> ((HttpURLConnection) address.toURL().openConnection()).getResponseCode() == 200);
+      Eventually.that(probe, Duration.ofSeconds(60),
+          () -> ((HttpURLConnection) address.toURL().openConnection()).getResponseCode() == 200);
     }
     try (var socket = RespSocket.connect(port)) {
       socket.call("AUTH", "secret");

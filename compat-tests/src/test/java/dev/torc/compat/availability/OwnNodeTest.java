@@ -22,7 +22,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Programs with one connection leave their own node when it fails: through Sentinel, or behind the documented HAProxy. */
+/**
+ * Programs with one connection leave their own node when it fails: through Sentinel, or behind the documented HAProxy.
+ */
 @Tag("system")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OwnNodeTest {
@@ -47,10 +49,12 @@ class OwnNodeTest {
     try (var clients = new SentinelClients()) {
       var servedBy = clients.open(sentinels);
       var ports = cluster.ports().stream().map(String::valueOf).toList();
-      servedBy.forEach((name, port) -> Eventually.that(name + " is served", PATIENCE, () -> ports.contains(port.call())));
+      servedBy
+          .forEach((name, port) -> Eventually.that(name + " is served", PATIENCE, () -> ports.contains(port.call())));
       int own = ports.indexOf(master(0));
       cluster.kill(own);
-      servedBy.forEach((name, port) -> Eventually.that(name + " has followed", PATIENCE, () -> ports.contains(port.call())));
+      servedBy.forEach(
+          (name, port) -> Eventually.that(name + " has followed", PATIENCE, () -> ports.contains(port.call())));
       Eventually.that("the others agree", PATIENCE, () -> master((own + 1) % 3).equals(master((own + 2) % 3)));
       assertThat(master((own + 1) % 3)).isNotEqualTo(ports.get(own));
     }
@@ -71,12 +75,14 @@ class OwnNodeTest {
     try {
       Eventually.that("HAProxy serves", PATIENCE, () -> increment(port) instanceof Long);
       try (var subscriber = RespSocket.connect(port)) {
-        long pid = Long.parseLong(subscriber.call("INFO", "server").toString().replaceFirst("(?s).*process_id:(\\d+).*", "$1"));
+        long pid = Long
+            .parseLong(subscriber.call("INFO", "server").toString().replaceFirst("(?s).*process_id:(\\d+).*", "$1"));
         subscriber.call("SUBSCRIBE", "news");
         Torc.signal("STOP", pid);
         try {
           assertThat(subscriber.isClosedByServer()).isTrue();
-          Eventually.that("the other nodes serve", PATIENCE, () -> IntStream.range(0, 3).allMatch(turn -> increment(port) instanceof Long));
+          Eventually.that("the other nodes serve", PATIENCE,
+              () -> IntStream.range(0, 3).allMatch(turn -> increment(port) instanceof Long));
         } finally {
           Torc.signal("CONT", pid);
         }
@@ -94,9 +100,11 @@ class OwnNodeTest {
 
   /** Only the addresses differ from the page. */
   private static Path printedConfiguration(int port) throws IOException {
-    var text = Files.readString(Packages.CHECKOUT.resolve("docs/failover.md")).replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1").replace("bind :7001", "bind 127.0.0.1:" + port);
+    var text = Files.readString(Packages.CHECKOUT.resolve("docs/failover.md"))
+        .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1").replace("bind :7001", "bind 127.0.0.1:" + port);
     for (int node = 0; node < 3; node++) {
-      text = text.replace("n" + (node + 1) + ".example.org:7001 port 8001", "127.0.0.1:" + cluster.port(node) + " port " + (cluster.port(node) + 1_000));
+      text = text.replace("n" + (node + 1) + ".example.org:7001 port 8001",
+          "127.0.0.1:" + cluster.port(node) + " port " + (cluster.port(node) + 1_000));
     }
     assertThat(text).doesNotContain("example.org");
     var file = Files.writeString(Cluster.fresh("haproxy").resolve("haproxy.cfg"), text);

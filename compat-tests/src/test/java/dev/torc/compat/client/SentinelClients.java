@@ -38,7 +38,8 @@ public final class SentinelClients implements AutoCloseable {
     program("ruby", "sentinel.rb", ports);
     var urls = ports.stream().map(port -> "redis://" + HOST + ":" + port).toList();
 
-    var jedis = RedisSentinelClient.builder().masterName(NAME).sentinels(ports.stream().map(port -> new HostAndPort(HOST, port)).collect(Collectors.toSet())).build();
+    var jedis = RedisSentinelClient.builder().masterName(NAME)
+        .sentinels(ports.stream().map(port -> new HostAndPort(HOST, port)).collect(Collectors.toSet())).build();
     add("Jedis", () -> jedis.info("server"), jedis::close);
 
     var lettuce = RedisClient.create("redis-sentinel://" + String.join(",", urls).replace("redis://", "") + "#" + NAME);
@@ -50,17 +51,21 @@ public final class SentinelClients implements AutoCloseable {
     add("Redisson", () -> {
       redisson.getAtomicLong("sentinel:redisson").incrementAndGet();
       redisson.getAtomicLong("sentinel:redisson").get();
-      return redisson.getRedisNodes(RedisNodes.SENTINEL_MASTER_SLAVE).getMaster().info(RedisNode.InfoSection.SERVER).get("tcp_port");
+      return redisson.getRedisNodes(RedisNodes.SENTINEL_MASTER_SLAVE).getMaster().info(RedisNode.InfoSection.SERVER)
+          .get("tcp_port");
     }, redisson::shutdown);
 
     var vertx = Vertx.vertx();
-    var redis = Redis.createClient(vertx, new RedisOptions().setType(RedisClientType.SENTINEL).setMasterName(NAME).setEndpoints(new ArrayList<>(urls)));
-    add("vertx-redis-client", () -> redis.send(Request.cmd(Command.INFO)).await().toString(), () -> vertx.close().await());
+    var redis = Redis.createClient(vertx,
+        new RedisOptions().setType(RedisClientType.SENTINEL).setMasterName(NAME).setEndpoints(new ArrayList<>(urls)));
+    add("vertx-redis-client", () -> redis.send(Request.cmd(Command.INFO)).await().toString(),
+        () -> vertx.close().await());
     return servedBy;
   }
 
   private void program(String runtime, String file, List<Integer> ports) throws IOException {
-    var line = Stream.concat(Stream.of(runtime, Packages.PROGRAMS.resolve(file)), ports.stream()).map(Object::toString).toList();
+    var line = Stream.concat(Stream.of(runtime, Packages.PROGRAMS.resolve(file)), ports.stream()).map(Object::toString)
+        .toList();
     var process = new ProcessBuilder(line).redirectErrorStream(true).start();
     add(file, () -> {
       process.outputWriter().append('\n').flush();

@@ -46,7 +46,8 @@ public record Manifests(String text) {
 
   /** Those with a fixed value. */
   public Map<String, String> variables() {
-    return ((List<?>) ofContainer("env")).stream().filter(it -> below(it, "value") instanceof String value && !value.contains("$("))
+    return ((List<?>) ofContainer("env")).stream()
+        .filter(it -> below(it, "value") instanceof String value && !value.contains("$("))
         .collect(Collectors.toMap(it -> (String) below(it, "name"), it -> (String) below(it, "value")));
   }
 }

@@ -21,13 +21,18 @@ public record S3Server(Process process, int port) implements AutoCloseable {
     var users = Files.writeString(directory.resolve("users.json"), """
         {"identities": [{"name": "tests", "actions": ["Admin", "Read", "Write", "List"],
           "credentials": [{"accessKey": "tests", "secretKey": "%s"}]}]}""".formatted(SECRET));
-    var line = List.of(Program.fetched("tools", "weed"), "-logtostderr", "server", "-dir=" + directory, "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-s3", "-s3.config=" + users,
-        "-s3.port=" + port, "-master.port=" + (port + 1), "-volume.port=" + (port + 2), "-filer.port=" + (port + 3), "-s3.port.iceberg=0",
+    var line = List.of(Program.fetched("tools", "weed"), "-logtostderr", "server", "-dir=" + directory, "-ip=127.0.0.1",
+        "-ip.bind=127.0.0.1", "-s3", "-s3.config=" + users,
+        "-s3.port=" + port, "-master.port=" + (port + 1), "-volume.port=" + (port + 2), "-filer.port=" + (port + 3),
+        "-s3.port.iceberg=0",
         "-master.telemetry=false", "-master.peers=none", "-master.volumeSizeLimitMB=256", "-volume.max=32");
-    var server = new S3Server(new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start(), port);
+    var server = new S3Server(
+        new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(directory.resolve("log").toFile()).start(),
+        port);
     Runtime.getRuntime().addShutdownHook(new Thread(server::close));
     try (var http = HttpClient.newHttpClient()) {
-      var bucket = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 3) + "/buckets/torc/ready")).PUT(HttpRequest.BodyPublishers.ofString("yes")).build();
+      var bucket = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + (port + 3) + "/buckets/torc/ready"))
+          .PUT(HttpRequest.BodyPublishers.ofString("yes")).build();
       Eventually.that("the bucket takes objects", Duration.ofSeconds(90), () -> {
         RespSocket.connect(port).close();
         return http.send(bucket, HttpResponse.BodyHandlers.discarding()).statusCode() == 201;
@@ -38,7 +43,8 @@ public record S3Server(Process process, int port) implements AutoCloseable {
 
   /** With these, the AWS library asks no other host. */
   public Map<String, String> variables() {
-    return Map.of("TORC_BACKUP_ENDPOINT", "http://127.0.0.1:" + port, "TORC_BACKUP_ACCESS_KEY", "tests", "TORC_BACKUP_SECRET", SECRET, "AWS_EC2_METADATA_DISABLED", "true");
+    return Map.of("TORC_BACKUP_ENDPOINT", "http://127.0.0.1:" + port, "TORC_BACKUP_ACCESS_KEY", "tests",
+        "TORC_BACKUP_SECRET", SECRET, "AWS_EC2_METADATA_DISABLED", "true");
   }
 
   @Override

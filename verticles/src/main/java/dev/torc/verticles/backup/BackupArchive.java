@@ -40,7 +40,8 @@ public final class BackupArchive implements AutoCloseable {
   private static final String MANIFESTS = "manifests/";
   private static final String PIECES = "pieces/";
   private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + "([\\w.-]+)\\.json");
-  private static final Pattern PIECE = Pattern.compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|torc-\\d+\\" + DRAFT + ")");
+  private static final Pattern PIECE = Pattern
+      .compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|torc-\\d+\\" + DRAFT + ")");
 
   final BackupTarget target;
 
@@ -49,7 +50,9 @@ public final class BackupArchive implements AutoCloseable {
   /** @param address as {@link BackupSettings#checkedTarget} returns it */
   public BackupArchive(String address, BackupSettings settings) {
     this.address = address;
-    this.target = address.startsWith("/") ? new DirectoryTarget(Path.of(address)) : new S3Target(address, settings.s3());
+    this.target = address.startsWith("/")
+        ? new DirectoryTarget(Path.of(address))
+        : new S3Target(address, settings.s3());
   }
 
   public static boolean isIn(Path directory) {
@@ -124,7 +127,8 @@ public final class BackupArchive implements AutoCloseable {
 
   Set<String> pieces(String node) {
     var folder = PIECES + node + "/";
-    return target.list(folder).stream().map(it -> it.name().substring(folder.length())).collect(Collectors.toCollection(HashSet::new));
+    return target.list(folder).stream().map(it -> it.name().substring(folder.length()))
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   void add(String node, String hash, byte[] piece) {
@@ -133,16 +137,19 @@ public final class BackupArchive implements AutoCloseable {
 
   private byte[] piece(Copy copy, String hash) {
     var name = PIECES + copy.node() + "/" + hash;
-    var piece = Optional.of(name).filter(PIECE.asMatchPredicate()).flatMap(target::read).orElseThrow(() -> new BackupException(address + "/" + name + " is missing"));
+    var piece = Optional.of(name).filter(PIECE.asMatchPredicate()).flatMap(target::read)
+        .orElseThrow(() -> new BackupException(address + "/" + name + " is missing"));
     if (!hash(piece).equals(hash)) {
-      throw new BackupException(address + "/" + name + " is damaged; delete it, so that the next backup uploads it again");
+      throw new BackupException(
+          address + "/" + name + " is damaged; delete it, so that the next backup uploads it again");
     }
     return piece;
   }
 
   /** Each line has a path and its hashes. */
   private List<List<String>> index(Copy copy) {
-    return new String(piece(copy, copy.index()), StandardCharsets.UTF_8).lines().map(line -> List.of(line.split(" "))).toList();
+    return new String(piece(copy, copy.index()), StandardCharsets.UTF_8).lines().map(line -> List.of(line.split(" ")))
+        .toList();
   }
 
   private List<String> needed(Copy copy) {
@@ -154,11 +161,15 @@ public final class BackupArchive implements AutoCloseable {
     needed(copy).forEach(hash -> piece(copy, hash));
   }
 
-  /** Returns a directory for each copy, as {@code torc backup NAME} makes it. One that fails is left out, with a warning. */
+  /**
+   * Returns a directory for each copy, as {@code torc backup NAME} makes it. One that fails is left out, with a
+   * warning.
+   */
   public List<Path> download(BackupManifest manifest, Path directory, Consumer<String> warnings) throws IOException {
     long freeBytes = Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
     if (freeBytes < manifest.bytes()) {
-      throw new BackupException("the backup " + manifest + " has " + manifest.bytes() + " bytes, and " + directory + " has room for " + freeBytes);
+      throw new BackupException("the backup " + manifest + " has " + manifest.bytes() + " bytes, and " + directory
+          + " has room for " + freeBytes);
     }
     var copies = new ArrayList<Path>();
     for (var copy : manifest.copies()) {
@@ -202,7 +213,8 @@ public final class BackupArchive implements AutoCloseable {
 
   /** Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. */
   void retain(String cluster, int count) {
-    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed()).skip(count).forEach(it -> target.delete(manifestOf(it.name())));
+    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed()).skip(count)
+        .forEach(it -> target.delete(manifestOf(it.name())));
   }
 
   /**
@@ -223,7 +235,8 @@ public final class BackupArchive implements AutoCloseable {
         for (var piece : target.list(PIECES + node + "/")) {
           var name = PIECE.matcher(piece.name());
           lease.renew();
-          if (name.matches() && !needed.contains(name.group(2)) && admittedMillis.getAsLong() - piece.modifiedMillis() >= leastAgeMillis) {
+          if (name.matches() && !needed.contains(name.group(2))
+              && admittedMillis.getAsLong() - piece.modifiedMillis() >= leastAgeMillis) {
             target.delete(piece.name());
           }
         }

@@ -17,7 +17,8 @@ import java.util.function.Supplier;
  * @param commands counts those of clients
  * @param others sends an order to all other nodes that are up, and waits a second at most for their answers
  */
-public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, LongSupplier commands, Function<Bytes, List<Bytes>> others) {
+public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, LongSupplier commands,
+    Function<Bytes, List<Bytes>> others) {
   String cluster() {
     return Long.toHexString(view.get().ring().cluster());
   }

@@ -14,7 +14,8 @@ import java.util.List;
  * @param cluster its id
  * @param isNamed whether an operator has named it. Then no retention deletes it
  */
-public record BackupManifest(String name, String id, String cluster, long takenMillis, boolean isNamed, List<Copy> copies) {
+public record BackupManifest(String name, String id, String cluster, long takenMillis, boolean isNamed,
+    List<Copy> copies) {
   private static final String FORMAT = "torc-manifest-1";
 
   /**
@@ -28,7 +29,8 @@ public record BackupManifest(String name, String id, String cluster, long takenM
       if (!json.getString("node").matches("\\p{XDigit}{16}")) {
         throw new IllegalArgumentException("a node has no valid id");
       }
-      return new Copy(json.getString("node"), json.getString("name"), json.getString("index"), json.getLong("bytes"), json.getLong("new_bytes"));
+      return new Copy(json.getString("node"), json.getString("name"), json.getString("index"), json.getLong("bytes"),
+          json.getLong("new_bytes"));
     }
 
     JsonObject json() {
@@ -42,7 +44,8 @@ public record BackupManifest(String name, String id, String cluster, long takenM
       if (!FORMAT.equals(json.getString("format"))) {
         throw new IllegalArgumentException("its format is " + json.getString("format"));
       }
-      return new BackupManifest(name, json.getString("id"), json.getString("cluster"), json.getInstant("taken").toEpochMilli(), json.getBoolean("named"),
+      return new BackupManifest(name, json.getString("id"), json.getString("cluster"),
+          json.getInstant("taken").toEpochMilli(), json.getBoolean("named"),
           json.getJsonArray("copies").stream().map(copy -> Copy.of((JsonObject) copy)).toList());
     } catch (RuntimeException malformed) {
       throw new BackupException("the manifest of the backup " + name + " is damaged, or of a later release", malformed);
@@ -50,8 +53,11 @@ public record BackupManifest(String name, String id, String cluster, long takenM
   }
 
   byte[] encoded() {
-    return JsonObject.of("format", FORMAT, "id", id, "cluster", cluster, "taken", Instant.ofEpochMilli(takenMillis).toString(), "named", isNamed,
-        "copies", new JsonArray(copies.stream().map(Copy::json).toList())).encodePrettily().getBytes(StandardCharsets.UTF_8);
+    return JsonObject
+        .of("format", FORMAT, "id", id, "cluster", cluster, "taken", Instant.ofEpochMilli(takenMillis).toString(),
+            "named", isNamed,
+            "copies", new JsonArray(copies.stream().map(Copy::json).toList()))
+        .encodePrettily().getBytes(StandardCharsets.UTF_8);
   }
 
   public long bytes() {

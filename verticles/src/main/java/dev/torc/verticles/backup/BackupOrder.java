@@ -27,21 +27,26 @@ record BackupOrder(String id, String name, String target, String lease, BackupRo
 
     static Progress of(Bytes encoded) {
       var json = new JsonObject(encoded.text());
-      return new Progress(new NodeId(json.getLong("node")), json.getInteger("steps"), json.getString("failure"), json.getBoolean("whole"),
+      return new Progress(new NodeId(json.getLong("node")), json.getInteger("steps"), json.getString("failure"),
+          json.getBoolean("whole"),
           Optional.ofNullable(json.getJsonObject("copy")).map(BackupManifest.Copy::of));
     }
 
     Bytes encoded() {
-      return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole", isWhole, "copy", copy.map(BackupManifest.Copy::json).orElse(null)).encode());
+      return Bytes.of(JsonObject.of("node", node.value(), "steps", steps, "failure", failure, "whole", isWhole, "copy",
+          copy.map(BackupManifest.Copy::json).orElse(null)).encode());
     }
   }
 
   static BackupOrder of(Bytes encoded) {
     var json = new JsonObject(encoded.text());
-    return new BackupOrder(json.getString("id"), json.getString("name"), json.getString("target"), json.getString("lease"), BackupRound.Step.valueOf(json.getString("step")), json.getLong("taken"));
+    return new BackupOrder(json.getString("id"), json.getString("name"), json.getString("target"),
+        json.getString("lease"), BackupRound.Step.valueOf(json.getString("step")), json.getLong("taken"));
   }
 
   Bytes encoded() {
-    return Bytes.of(JsonObject.of("id", id, "name", name, "target", target, "lease", lease, "step", step.name(), "taken", takenMillis).encode());
+    return Bytes.of(JsonObject
+        .of("id", id, "name", name, "target", target, "lease", lease, "step", step.name(), "taken", takenMillis)
+        .encode());
   }
 }

@@ -98,21 +98,26 @@ final class BackupRun {
   }
 
   private List<Progress> ask(BackupOrder order) {
-    return Stream.concat(Stream.of(own.apply(order)), host.others().apply(order.encoded()).stream().map(Progress::of)).toList();
+    return Stream.concat(Stream.of(own.apply(order)), host.others().apply(order.encoded()).stream().map(Progress::of))
+        .toList();
   }
 
   /** A backup that may lack acknowledged writes must not replace a complete one. */
   private List<BackupManifest.Copy> enough(Map<NodeId, String> failures) {
     var view = host.view().get();
     var byReason = failures.keySet().stream().sorted(Comparator.comparing(view::name))
-        .collect(Collectors.groupingBy(failures::get, TreeMap::new, Collectors.mapping(view::name, Collectors.joining(", "))));
+        .collect(Collectors.groupingBy(failures::get, TreeMap::new,
+            Collectors.mapping(view::name, Collectors.joining(", "))));
     var lacks = byReason.entrySet().stream().map(it -> "no copy of " + it.getValue() + ": " + it.getKey()).toList();
     if (topologies.isEmpty() || new FormerCluster(List.copyOf(topologies), ReplicaCounts.of(view.policies()))
         .slotsInDoubt((node, slot) -> reports.containsKey(node) && reports.get(node).isWhole()) > 0) {
-      throw new BackupException("there is no backup, because it needs half of the replicas of each key; " + (lacks.isEmpty() ? "nodes are catching up" : String.join("; ", lacks)));
+      throw new BackupException("there is no backup, because it needs half of the replicas of each key; "
+          + (lacks.isEmpty() ? "nodes are catching up" : String.join("; ", lacks)));
     }
-    var copies = reports.values().stream().map(it -> it.copy().orElseThrow()).sorted(Comparator.comparing(BackupManifest.Copy::name)).toList();
-    copies.forEach(it -> lines.add(String.format(Locale.ROOT, "%s  %,d bytes, %,d uploaded", it.name(), it.bytes(), it.newBytes())));
+    var copies = reports.values().stream().map(it -> it.copy().orElseThrow())
+        .sorted(Comparator.comparing(BackupManifest.Copy::name)).toList();
+    copies.forEach(it -> lines
+        .add(String.format(Locale.ROOT, "%s  %,d bytes, %,d uploaded", it.name(), it.bytes(), it.newBytes())));
     lacks.forEach(it -> lines.add("Warning: there is " + it));
     return copies;
   }

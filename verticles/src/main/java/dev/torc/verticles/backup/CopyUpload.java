@@ -98,7 +98,8 @@ final class CopyUpload implements Runnable {
     long tookMillis = SystemClock.now().steadyMillis() - restedMillis;
     long before = commands;
     commands = host.commands().getAsLong();
-    pause(Math.max(1_000L * bytes / host.settings().maxBytesPerSecond() - tookMillis, commands == before ? 0 : RESTS_BESIDE_CLIENTS * tookMillis));
+    pause(Math.max(1_000L * bytes / host.settings().maxBytesPerSecond() - tookMillis,
+        commands == before ? 0 : RESTS_BESIDE_CLIENTS * tookMillis));
     restedMillis = SystemClock.now().steadyMillis();
   }
 

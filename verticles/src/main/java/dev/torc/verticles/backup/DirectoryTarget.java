@@ -43,7 +43,8 @@ record DirectoryTarget(Path root) implements BackupTarget {
     try {
       var attributes = Files.readAttributes(path, BasicFileAttributes.class);
       if (!attributes.isDirectory()) {
-        found.add(new Listed(root.relativize(path).toString(), attributes.size(), attributes.lastModifiedTime().toMillis()));
+        found.add(
+            new Listed(root.relativize(path).toString(), attributes.size(), attributes.lastModifiedTime().toMillis()));
         return found;
       }
       try (var children = Files.list(path)) {
@@ -68,7 +69,9 @@ record DirectoryTarget(Path root) implements BackupTarget {
 
   @Override
   public Optional<byte[]> read(String name) {
-    return perform(() -> SyncedFile.exists(root.resolve(name)) ? Optional.of(Files.readAllBytes(root.resolve(name))) : Optional.empty());
+    return perform(() -> SyncedFile.exists(root.resolve(name))
+        ? Optional.of(Files.readAllBytes(root.resolve(name)))
+        : Optional.empty());
   }
 
   /** Each writer has its own draft. Only the owner can read it. */
@@ -78,9 +81,11 @@ record DirectoryTarget(Path root) implements BackupTarget {
       var disk = Files.getFileStore(root);
       long reserveBytes = Math.min(MOST_RESERVE_BYTES, disk.getTotalSpace() / 20);
       if (content.length > SMALL_BYTES && disk.getUsableSpace() - content.length < reserveBytes) {
-        throw new BackupException(root + " is full: " + disk.getUsableSpace() + " bytes are free, and " + reserveBytes + " must stay. Add space, or delete backups");
+        throw new BackupException(root + " is full: " + disk.getUsableSpace() + " bytes are free, and " + reserveBytes
+            + " must stay. Add space, or delete backups");
       }
-      var draft = Files.createTempFile(Files.createDirectories(root.resolve(name).getParent()), "torc-", BackupArchive.DRAFT);
+      var draft = Files.createTempFile(Files.createDirectories(root.resolve(name).getParent()), "torc-",
+          BackupArchive.DRAFT);
       try {
         SyncedFile.sync(Files.write(draft, content));
         Files.move(draft, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);

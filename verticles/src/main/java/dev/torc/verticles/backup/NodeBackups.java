@@ -19,7 +19,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The backups of one node: those that it leads, its part in those of others, and the schedule. Any thread may use it. */
+/**
+ * The backups of one node: those that it leads, its part in those of others, and the schedule. Any thread may use it.
+ */
 public final class NodeBackups implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeBackups.class);
   private static final long TICK_MILLIS = 500;
@@ -27,7 +29,8 @@ public final class NodeBackups implements AutoCloseable {
   private static final String BUSY = "another backup is being made";
 
   private final BackupHost host;
-  private final ExecutorService threads = Executors.newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("torc-backup").factory());
+  private final ExecutorService threads = Executors
+      .newThreadPerTaskExecutor(Thread.ofPlatform().daemon().name("torc-backup").factory());
   private final PieceUpload pieces = new PieceUpload();
   private final AtomicBoolean isLeading = new AtomicBoolean();
   /** When the newest backup was taken; 0 if none is known. */
@@ -58,21 +61,27 @@ public final class NodeBackups implements AutoCloseable {
 
   /** Of the newest backup; empty if none is known. */
   public OptionalLong ageSeconds() {
-    return newestMillis.get() == 0 ? OptionalLong.empty() : OptionalLong.of(Math.max(0, SystemClock.wallMillis() - newestMillis.get()) / 1_000);
+    return newestMillis.get() == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(Math.max(0, SystemClock.wallMillis() - newestMillis.get()) / 1_000);
   }
 
   /** Whether a scheduled backup is half an interval late. */
   public boolean isOverdue() {
     long everyMillis = host.settings().schedule().everyMillis();
-    return !host.settings().target().isEmpty() && everyMillis > 0 && SystemClock.wallMillis() - coveredMillis() > everyMillis * 3 / 2;
+    return !host.settings().target().isEmpty() && everyMillis > 0
+        && SystemClock.wallMillis() - coveredMillis() > everyMillis * 3 / 2;
   }
 
   public Optional<String> warning() {
     return Optional.of(trouble).filter(it -> !it.isEmpty()).map(it -> "backups fail: " + it.replaceAll("\\s+", " "))
-        .or(() -> Optional.of("the scheduled backup is overdue; the logs of the nodes say why").filter(it -> isOverdue()));
+        .or(() -> Optional.of("the scheduled backup is overdue; the logs of the nodes say why")
+            .filter(it -> isOverdue()));
   }
 
-  /** A new cluster waits for its first time. It may have been founded empty by mistake, and must not become "latest". */
+  /**
+   * A new cluster waits for its first time. It may have been founded empty by mistake, and must not become "latest".
+   */
   private long coveredMillis() {
     return newestMillis.get() == 0 ? startedMillis : newestMillis.get();
   }
@@ -99,9 +108,7 @@ public final class NodeBackups implements AutoCloseable {
     return upload.onOrder(order.step());
   }
 
-  private synchronized boolean isUploading() {
-    return upload != null && !upload.isOver();
-  }
+  private synchronized boolean isUploading() { return upload != null && !upload.isOver(); }
 
   // ---- leading
 
@@ -126,7 +133,8 @@ public final class NodeBackups implements AutoCloseable {
 
   /** Clusters may share a target. */
   private String nameOf(long millis) {
-    return Instant.ofEpochSecond(millis / 1_000).toString().replace(":", "") + "-" + HexFormat.of().toHexDigits(host.view().get().ring().cluster(), 4);
+    return Instant.ofEpochSecond(millis / 1_000).toString().replace(":", "") + "-"
+        + HexFormat.of().toHexDigits(host.view().get().ring().cluster(), 4);
   }
 
   private String lead(String address, String name, boolean isNamed) throws InterruptedException {
@@ -177,12 +185,14 @@ public final class NodeBackups implements AutoCloseable {
     var view = host.view().get();
     return isUploading() || isLeading.get()
         ? OptionalLong.empty()
-        : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis, SystemClock.wallMillis());
+        : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
+            SystemClock.wallMillis());
   }
 
   private void look() {
     try (var archive = new BackupArchive(host.settings().target(), host.settings())) {
-      newestMillis.set(archive.list(unreadable -> LOG.warn(unreadable.getMessage())).stream().filter(it -> it.cluster().equals(host.cluster()))
+      newestMillis.set(archive.list(unreadable -> LOG.warn(unreadable.getMessage())).stream()
+          .filter(it -> it.cluster().equals(host.cluster()))
           .mapToLong(BackupManifest::takenMillis).max().orElse(0));
     }
   }

@@ -25,7 +25,8 @@ final class PieceUpload {
   private long newBytes;
 
   /** @param pace is called with the size of each piece that was read. It may wait or throw */
-  BackupManifest.Copy upload(Path directory, String node, String name, BackupArchive archive, IntConsumer pace) throws IOException {
+  BackupManifest.Copy upload(Path directory, String node, String name, BackupArchive archive, IntConsumer pace)
+      throws IOException {
     var present = archive.pieces(node);
     newBytes = 0;
     Function<byte[], String> store = piece -> {
@@ -41,16 +42,21 @@ final class PieceUpload {
     try (var files = Files.walk(directory)) {
       for (var file : files.filter(it -> !Files.isDirectory(it)).sorted().toList()) {
         var attributes = Files.readAttributes(file, BasicFileAttributes.class);
-        var identity = new FileIdentity(directory.relativize(file), attributes.fileKey(), attributes.size(), attributes.lastModifiedTime().toInstant());
+        var identity = new FileIdentity(directory.relativize(file), attributes.fileKey(), attributes.size(),
+            attributes.lastModifiedTime().toInstant());
         var earlier = known.get(identity);
-        hashes.put(identity, earlier != null && attributes.size() > PIECE_BYTES && present.containsAll(earlier) ? earlier : cut(file, store));
+        hashes.put(identity,
+            earlier != null && attributes.size() > PIECE_BYTES && present.containsAll(earlier)
+                ? earlier
+                : cut(file, store));
       }
     }
     known = hashes;
     var index = new StringBuilder();
     hashes.forEach((file, pieces) -> index.append(file.name).append(' ').append(String.join(" ", pieces)).append('\n'));
     var indexHash = store.apply(index.toString().getBytes(StandardCharsets.UTF_8));
-    return new BackupManifest.Copy(node, name, indexHash, index.length() + hashes.keySet().stream().mapToLong(FileIdentity::bytes).sum(), newBytes);
+    return new BackupManifest.Copy(node, name, indexHash,
+        index.length() + hashes.keySet().stream().mapToLong(FileIdentity::bytes).sum(), newBytes);
   }
 
   private static List<String> cut(Path file, Function<byte[], String> store) throws IOException {

@@ -41,13 +41,16 @@ final class S3Target implements BackupTarget {
     this.prefix = parts[1];
     var builder = S3Client.builder().region(Region.of(settings.region())).defaultsMode(DefaultsMode.STANDARD)
         .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(CONNECT).socketTimeout(SILENCE))
-        .overrideConfiguration(it -> it.apiCallTimeout(CALL)).serviceConfiguration(it -> it.chunkedEncodingEnabled(false))
-        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED).responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+        .overrideConfiguration(it -> it.apiCallTimeout(CALL))
+        .serviceConfiguration(it -> it.chunkedEncodingEnabled(false))
+        .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+        .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
     if (!settings.endpoint().isEmpty()) {
       builder.endpointOverride(URI.create(settings.endpoint())).forcePathStyle(true);
     }
     if (!settings.accessKey().isEmpty()) {
-      builder.credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(settings.accessKey(), settings.secret())));
+      builder.credentialsProvider(
+          StaticCredentialsProvider.create(AwsBasicCredentials.create(settings.accessKey(), settings.secret())));
     }
     this.client = builder.build();
   }
@@ -62,14 +65,17 @@ final class S3Target implements BackupTarget {
 
   @Override
   public List<Listed> list(String folder) {
-    return perform(() -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder)).contents().stream()
-        .filter(it -> !it.key().endsWith("/"))
-        .map(it -> new Listed(it.key().substring(prefix.length()), it.size(), it.lastModified().toEpochMilli())).toList());
+    return perform(
+        () -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder)).contents().stream()
+            .filter(it -> !it.key().endsWith("/"))
+            .map(it -> new Listed(it.key().substring(prefix.length()), it.size(), it.lastModified().toEpochMilli()))
+            .toList());
   }
 
   @Override
   public List<String> folders(String folder) {
-    return perform(() -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder).delimiter("/")).commonPrefixes().stream()
+    return perform(() -> client.listObjectsV2Paginator(it -> it.bucket(bucket).prefix(prefix + folder).delimiter("/"))
+        .commonPrefixes().stream()
         .map(it -> it.prefix().substring((prefix + folder).length()).replace("/", "")).toList());
   }
 
@@ -87,7 +93,8 @@ final class S3Target implements BackupTarget {
   @Override
   public void write(String name, byte[] content) {
     perform(() -> client.putObject(it -> it.bucket(bucket).key(prefix + name).contentMD5(Md5Utils.md5AsBase64(content)),
-        RequestBody.fromContentProvider(() -> new ByteArrayInputStream(content), content.length, "application/octet-stream")));
+        RequestBody.fromContentProvider(() -> new ByteArrayInputStream(content), content.length,
+            "application/octet-stream")));
   }
 
   @Override

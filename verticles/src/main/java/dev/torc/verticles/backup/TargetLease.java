@@ -5,8 +5,8 @@ import java.util.OptionalLong;
 import java.util.UUID;
 
 /**
- * Keeps uploads and the deletion of pieces apart. Each side writes its mark, and then looks for marks of the other side.
- * So at least one of them sees the other. Only the target's clock judges the age of a mark.
+ * Keeps uploads and the deletion of pieces apart. Each side writes its mark, and then looks for marks of the other
+ * side. So at least one of them sees the other. Only the target's clock judges the age of a mark.
  */
 final class TargetLease implements AutoCloseable {
   /** The mark of a process that has died counts for so long. Its holder trusts it for half of that time. */
@@ -40,10 +40,13 @@ final class TargetLease implements AutoCloseable {
   OptionalLong admission() {
     var marks = target.list(FOLDER);
     long nowMillis = marks.stream().filter(it -> it.name().equals(name)).findFirst()
-        .orElseThrow(() -> new BackupException("the target does not list " + name + ", which was just written")).modifiedMillis();
+        .orElseThrow(() -> new BackupException("the target does not list " + name + ", which was just written"))
+        .modifiedMillis();
     var other = FOLDER + (use == Use.UPLOAD ? Use.DELETE : Use.UPLOAD);
     marks.stream().filter(it -> nowMillis - it.modifiedMillis() > MILLIS).forEach(it -> target.delete(it.name()));
-    return marks.stream().anyMatch(it -> it.name().startsWith(other) && nowMillis - it.modifiedMillis() <= MILLIS) ? OptionalLong.empty() : OptionalLong.of(nowMillis);
+    return marks.stream().anyMatch(it -> it.name().startsWith(other) && nowMillis - it.modifiedMillis() <= MILLIS)
+        ? OptionalLong.empty()
+        : OptionalLong.of(nowMillis);
   }
 
   /** Precedes each step that needs the lease. */

@@ -11,7 +11,8 @@ import dev.torc.verticles.config.file.Settings;
  * @param target empty for none
  * @param restore the backup from which a new node begins; empty for none
  */
-public record BackupSettings(String target, BackupSchedule schedule, int keep, long maxBytesPerSecond, String restore, S3 s3) {
+public record BackupSettings(String target, BackupSchedule schedule, int keep, long maxBytesPerSecond, String restore,
+    S3 s3) {
   public static final String TARGETS = "s3://BUCKET, s3://BUCKET/PREFIX, or the whole path of a mounted directory";
 
   private static final String GROUP = "torc.backup.";
@@ -28,7 +29,8 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
     Allowed.count(GROUP + "keep", keep, 1, 10_000);
     Allowed.bytes(GROUP + "max-rate", maxBytesPerSecond, 64 << 10, 10L << 30);
     if (!restore.isEmpty() && (target.isEmpty() || !BackupParsing.isName(restore))) {
-      throw new ConfigException(GROUP + "restore", restore, "latest or the name of a backup, with a torc.backup.target");
+      throw new ConfigException(GROUP + "restore", restore,
+          "latest or the name of a backup, with a torc.backup.target");
     }
     if (s3.accessKey.isEmpty() != s3.secret.isEmpty()) {
       throw ConfigException.line("torc.backup.access-key and torc.backup.secret must be set together");
@@ -45,13 +47,16 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
     return new BackupSettings(target.isEmpty() ? "" : checkedTarget(GROUP + "target", target),
         new BackupSchedule(everyMillis, 60_000 * (60 * Long.parseLong(at[0]) + Long.parseLong(at[1]))),
         settings.count(GROUP + "keep"), settings.bytes(GROUP + "max-rate"), settings.text(GROUP + "restore"),
-        new S3(text(settings, "endpoint", "|https?://[\\w.:\\[\\]/-]+", "a URL with http or https, without credentials"),
-            text(settings, "region", "[\\w-]+", "a name such as eu-central-1"), settings.text(GROUP + "access-key").strip(), settings.text(GROUP + "secret").strip()));
+        new S3(
+            text(settings, "endpoint", "|https?://[\\w.:\\[\\]/-]+", "a URL with http or https, without credentials"),
+            text(settings, "region", "[\\w-]+", "a name such as eu-central-1"),
+            settings.text(GROUP + "access-key").strip(), settings.text(GROUP + "secret").strip()));
   }
 
   /** Without a slash at its end. */
   public static String checkedTarget(String key, String target) {
-    return checked(key, target, "s3://[\\w.-]{3,63}(/[^@?\\p{Cntrl}]*)?|/+[^/\\p{Cntrl}]\\P{Cntrl}*", TARGETS).replaceFirst("/+$", "");
+    return checked(key, target, "s3://[\\w.-]{3,63}(/[^@?\\p{Cntrl}]*)?|/+[^/\\p{Cntrl}]\\P{Cntrl}*", TARGETS)
+        .replaceFirst("/+$", "");
   }
 
   private static String text(Settings settings, String key, String form, String allowed) {
@@ -61,7 +66,9 @@ public record BackupSettings(String target, BackupSchedule schedule, int keep, l
   /** The refusal leaves out the credentials that a URL may have. */
   private static String checked(String key, String value, String form, String allowed) {
     if (!value.matches(form)) {
-      throw ConfigException.line(key + " = " + value.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)\\?.*", "?***") + " is not allowed; allowed: " + allowed);
+      throw ConfigException
+          .line(key + " = " + value.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@").replaceFirst("(?s)\\?.*", "?***")
+              + " is not allowed; allowed: " + allowed);
     }
     return value;
   }

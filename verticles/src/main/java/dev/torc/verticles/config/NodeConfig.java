@@ -38,7 +38,8 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
     SessionSettings session,
     GossipSettings gossip, TopologySettings topology, AntiEntropySettings antiEntropy, ReapingSettings reaping,
     EngineSettings engine, LoopSettings loops,
-    LogSettings log, AccessSettings access, TlsSettings tls, SentinelSettings sentinel, BackupSettings backup, MemorySettings memory) {
+    LogSettings log, AccessSettings access, TlsSettings tls, SentinelSettings sentinel, BackupSettings backup,
+    MemorySettings memory) {
 
   private static final long MOST_JOURNAL_BYTES = 32 << 20;
   /** What the executor of an event loop caches of keys at other nodes. */
@@ -136,7 +137,8 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
         ReapingSettings.from(settings, request.maxTimeoutMillis(), maxSkew), EngineSettings.from(settings, memory),
         LoopSettings.from(settings, memory.heap()),
         LogSettings.from(settings), AccessSettings.from(settings), tls,
- SentinelSettings.from(settings, List.of(client.port(), peer.port(), httpPort, clusterPort.number()), tls), BackupSettings.from(settings), memory);
+        SentinelSettings.from(settings, List.of(client.port(), peer.port(), httpPort, clusterPort.number()), tls),
+        BackupSettings.from(settings), memory);
   }
 
   private static Path directory(Settings settings) {

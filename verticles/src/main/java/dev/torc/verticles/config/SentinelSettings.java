@@ -32,7 +32,8 @@ public record SentinelSettings(Port plain, Port secure, List<String> names) {
       if (settings.isAuto(key) || ClusterPort.OFF_WORDS.contains(text)) {
         return NONE;
       }
-      throw new ConfigException(key, Allowed.quoted(text), "auto, off, or a port from 1 to 65535 that this node does not use");
+      throw new ConfigException(key, Allowed.quoted(text),
+          "auto, off, or a port from 1 to 65535 that this node does not use");
     }
   }
 
@@ -49,7 +50,8 @@ public record SentinelSettings(Port plain, Port secure, List<String> names) {
       return new SentinelSettings(Port.NONE, first, names);
     }
     taken.add(first.number);
-    return new SentinelSettings(first, tls.port() == 0 ? Port.NONE : Port.from(settings, "torc.sentinel.tls-port", tls.port(), taken), names);
+    return new SentinelSettings(first,
+        tls.port() == 0 ? Port.NONE : Port.from(settings, "torc.sentinel.tls-port", tls.port(), taken), names);
   }
 
   /** Without the other ports. No free port takes their place, because clients have them in their settings. */

@@ -182,8 +182,10 @@ public final class NodeMetrics {
   }
 
   private void watchBackups(NodeState node) {
-    gauge("torc.backup.age.seconds", "age of the newest complete backup at a target; -1 if none is known", node, state -> state.backups().ageSeconds().orElse(-1));
-    gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late", node, state -> state.backups().isOverdue() ? 1 : 0);
+    gauge("torc.backup.age.seconds", "age of the newest complete backup at a target; -1 if none is known", node,
+        state -> state.backups().ageSeconds().orElse(-1));
+    gauge("torc.backup.overdue", "1 while a scheduled backup is half an interval late", node,
+        state -> state.backups().isOverdue() ? 1 : 0);
   }
 
   private void watchHints(NodeState node) {

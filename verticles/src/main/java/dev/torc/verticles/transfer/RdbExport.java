@@ -30,7 +30,8 @@ public final class RdbExport implements KeySink {
    * @param unfit gets each key that the file lacks, with the reason
    * @return whether the file has fields that expire
    */
-  public static boolean write(KeyServer server, int databases, BiPredicate<Integer, Bytes> isWanted, Path scratch, Consumer<byte[]> output, AtomicLong keys,
+  public static boolean write(KeyServer server, int databases, BiPredicate<Integer, Bytes> isWanted, Path scratch,
+      Consumer<byte[]> output, AtomicLong keys,
       BiConsumer<DumpedPart.Head, String> unfit) {
     try (var spool = new FileSpool(scratch)) {
       var scanner = new KeyScanner(server, Integer.MAX_VALUE, scratch);
@@ -38,7 +39,8 @@ public final class RdbExport implements KeySink {
       var export = new RdbExport(new RdbFileWriter(output, spool), keys, unfit);
       libraries.forEach(export.file::addLibrary);
       IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START,
-          (names, cursor) -> scanner.read(database, names.stream().filter(name -> isWanted.test(database, name)).toList(), export)));
+          (names, cursor) -> scanner.read(database,
+              names.stream().filter(name -> isWanted.test(database, name)).toList(), export)));
       export.file.end();
       return export.file.hasFieldExpiries();
     }

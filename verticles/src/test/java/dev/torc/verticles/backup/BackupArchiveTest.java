@@ -103,7 +103,8 @@ class BackupArchiveTest {
   @Test
   void damageIsNamedAndStopsTheDeletionOfPieces() throws IOException {
     var copy = backUp("one", "c", false).copies().getFirst();
-    var piece = Files.writeString(root.resolve("pieces/" + NODE + "/" + BackupArchive.hash(Bytes.of("one").array())), "two");
+    var piece = Files.writeString(root.resolve("pieces/" + NODE + "/" + BackupArchive.hash(Bytes.of("one").array())),
+        "two");
     assertThatThrownBy(() -> archive.verify(copy)).hasMessageContaining(piece + " is damaged");
     Files.writeString(root.resolve("manifests/one.json"), "{");
     assertThatThrownBy(() -> archive.sweep(0)).hasMessageContaining("one is damaged");
@@ -113,7 +114,8 @@ class BackupArchiveTest {
   @Test
   void noRefusalRepeatsASecret() {
     for (var key : List.of("target", "endpoint", "secret")) {
-      assertThatThrownBy(() -> NodeConfig.of(Map.of("torc.backup." + key, "s3://id:hidden@bucket"))).hasMessageContaining("torc.backup." + key).hasMessageNotContaining("id:hidden");
+      assertThatThrownBy(() -> NodeConfig.of(Map.of("torc.backup." + key, "s3://id:hidden@bucket")))
+          .hasMessageContaining("torc.backup." + key).hasMessageNotContaining("id:hidden");
     }
   }
 }

@@ -177,7 +177,8 @@ class ClientMemoryTest extends SharedNode {
     assertThat(client.ask("EVAL local\tt={1}for\ti=1,30\tdo\tt={t,t}end\treturn\tt 0"))
         .startsWith("-ERR the reply of the script needs more than");
     // A script may write more. ProgramLimitsTest has its limit.
-    var writes = IntStream.rangeClosed(1, 9).mapToObj(i -> "SETRANGE {a}" + i + " 1000000 x").collect(Collectors.joining(",", "MULTI,", ",EXEC"));
+    var writes = IntStream.rangeClosed(1, 9).mapToObj(i -> "SETRANGE {a}" + i + " 1000000 x")
+        .collect(Collectors.joining(",", "MULTI,", ",EXEC"));
     assertThat(client.askAll(writes.split(",")).getLast())
         .contains(NEEDS_MORE, "nothing was written");
     assertThat(client.ask("EVAL return\tredis.call('set',KEYS[1],('x'):rep(2e6)) 1 k")).contains("client.max-bulk");

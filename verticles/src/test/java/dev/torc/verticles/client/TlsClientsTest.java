@@ -52,11 +52,12 @@ class TlsClientsTest {
     write("unknown", "unknown@clients", Use.CLIENT);
     var ports = OneNode.freePorts(2);
     int port = ports[0];
-    node = OneNode.start(directory.resolve("data"), Map.of("client.port", "" + port, "tls.port", "" + port, "sentinel.port", "" + ports[1],
-        "tls.cert-file", directory.resolve("node.pem").toString(),
-        "tls.ca-cert-file", directory.resolve("ca.pem").toString(),
-        "tls.auth-clients", "optional", "tls.auth-clients-user", "(.+)@clients", "tls.http", "yes",
-        "users", "shop on nopass ~shop:* +@all\ndefault on >secret +@all ~*"));
+    node = OneNode.start(directory.resolve("data"),
+        Map.of("client.port", "" + port, "tls.port", "" + port, "sentinel.port", "" + ports[1],
+            "tls.cert-file", directory.resolve("node.pem").toString(),
+            "tls.ca-cert-file", directory.resolve("ca.pem").toString(),
+            "tls.auth-clients", "optional", "tls.auth-clients-user", "(.+)@clients", "tls.http", "yes",
+            "users", "shop on nopass ~shop:* +@all\ndefault on >secret +@all ~*"));
   }
 
   @AfterAll
@@ -164,7 +165,8 @@ class TlsClientsTest {
   @Test
   void theSentinelPortHasTheSameTlsAndUsers() {
     try (var shop = RespClient.to(node.config().sentinel().secure().number(), tls(Optional.of("shop")))) {
-      assertThat(shop.ask("SENTINEL GET-MASTER-ADDR-BY-NAME any")).isEqualTo("['127.0.0.1', '" + node.config().tls().port() + "']");
+      assertThat(shop.ask("SENTINEL GET-MASTER-ADDR-BY-NAME any"))
+          .isEqualTo("['127.0.0.1', '" + node.config().tls().port() + "']");
     }
   }
 }

@@ -147,7 +147,8 @@ final class KeyCopy {
       return known;
     }
     if (selected instanceof Selected.Range range) {
-      return pages.computeIfAbsent(range, same -> new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, liveElements())));
+      return pages.computeIfAbsent(range,
+          same -> new StoreAnswer.Seen(root, summary, Key.LAST_PLACE, survey(range, liveElements())));
     }
     return cut((Selected.Page) selected);
   }

@@ -53,7 +53,8 @@ final class Voters {
    */
   private boolean isUnsettled(NodeId node, List<NodeId> voters, Draft draft) {
     return !unsettled.isEmpty() && draft.failures() <= Executor.QUICK_FAILURES
-        && voters.stream().map(voter -> unsettled.getOrDefault(voter, List.of())).anyMatch(lacked -> lacked.contains(node) && !draft.hasMajorities(lacked::contains));
+        && voters.stream().map(voter -> unsettled.getOrDefault(voter, List.of()))
+            .anyMatch(lacked -> lacked.contains(node) && !draft.hasMajorities(lacked::contains));
   }
 
   void onYes(NodeId voter, BatchAnswer.Yes yes) {

@@ -296,7 +296,8 @@ public final class GossipCodec {
     var service = in.format() >= 2 ? in.oneOf(Member.Service.values()) : Member.Service.SERVING;
     var access = access(in);
     if (in.format() >= 4) {
-      ports = new Member.ClientPorts(ports.cluster(), ports.tls(), new Member.SentinelPorts(in.intVarint(), in.intVarint(), in.intVarint()));
+      ports = new Member.ClientPorts(ports.cluster(), ports.tls(),
+          new Member.SentinelPorts(in.intVarint(), in.intVarint(), in.intVarint()));
     }
     var load = new NodeLoad(keys, diskBytes, startedAtMillis, room.withBatchBytes(in.format() >= 4 ? in.varint() : 0),
         in.format() >= 4 ? new Fitness(in.intVarint(), in.u8()) : Fitness.FIT);

@@ -70,9 +70,11 @@ final class KvSpecs {
     backup.row("FINISH name [id]", -3, "admin", KeyRange.NONE, SINCE, "O(N) where N is the number of files.",
         "Ends the hold, and returns the directory of the complete copy. The id marks the copies of one backup.",
         words -> new KvCommand.BackupFinish(BackupParsing.name(words), BackupParsing.id(words)));
-    backup.row("UPLOAD name target", 4, "admin noscript", KeyRange.NONE, SINCE, "O(N) where N is the number of new bytes.",
+    backup.row("UPLOAD name target", 4, "admin noscript", KeyRange.NONE, SINCE,
+        "O(N) where N is the number of new bytes.",
         "Has all nodes upload a backup. An empty name stands for the time, and an empty target for backup.target.",
-        words -> new KvCommand.BackupUpload(words.get(2).size() == 0 ? "" : BackupParsing.name(words), words.get(3).text()));
+        words -> new KvCommand.BackupUpload(words.get(2).size() == 0 ? "" : BackupParsing.name(words),
+            words.get(3).text()));
   }
 
   private static void oneKey(CommandGroup group) {

@@ -32,7 +32,8 @@ final class SentinelSpecs {
 
   private static void row(CommandGroup sentinel, String usage, Question question, String summary) {
     boolean hasName = usage.contains(" ");
-    sentinel.row(usage, hasName ? 3 : 2, question == Question.FAILOVER ? "admin noscript" : "noscript @connection", KeyRange.NONE,
+    sentinel.row(usage, hasName ? 3 : 2, question == Question.FAILOVER ? "admin noscript" : "noscript @connection",
+        KeyRange.NONE,
         SINCE, "O(N) where N is the number of nodes.", summary,
         words -> new ServerCommand.Sentinel(question, hasName ? words.get(2) : Bytes.EMPTY));
   }

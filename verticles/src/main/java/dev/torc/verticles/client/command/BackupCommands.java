@@ -24,7 +24,9 @@ public record BackupCommands(Vertx vertx, NodeBackups backups) {
         var host = backups.idleHost();
         return RespValue.bulk(host.steps().finish(finish.name(), finish.id(), host.policies()).toString());
       });
-      case KvCommand.BackupUpload upload -> Future.fromCompletionStage(backups.make(upload.target(), upload.name()), vertx.getOrCreateContext()).map(RespValue::bulk);
+      case KvCommand.BackupUpload upload ->
+        Future.fromCompletionStage(backups.make(upload.target(), upload.name()), vertx.getOrCreateContext())
+            .map(RespValue::bulk);
     };
     result.onSuccess(reply::accept).onFailure(failed -> {
       LOG.warn("this node makes no copy for a backup: {}", failed.getMessage());

@@ -137,7 +137,8 @@ public final class ConnectionCommands {
         RespValue.bulk(RedisVersion.TEXT),
         RespValue.bulk("proto"), RespValue.integer(session.version().number()), RespValue.bulk("id"),
         RespValue.integer(session.id),
-        RespValue.bulk("mode"), RespValue.bulk(connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster"),
+        RespValue.bulk("mode"),
+        RespValue.bulk(connection.isSentinel() ? "sentinel" : connection.isStandalone() ? "standalone" : "cluster"),
         RespValue.bulk("role"), RespValue.bulk("master"),
         RespValue.bulk("modules"),
         RespValue.EMPTY_ARRAY);

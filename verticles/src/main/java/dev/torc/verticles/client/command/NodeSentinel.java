@@ -36,7 +36,8 @@ public final class NodeSentinel implements Masters.Effects {
   public NodeSentinel(SharedView shared, ClientRegistry clients, List<String> names) {
     this.shared = shared;
     this.clients = clients;
-    this.masters = new Masters(shared.current().self().id(), names.stream().map(Bytes::of).toList(), new SplittableRandom(), this);
+    this.masters = new Masters(shared.current().self().id(), names.stream().map(Bytes::of).toList(),
+        new SplittableRandom(), this);
     clients.onIsolation(masters.isIsolated());
   }
 
@@ -52,12 +53,17 @@ public final class NodeSentinel implements Masters.Effects {
   public synchronized void onTick(Predicate<NodeId> isLinked) {
     var view = shared.current();
     var self = view.self();
-    var near = view.members().stream().filter(it -> it.isInRing() && it.dataCenter().equals(self.dataCenter())).toList();
+    var near = view.members().stream().filter(it -> it.isInRing() && it.dataCenter().equals(self.dataCenter()))
+        .toList();
     var linked = near.stream().filter(it -> isLinked.test(it.id())).toList();
     var serving = new HashSet<>(view.serving());
-    var fit = Stream.concat(linked.stream(), view.hasLeft() ? Stream.empty() : Stream.of(self)).map(Member::id).filter(serving::contains).toList();
-    masters.onTick(new Masters.Outlook(linked.stream().filter(it -> it.format() > Format.THIRD).map(Member::id).toList(), fit,
-        view.isFormed() && !self.access().isCutOff() && 2 * (linked.size() + 1) >= near.size()), SystemClock.now());
+    var fit = Stream.concat(linked.stream(), view.hasLeft() ? Stream.empty() : Stream.of(self)).map(Member::id)
+        .filter(serving::contains).toList();
+    masters
+        .onTick(
+            new Masters.Outlook(linked.stream().filter(it -> it.format() > Format.THIRD).map(Member::id).toList(), fit,
+                view.isFormed() && !self.access().isCutOff() && 2 * (linked.size() + 1) >= near.size()),
+            SystemClock.now());
   }
 
   @Override
@@ -79,7 +85,8 @@ public final class NodeSentinel implements Masters.Effects {
   }
 
   private void publish(String channel, String text, boolean isSecure) {
-    clients.sentinelChannels(isSecure).deliver(new PubSubCommand.Publish(PubSubCommand.Kind.CHANNEL, Bytes.of(channel), Bytes.of(text)));
+    clients.sentinelChannels(isSecure)
+        .deliver(new PubSubCommand.Publish(PubSubCommand.Kind.CHANNEL, Bytes.of(channel), Bytes.of(text)));
   }
 
   /** A node that stops ends its connections later, when load balancers have noticed it. */

@@ -101,7 +101,9 @@ public final class ClientConnection implements Caller {
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
     this.stranger = loop.clients().strangerHold();
     this.smallInput = loop.clients().smallInputHold(loop.limits().inputLimitBytes());
-    this.listener = new Listener(isSentinel ? loop.clients().sentinelChannels(socket.isSsl()) : loop.clients().channels(), this, Reservation.forChannels(loop.memory()));
+    this.listener = new Listener(
+        isSentinel ? loop.clients().sentinelChannels(socket.isSsl()) : loop.clients().channels(), this,
+        Reservation.forChannels(loop.memory()));
     this.tracker = new Tracker(this, loop.clients().trackers(), pipeline);
     this.outlet = new ReplyOutlet(socket, client, this::onSent);
     var memory = loop.memory();

@@ -32,7 +32,8 @@ record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls, bool
     var tls = config.tls();
     var doors = new ArrayList<ClientDoor>();
     if (!tls.isOnlyFor(config.client().port())) {
-      add(config.client().port(), config.clusterPort().number(), config.sentinel().plain().number(), Optional.empty(), doors);
+      add(config.client().port(), config.clusterPort().number(), config.sentinel().plain().number(), Optional.empty(),
+          doors);
     }
     if (tls.port() != 0) {
       add(tls.port(), tls.clusterPort().number(), config.sentinel().secure().number(), Optional.of(tls), doors);
@@ -40,7 +41,8 @@ record ClientDoor(int port, KeyspaceScope scope, Optional<TlsSettings> tls, bool
     return doors;
   }
 
-  private static void add(int port, int clusterPort, int sentinelPort, Optional<TlsSettings> tls, List<ClientDoor> doors) {
+  private static void add(int port, int clusterPort, int sentinelPort, Optional<TlsSettings> tls,
+      List<ClientDoor> doors) {
     doors.add(new ClientDoor(port, KeyspaceScope.CLUSTER, tls, false));
     if (clusterPort != 0) {
       doors.add(new ClientDoor(clusterPort, KeyspaceScope.NODE, tls, false));

@@ -41,7 +41,8 @@ public final class Polls {
   }
 
   /** The result is completed on any thread, and never fails. */
-  public synchronized CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question, SharedView shared) {
+  public synchronized CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question,
+      SharedView shared) {
     var poll = new Poll();
     long id = ++lastId;
     open.put(id, poll);

@@ -27,7 +27,8 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
     return switch (command.question()) {
       case ADDRESS -> RespValue.array(bulks(address(masters.masterOf(name, now).node()).toArray()));
       case MASTER -> master(name, masters.masterOf(name, now));
-      case MASTERS -> RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now))).toList());
+      case MASTERS ->
+        RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now))).toList());
       case REPLICAS -> RespValue.EMPTY_ARRAY;
       case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
       case QUORUM -> view.serving().size() > 1
@@ -37,7 +38,8 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
           ? RespValue.OK
           : RespValue.error("NOGOODSLAVE no other node is fit to serve clients");
       case ID -> RespValue.bulk(NodeNames.id(view.self().id()));
-      case ROLE -> RespValue.array(RespValue.bulk("sentinel"), RespValue.array(masters.names().stream().map(RespValue::bulk).toList()));
+      case ROLE -> RespValue.array(RespValue.bulk("sentinel"),
+          RespValue.array(masters.names().stream().map(RespValue::bulk).toList()));
       case INFO -> info(masters, now);
     };
   }
@@ -60,8 +62,9 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
 
   private RespValue sentinel(Member member) {
     var id = NodeNames.id(member.id());
-    return new RespValue.MapReply(bulks("name", id, "ip", member.host(), "port", sentinelPort(member), "runid", id, "flags",
-        view.isAlive(member.id()) ? "sentinel" : "s_down,sentinel,disconnected"));
+    return new RespValue.MapReply(
+        bulks("name", id, "ip", member.host(), "port", sentinelPort(member), "runid", id, "flags",
+            view.isAlive(member.id()) ? "sentinel" : "s_down,sentinel,disconnected"));
   }
 
   private List<Member> others() {
@@ -80,12 +83,14 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
         "sentinel_masters:" + names.size(), "sentinel_tilt:0"));
     for (int i = 0; i < names.size(); i++) {
       lines.add("master" + i + ":name=" + names.get(i).text().replaceAll("[\\p{Cntrl},=]", "?") + ",status=ok,address="
-          + String.join(":", address(masters.masterOf(names.get(i), now).node())) + ",slaves=0,sentinels=" + (others().size() + 1));
+          + String.join(":", address(masters.masterOf(names.get(i), now).node())) + ",slaves=0,sentinels="
+          + (others().size() + 1));
     }
     return new RespValue.Verbatim(String.join("\r\n", lines) + "\r\n");
   }
 
   private static List<RespValue> bulks(Object... values) {
-    return Stream.of(values).<RespValue>map(it -> RespValue.bulk(it instanceof Bytes bytes ? bytes : Bytes.of(it.toString()))).toList();
+    return Stream.of(values)
+        .<RespValue>map(it -> RespValue.bulk(it instanceof Bytes bytes ? bytes : Bytes.of(it.toString()))).toList();
   }
 }

@@ -169,7 +169,8 @@ public final class ServerCommands {
       case ServerCommand.LatencyHistogram asked -> times.histograms(asked.names());
       case ServerCommand.MemoryStats stats -> MemoryUse.of(node).stats(node);
       case ServerCommand.Lolwut art -> drawing();
-      case ServerCommand.Sentinel asked -> node.sentinel().ask(masters -> new SentinelReplies(node.view(), end).reply(asked, masters, SystemClock.now()));
+      case ServerCommand.Sentinel asked ->
+        node.sentinel().ask(masters -> new SentinelReplies(node.view(), end).reply(asked, masters, SystemClock.now()));
       case ServerCommand.Shutdown shutdown -> shutDown(connection);
       case ServerCommand.ConfigSet set -> throw new IllegalArgumentException("its reply follows later");
       case ServerCommand.Save save -> throw new IllegalArgumentException("its reply follows later");

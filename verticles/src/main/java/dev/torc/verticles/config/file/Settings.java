@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 public record Settings(Config config, Consumer<String> warnings) {
 
   /** The keys whose values may hold passwords. No message repeats such a value, and no command line may have one. */
-  public static final List<String> SECRETS = List.of("torc.requirepass", "torc.users", "torc.cluster.secret", "torc.backup.secret");
+  public static final List<String> SECRETS = List.of("torc.requirepass", "torc.users", "torc.cluster.secret",
+      "torc.backup.secret");
   private static final String HIDDEN = "(hidden)";
   private static final String AUTO = "auto";
   private static final List<String> NO_OR_YES = List.of("no", "yes", "false", "true", "off", "on");
