@@ -237,7 +237,7 @@ launch() {
       ;;
     import | export | backups)
       read -r -a extra <<<"${TORC_JAVA_OPTS:-}"
-      exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "${self_options[@]}" \
+      exec "$java" -Xmx1g -Xmn64m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dtorc.log.level=warn "${self_options[@]}" \
         ${extra[@]+"${extra[@]}"} -jar "$jar" "$@"
       ;;
     check-config)

@@ -17,7 +17,7 @@ const file = name => path.join(__dirname, 'failover', name);
 const PROGRAMS = {
   bullmq: () => [['node', file('bullmq.js')]],
   sidekiq: () => [['sidekiq', '-r', file('sidekiq.rb'), '-c', 4], ['ruby', file('sidekiq.rb')]],
-  celery: () => ['worker', 'producer'].map(part => ['/usr/bin/python3', file('celery_queue.py'), part]),
+  celery: () => ['worker', 'producer'].map(part => [process.env.PYTHON ?? '/usr/bin/python3', file('celery_queue.py'), part]),
   spring: java => [[java, '-XX:TieredStopAtLevel=1', '-cp', process.env.SPRING_CLASSES, 'SpringQueue']],
 };
 

@@ -1,4 +1,3 @@
-import io.lettuce.core.ReadFrom;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +18,8 @@ public final class SpringQueue {
       sentinels.sentinel("127.0.0.1", Integer.valueOf(port));
     }
     var factory = new LettuceConnectionFactory(sentinels,
-        LettuceClientConfiguration.builder().commandTimeout(Duration.ofSeconds(2)).readFrom(ReadFrom.UPSTREAM).build());
+        LettuceClientConfiguration.builder().commandTimeout(Duration.ofSeconds(2)).build());
+    factory.setValidateConnection(true);
     factory.start();
     var lists = new StringRedisTemplate(factory).opsForList();
     Thread.ofPlatform().start(() -> work(lists));

@@ -7,6 +7,7 @@ import dev.torc.client.Codec;
 import dev.torc.client.Consistency;
 import dev.torc.client.TorcClient;
 import dev.torc.client.TorcCommand;
+import dev.torc.client.TorcConnection;
 import dev.torc.client.TorcException;
 import dev.torc.client.TorcKeys;
 import dev.torc.client.TorcOptions;
@@ -15,6 +16,7 @@ import dev.torc.client.TorcSubscriber;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,5 +241,29 @@ class ClientOnThreeNodesTest {
     Waiting.until(() -> connections.get(turn.incrementAndGet() % nodes.size()).send("CLIENT", "LIST").await().asText()
         .contains(word));
     return nodes.get(turn.get() % nodes.size());
+  }
+
+  @Test
+  void aSentinelMasterThatIsCutOffEndsConnectionsInPlaceOfErrors() {
+    try (var cluster = TorcCluster.of(3).start()) {
+      var sentinel = TorcConnection
+          .open(cluster.vertx(), "127.0.0.1:" + cluster.node(1).sentinelPort(), Waiting.PATIENT).await();
+      long port = sentinel.send("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "shop").await().asList().getLast().asLong();
+      var master = IntStream.rangeClosed(1, 3).mapToObj(cluster::node).filter(it -> it.port() == port).findFirst()
+          .orElseThrow();
+      var own = TorcConnection.open(cluster.vertx(), "127.0.0.1:" + master.sentinelPort(), Waiting.PATIENT).await();
+      Waiting.until(() -> own.send("ROLE").await().toString().contains("shop"));
+      var worker = TorcConnection.open(cluster.vertx(), master.address(), Waiting.PATIENT).await();
+      worker.send("BLPOP", "none", 1).await();
+      var failure = Promise.<Throwable>promise();
+      countUntilFailure(worker, failure);
+      master.cutOff();
+      assertThat(failure.future().await()).hasCauseInstanceOf(IOException.class);
+      own.closed().await();
+    }
+  }
+
+  private static void countUntilFailure(TorcConnection connection, Promise<Throwable> failure) {
+    connection.send("INCR", "n").onComplete(reply -> countUntilFailure(connection, failure), failure::complete);
   }
 }

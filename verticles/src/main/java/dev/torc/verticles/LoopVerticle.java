@@ -115,6 +115,7 @@ final class LoopVerticle extends VerticleBase {
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());
+    clients.follow(links::seemsCutOff, () -> node.sentinel().ask(it -> it.mayBeNamed(SystemClock.now())));
     pulse.quicken();
     vertx.setPeriodic(IDLE_CHECK_MILLIS, timer -> onSecond());
     return peerServer.listen(config.peer().port(), config.bind()).onSuccess(listening -> {
@@ -168,9 +169,6 @@ final class LoopVerticle extends VerticleBase {
     if (hasLeft) {
       opened.complete();
     } else if (reachesAll || SystemClock.nanos() - latestNanos >= 0) {
-      if (!tasks.isEmpty()) {
-        node.sentinel().onTick(links::isLive);
-      }
       clients.listen().onSuccess(opened::complete).onFailure(opened::fail);
     } else {
       vertx.setTimer(LOOK_MILLIS, timer -> open(latestNanos, opened));

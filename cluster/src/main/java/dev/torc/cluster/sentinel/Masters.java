@@ -72,6 +72,7 @@ public final class Masters {
   private boolean isIsolated = true;
   /** Whether a bucket has had this node as its master since it was last deposed. */
   private boolean mayHaveClients;
+  private long deposedMillis = Long.MIN_VALUE / 2;
 
   public Masters(NodeId self, List<Bytes> configured, RandomGenerator random, Effects effects) {
     this.self = self;
@@ -81,6 +82,11 @@ public final class Masters {
   }
 
   public boolean isIsolated() { return isIsolated; }
+
+  /** Whether some Sentinel may still send clients to this node. */
+  public boolean mayBeNamed(Moment now) {
+    return mayHaveClients || now.steadyMillis() - deposedMillis < SETTLE_MILLIS;
+  }
 
   public List<Bytes> names() {
     return Stream.concat(configured.stream(), asked.stream()).distinct().toList();
@@ -145,7 +151,7 @@ public final class Masters {
     if (!choices.isEmpty()) {
       replaceUnfit(next.reachesHalf && steadyMillis >= SETTLE_MILLIS, now);
       gossip(before.peers, now);
-      reviewOwnClients();
+      reviewOwnClients(now);
     }
   }
 
@@ -167,11 +173,12 @@ public final class Masters {
     return choices.values().stream().anyMatch(choice -> choice.node().equals(node));
   }
 
-  private void reviewOwnClients() {
+  private void reviewOwnClients(Moment now) {
     if (!isIsolated && isMaster(self)) {
       mayHaveClients = true;
     } else if (mayHaveClients && (isIsolated || !outlook.fit.contains(self))) {
       mayHaveClients = false;
+      deposedMillis = now.steadyMillis();
       effects.onDeposed();
     }
   }

@@ -53,8 +53,9 @@ class BackupTargetTest {
   private void bringDeletedKeysBack(Cluster cluster) {
     call(cluster, 0, "DEL", "cart:1", "cart:list", "other");
     call(cluster, 0, "SET", "cart:2", "coffee");
-    torc("import", TARGET, "--match", "cart:*", "--port", "" + cluster.port(1), "--state",
+    var imported = Torc.run(variables, "import", TARGET, "--match", "cart:*", "--port", "" + cluster.port(1), "--state",
         Cluster.fresh("import") + "/state");
+    assertThat(imported.text()).contains("Imported 2 keys", "skipped \"cart:2\"");
     assertThat(call(cluster, 2, "MGET", "cart:1", "cart:2", "other")).isEqualTo(Arrays.asList("milk", "coffee", null));
     assertThat(call(cluster, 2, "LRANGE", "cart:list", "0", "-1")).isEqualTo(List.of("a", "b"));
   }

@@ -15,6 +15,7 @@ import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.PeerEvents;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.Handshake;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
@@ -56,6 +57,7 @@ final class PeerLink {
   private boolean ready;
   private boolean owesAnswer;
   private boolean wasOwing;
+  private long askedNanos;
   /** The handshake for the cluster key on this connection; null before it begins. */
   private Handshake.Caller proof;
   private boolean isProved;
@@ -145,14 +147,26 @@ final class PeerLink {
 
   boolean isReady() { return ready; }
 
+  /** For how long the peer has owed an answer, and has sent none. */
+  long silentNanos() {
+    return owesAnswer ? SystemClock.nanos() - askedNanos : 0;
+  }
+
   boolean send(PeerMessage message) {
-    owesAnswer |= ready && expectsAnswer(message);
-    return ready && send(written.of(message, format));
+    return ready && onSent(send(written.of(message, format)), message);
+  }
+
+  private boolean onSent(boolean isSent, PeerMessage message) {
+    if (isSent && !owesAnswer && expectsAnswer(message)) {
+      owesAnswer = true;
+      askedNanos = SystemClock.nanos();
+    }
+    return isSent;
   }
 
   private static boolean expectsAnswer(PeerMessage message) {
     return message instanceof PeerMessage.Together together
-        ? expectsAnswer(together.parts().getLast())
+        ? together.parts().stream().anyMatch(PeerLink::expectsAnswer)
         : message instanceof PeerMessage.Ask ask && ask.id() != Effect.Store.UNANSWERED;
   }
 
@@ -181,7 +195,7 @@ final class PeerLink {
       return false;
     }
     var bytes = written.of(request, format);
-    if (send(bytes)) {
+    if (onSent(send(bytes), request)) {
       return true;
     }
     return isLarge(bytes) && bytes.size() <= settings.queueLimitBytes() && isAwaited.test(request.id())

@@ -37,6 +37,8 @@ public final class PeerLinks implements Peers {
   private static final StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many large answers are waiting");
 
+  private static final long SILENT_NANOS = 500_000_000;
+
   private final Vertx vertx;
   /** This reference keeps the client open, because Vert.x closes a client that is garbage-collected. */
   private final NetClient client;
@@ -239,6 +241,12 @@ public final class PeerLinks implements Peers {
   /** Whether the peer is connected and up. */
   public boolean isLive(NodeId peer) {
     return live.contains(peer);
+  }
+
+  /** Whether most members are away or silent. It is known seconds before gossip says so. */
+  public boolean seemsCutOff() {
+    return 2 * (1 + live.stream().filter(peer -> links.get(peer).silentNanos() < SILENT_NANOS).count()) < links.size()
+        + 1;
   }
 
   /** The number of peers that are connected and up. */

@@ -23,8 +23,8 @@ import java.util.function.Function;
 public final class PieceWriter {
   private static final int PIECE_BYTES = 48 << 10;
   /** A key that is only read costs one unit. */
-  private static final int PIECE_UNITS = 512;
-  private static final int UNITS_OF_A_WRITE = 3;
+  private static final int PIECE_UNITS = 256;
+  private static final int UNITS_OF_A_WRITE = 6;
 
   private final Function<Key, Place> placed;
   private final int anchor;

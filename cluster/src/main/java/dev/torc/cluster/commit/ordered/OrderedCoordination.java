@@ -62,6 +62,8 @@ public final class OrderedCoordination extends Coordination {
   private Request.Once once;
   private long requestId;
   private long deadlineMillis;
+  /** The deadline is so much later than the timeout. The request gets this time if an executor fails it. */
+  private long spareMillis;
   private CommitLevel level;
   private int anchor;
   private boolean isNearby;
@@ -172,6 +174,9 @@ public final class OrderedCoordination extends Coordination {
       allowUpTo(Math.min(CROWD_TIMEOUTS * context.config().timeoutMillis(), context.config().maxTimeoutMillis()),
           context.config());
     }
+    spareMillis = once == null && terms.timeoutMillis() == 0
+        ? Math.clamp(context.config().maxTimeoutMillis() - leftMillis(context), 0, context.config().timeoutMillis())
+        : 0;
     requestId = once == null ? own.nextId() : once.id();
     deadlineMillis = deadlineMillis(context);
     var noted = routes.anchor(keys, context.now());
@@ -185,7 +190,7 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private long deadlineMillis(EventContext context) {
-    return once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
+    return once == null ? context.now().wallMillis() + leftMillis(context) + spareMillis : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
@@ -284,6 +289,8 @@ public final class OrderedCoordination extends Coordination {
   private void passOver(Request.Sending next, EventContext context) {
     if (context.now().steadyMillis() - sentMillis >= Routes.SILENT_MILLIS) {
       routes.onFailed(executor, context.now());
+      allowUpTo(timeoutMillis(context.config()) + spareMillis, context.config());
+      spareMillis = 0;
     }
     sending = next.compareTo(sending) > 0 ? next : sending;
     passedOver.add(executor);
@@ -340,6 +347,7 @@ public final class OrderedCoordination extends Coordination {
       isNearby &= keys.isEmpty();
       allowUpTo(own.scriptRequestMillis(), context.config());
     }
+    spareMillis = 0;
     deadlineMillis = deadlineMillis(context);
     send(context);
   }

@@ -221,7 +221,8 @@ public final class SimNode {
 
   private Loop newLoop(int number, long floor) {
     var clock = new HybridClock(floor, cluster.mutant().clockSkewMillis());
-    var coordinator = new Coordinator(id, cluster.mutant().config(), clock, cluster.mutant().coordinating(ring),
+    var coordinator = new Coordinator(id, cluster.gossips() ? SimConfig.PROLONGING : cluster.mutant().config(), clock,
+        cluster.mutant().coordinating(ring),
         cluster.mutant().ids(cluster.kernel().split()));
     coordinator.onSlots(disk.store()::isCatchingUp);
     coordinator.onFormat(Format.CURRENT);
@@ -398,7 +399,8 @@ public final class SimNode {
       return;
     }
     long age = moment().wallMillis() - envelope.sentWallMillis();
-    boolean late = age > timeoutMillis(envelope.message()) + SimConfig.SKEW_MILLIS;
+    boolean late = age > Math.max(timeoutMillis(envelope.message()),
+        cluster.gossips() ? SimConfig.PROLONGING.maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
     var parts = new ArrayList<PeerMessage.Single>();
     for (var part : SimNetwork.parts(envelope.message())) {
       parts.addAll(cluster.mutant().received(this, part));

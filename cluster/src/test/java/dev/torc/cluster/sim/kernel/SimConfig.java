@@ -59,6 +59,10 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
   public static final CoordinatorConfig COORDINATOR = new CoordinatorConfig(1_000, 50, LARGE_BYTES, MAX_OPEN,
       SKEW_MILLIS, new SiblingLimits(3, 5, 1_000), 500, 1_000, SMALL_PAGE);
 
+  /** As on real nodes, the longest timeout is above the usual one. So a request may outlast a silent executor. */
+  public static final CoordinatorConfig PROLONGING = new CoordinatorConfig(1_000, 50, LARGE_BYTES, MAX_OPEN,
+      SKEW_MILLIS, COORDINATOR.siblings(), 500, 2_000, SMALL_PAGE);
+
   /** Limits that no hint exceeds. */
   public static final HintLimits MANY_HINTS = new HintLimits(3_600_000, Long.MAX_VALUE, COORDINATOR.timeoutMillis());
   /** Low limits: many hints are handed over, and some are given up, which is an allowed loss. */

@@ -87,7 +87,7 @@ class Schedule extends Mutant {
   @Override
   public CoordinatorConfig config() {
     return new CoordinatorConfig(30_000, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN, SimConfig.SKEW_MILLIS,
-        SiblingLimits.NONE, 500, 60_000);
+        SiblingLimits.NONE, 500, 90_000);
   }
 
   Schedule begin(int nodes, boolean moves, String... keys) {

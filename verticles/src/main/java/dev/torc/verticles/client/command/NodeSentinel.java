@@ -56,13 +56,16 @@ public final class NodeSentinel implements Masters.Effects {
     var near = view.members().stream().filter(it -> it.isInRing() && it.dataCenter().equals(self.dataCenter()))
         .toList();
     var linked = near.stream().filter(it -> isLinked.test(it.id())).toList();
+    long reached = view.members().stream().map(Member::id).filter(isLinked).count();
     var serving = new HashSet<>(view.serving());
     var fit = Stream.concat(linked.stream(), view.hasLeft() ? Stream.empty() : Stream.of(self)).map(Member::id)
         .filter(serving::contains).toList();
     masters
         .onTick(
             new Masters.Outlook(linked.stream().filter(it -> it.format() > Format.THIRD).map(Member::id).toList(), fit,
-                view.isFormed() && !self.access().isCutOff() && 2 * (linked.size() + 1) >= near.size()),
+                view.isFormed() && !self.access().isCutOff()
+                    && (2 * (reached + 1) >= view.ring().members().size()
+                        || (near.size() > 1 && 2 * (linked.size() + 1) > near.size()))),
             SystemClock.now());
   }
 
@@ -101,7 +104,7 @@ public final class NodeSentinel implements Masters.Effects {
   @Override
   public void onIsolation(boolean isIsolated) {
     if (isIsolated) {
-      LOG.info("this node refuses Sentinel clients while it reaches less than half of its data centre");
+      LOG.info("this node refuses Sentinel clients while it reaches less than half of the members");
     }
     clients.onIsolation(isIsolated);
   }

@@ -711,6 +711,11 @@ public final class ClientConnection implements Caller {
     }
   }
 
+  /** No further reply is sent. */
+  void reset() {
+    client.reset();
+  }
+
   /** The client waits for no element any more. An element that it got now would be lost. */
   private void unblock() {
     loop.clients().blocked().change(all -> all.end(session.id, Optional.empty()));

@@ -29,6 +29,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BooleanSupplier;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {
@@ -51,6 +52,8 @@ public final class ClientLoop {
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
   private long nowMillis = SystemClock.wallMillis();
   private UserTable users;
+  private BooleanSupplier cutOff = () -> false;
+  private BooleanSupplier named = () -> false;
   /** Encodes the replies of one connection after the other. So an idle connection holds no buffer. */
   private final RespBuffer buffer = RespBuffer.inPieces();
   private final SplittableRandom random = new SplittableRandom();
@@ -74,6 +77,14 @@ public final class ClientLoop {
     this.turn = turn;
     this.memory = memory;
   }
+
+  /** The first says whether this loop is cut off from its peers, the second whether Sentinels send clients here. */
+  public void follow(BooleanSupplier isCutOff, BooleanSupplier isNamed) {
+    cutOff = isCutOff;
+    named = isNamed;
+  }
+
+  boolean isLosingMaster() { return cutOff.getAsBoolean() && named.getAsBoolean(); }
 
   /** Listens on all ports for clients. */
   public Future<?> listen() {
@@ -121,7 +132,7 @@ public final class ClientLoop {
       refuse(socket, Errors.PROTECTED_MODE);
       return;
     }
-    if (door.isSentinel() && clients.isIsolated()) {
+    if (door.isSentinel() && clients.isIsolated() && cutOff.getAsBoolean()) {
       // Each client then asks its next Sentinel. Some do not after an error or nil.
       socket.close();
       return;

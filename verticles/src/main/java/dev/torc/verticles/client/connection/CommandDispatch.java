@@ -416,6 +416,9 @@ final class CommandDispatch {
       hasEnded = true;
       try {
         release();
+        if (SentinelRules.endsConnection(reply, connection)) {
+          connection.reset();
+        }
         send(reply);
       } catch (RuntimeException | StackOverflowError fault) {
         connection.onFault(fault);

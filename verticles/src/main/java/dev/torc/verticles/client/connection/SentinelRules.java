@@ -6,13 +6,17 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.ServerCommand.Sentinel.Question;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.table.CommandTable;
+import dev.torc.protocol.resp.RespValue;
 import java.util.List;
 import java.util.Set;
 
-/** Which commands a Sentinel port answers, and which only it answers. */
+/** What differs for the clients of Sentinel. */
 final class SentinelRules {
   private static final Set<String> SHARED = Set.of("ping", "auth", "hello", "quit", "reset", "client", "command", "acl",
       "subscribe", "psubscribe", "unsubscribe", "punsubscribe", "sentinel");
+
+  private static final List<ErrorCode> OF_CLUSTER = List.of(ErrorCode.UNCERTAIN, ErrorCode.NOREPLICAS,
+      ErrorCode.CLUSTERDOWN, ErrorCode.TRYAGAIN, ErrorCode.BUSY);
 
   private SentinelRules() {}
 
@@ -33,5 +37,12 @@ final class SentinelRules {
     return parsed instanceof ServerCommand.Sentinel
         ? new Command.Refused(ErrorCode.ERR.text("unknown command 'sentinel' at this port; use torc.sentinel.port"))
         : parsed;
+  }
+
+  /** A client asks its Sentinels again after a lost connection. After an error, a worker of Celery ends. */
+  static boolean endsConnection(RespValue reply, ClientConnection connection) {
+    return reply instanceof RespValue.Error error
+        && OF_CLUSTER.stream().anyMatch(code -> error.text().startsWith(code + " "))
+        && !connection.isClusterClient() && connection.loop().isLosingMaster();
   }
 }
