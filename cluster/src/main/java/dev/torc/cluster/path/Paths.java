@@ -16,6 +16,7 @@ import dev.torc.protocol.command.KvCommand.Mode;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
+import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
 import java.util.List;
@@ -86,8 +87,10 @@ public final class Paths {
       return merges ? Unordered.MERGED : demands.mayLackMajority ? Ordered.ELSE_MERGED : Ordered.ONLY;
     }
     boolean mayJoin = !counts && demands.includesMajority && keys.size() <= MOST_JOINING_KEYS;
-    // A plain write does not know whether its key is new. So it is ordered while that event is wanted.
-    return mayJoin && command.access() != Access.READ && policies.events().sends('n')
+    // A plain write knows neither the expiry of its key, nor whether the key is new.
+    boolean needsPast = (command instanceof DataCommand.Set set && set.expiry() instanceof Expiry.KeepTtl)
+        || (command.access() != Access.READ && policies.events().sends('n'));
+    return mayJoin && needsPast
         ? Ordered.ELSE_PLAIN
         : new CommandPath.Plain(mayJoin, merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
   }

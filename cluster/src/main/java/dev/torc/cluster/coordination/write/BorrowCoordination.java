@@ -28,10 +28,11 @@ import java.util.TreeMap;
  * </ol>
  *
  * <p>
- * If the first step fails, the outcome is a refusal, and {@link BorrowedWrites} forwards the write.
+ * If the first step fails, the outcome is a refusal, and {@link BorrowedWrites} orders or forwards the write.
  */
 final class BorrowCoordination extends Coordination {
 
+  static final Outcome NEEDS_PAST = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the write depends on the record");
   private static final Outcome NO_DOT = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL,
       "too few replicas have lent a dot");
 
@@ -90,7 +91,8 @@ final class BorrowCoordination extends Coordination {
         replicate(chosen(), context);
       }
     } else if (answer.equals(LendStep.NEEDS_PUT)) {
-      onTimeout(context);
+      context.end(this);
+      context.reply(this, NEEDS_PAST);
     } else {
       ask(1, context);
     }

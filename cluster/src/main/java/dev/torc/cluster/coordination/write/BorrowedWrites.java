@@ -105,18 +105,31 @@ public final class BorrowedWrites {
       do {
         running.add(later.poll());
       } while (!later.isEmpty() && later.peek().write.terms().equals(terms) && mayBorrow(later.peek().write, context));
-      var last = running.getFirst().within(running.getLast().write, context);
       if (isContended.test(running.getLast().write, context)) {
-        context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
-            new ReplyTarget.Part(this));
+        order(context);
       } else {
-        context.open(new BorrowCoordination(last, new ReplyTarget.Part(this), context));
+        context.open(new BorrowCoordination(performed(context), new ReplyTarget.Part(this), context));
       }
+    }
+
+    private Request.Write performed(EventContext context) {
+      return running.getFirst().within(running.getLast().write, context);
+    }
+
+    private void order(EventContext context) {
+      var last = performed(context);
+      context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
+          new ReplyTarget.Part(this));
     }
 
     /** After a refusal nothing is applied, and the writes that wait would meet the same. */
     @Override
     public void onPart(Outcome outcome, EventContext context) {
+      var level = running.getLast().write.level();
+      if (outcome.equals(BorrowCoordination.NEEDS_PAST) && (Level.QUORUM.equals(level) || Level.SLOPPY.equals(level))) {
+        order(context);
+        return;
+      }
       if (outcome instanceof Outcome.Refused) {
         Stream.concat(running.stream(), later.stream()).forEach(it -> forward(it, context));
         later.clear();

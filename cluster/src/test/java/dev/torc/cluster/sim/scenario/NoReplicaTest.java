@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -57,6 +58,30 @@ class NoReplicaTest {
     assertThat(last.outcome()).isInstanceOf(Outcome.Written.class);
     assertThat(earlier).containsExactly("+OK", "+OK");
     assertThat(call("GET a")).containsExactly("$1 3");
+  }
+
+  @Test
+  void aSetThatDependsOnTheRecordSucceedsBesideAFrozenReplica() {
+    call("SADD a old");
+    schedule.cluster.node(replicas[0]).pause();
+    assertThat(call("SET a 1 EX 1000")).containsExactly("+OK");
+    assertThat(call("SET a 2 KEEPTTL", "PERSIST a", "GET a")).containsExactly("+OK", ":1", "$1 2");
+  }
+
+  /** The two replicas that answer cannot tell this from a write that has never arrived. */
+  @Test
+  void aForwardedIncrementThatIsRepeatedElsewhereCountsTwice() {
+    var increment = Request.Write.blind(Schedule.key("a"), Content.increment(1), Level.ONE);
+    var silence = schedule.hold((node, effect) -> node.index() == replicas[0]
+        && (effect instanceof Effect.Send || effect instanceof Effect.Answer));
+    var first = schedule.send(other, increment);
+    schedule.pass(200);
+    assertThat(first.isAnswered()).isFalse();
+    assertThat(schedule.get(replicas[1], "a").reply()).isEqualTo("nil");
+    assertThat(schedule.send(replicas[1], increment).outcome()).isInstanceOf(Outcome.Incremented.class);
+    silence.release();
+    schedule.pass(200);
+    assertThat(call("GET a")).containsExactly("$1 2");
   }
 
   @Test
