@@ -57,6 +57,10 @@ final class UpCommand implements Callable<Integer> {
       description = "How many nodes, 1 to 64 (default 3, or as recorded in DIR).")
   private String nodes;
 
+  @Option(names = "--zones", paramLabel = "N",
+      description = "Puts the nodes into so many zones, in turn (default 1, or as recorded in DIR).")
+  private String zones;
+
   @Option(names = "--base-port", paramLabel = "PORT",
       description = "The client port of n1; n2 has the next (default 7001, or as recorded in DIR).")
   private String basePort;
@@ -92,7 +96,7 @@ final class UpCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     checkSettings();
-    var layout = ClusterLayout.of(data, nodes, basePort);
+    var layout = ClusterLayout.of(data, nodes, basePort).inZones(zones);
     var nodeLauncher = launcher.with(nodeFlags()).with(memory.dividedAmong(layout.homes().size()));
     PrintWriter out = spec.commandLine().getOut();
     var cluster = new LocalCluster(layout, out);

@@ -42,7 +42,7 @@ final class NodeSettings {
     var detection = new DetectionConfig(gossip.suspectAt(), usual.probeMillis(), usual.helpers(),
         (int) gossip.downAfterMillis(), usual.monitors());
     return new GossipConfig(config.cluster().name(), (int) gossip.intervalMillis(), gossip.fanout(), MAX_DATAGRAM_BYTES,
-        detection, config.cluster().expect(), (int) config.maxClockSkewMillis());
+        detection, config.cluster().expect(), config.cluster().replicas(), (int) config.maxClockSkewMillis());
   }
 
   static List<Address> seeds(NodeConfig config) {

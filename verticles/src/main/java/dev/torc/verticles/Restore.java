@@ -190,7 +190,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
           .add(Member.founding(id, name, 0, address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
     }
     var old = former.topologies().stream().max(Comparator.comparing(Topology::epoch)).orElseThrow();
-    var members = Founding.formed(founders);
+    var members = Founding.formed(founders, old.terms().replicas());
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), old.terms().replicas());
     var first = Topology.first(ring);
     var users = old.users().table();

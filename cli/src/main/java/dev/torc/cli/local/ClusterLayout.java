@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -19,8 +20,9 @@ import java.util.stream.IntStream;
  * @param nodes the number of nodes, including those that have left; they are named n1 to nN
  * @param basePort the client port of n1; each further node has the next one
  * @param founders how many of the nodes found the cluster; the others join it
+ * @param zones the nodes are in the zones z1 to zN in turn; with 1 they have the configured zone
  */
-public record ClusterLayout(Path data, int nodes, int basePort, int founders) {
+public record ClusterLayout(Path data, int nodes, int basePort, int founders, int zones) {
 
   static final int MOST_NODES = 64;
 
@@ -30,7 +32,16 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders) {
   }
 
   public ClusterLayout(Path data, int nodes, int basePort) {
-    this(data, nodes, basePort, nodes);
+    this(data, nodes, basePort, nodes, 1);
+  }
+
+  /** @param asked null if not requested */
+  public ClusterLayout inZones(String asked) {
+    return asked == null ? this : new ClusterLayout(data, nodes, basePort, founders, count("--zones", asked, 1, nodes));
+  }
+
+  Optional<String> zone(NodeHome home) {
+    return zones == 1 ? Optional.empty() : Optional.of("z" + ((home.port() - basePort) % zones + 1));
   }
 
   /**
@@ -55,7 +66,7 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders) {
           + ". A running node leaves with " + ProgramName.with("leave " + present.getLast().name() + " --port "
               + present.getFirst().port()));
     }
-    return new ClusterLayout(data, recorded.nodes + more, recorded.basePort, recorded.nodes);
+    return new ClusterLayout(data, recorded.nodes + more, recorded.basePort, recorded.nodes, recorded.zones);
   }
 
   /** The layout of a directory that up has used. */
@@ -70,7 +81,8 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders) {
   private static ClusterLayout read(Path data, Path file) {
     try {
       Config config = ConfigFactory.parseFile(file.toFile());
-      return new ClusterLayout(data, config.getInt("nodes"), config.getInt("base-port"));
+      return new ClusterLayout(data, config.getInt("nodes"), config.getInt("base-port"))
+.inZones(config.hasPath("zones") ? config.getString("zones") : null);
     } catch (com.typesafe.config.ConfigException wrong) {
       throw new StartException(file + " cannot be read: " + wrong.getMessage(), wrong);
     }
@@ -93,7 +105,8 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders) {
     try {
       Files.createDirectories(data);
       Files.writeString(data.resolve("cluster.conf"),
-          "# Written by torc up; the nodes of this directory.\nnodes = " + nodes + "\nbase-port = " + basePort + "\n");
+          "# Written by torc up; the nodes of this directory.\nnodes = " + nodes + "\nbase-port = " + basePort + "\n"
+ + (zones == 1 ? "" : "zones = " + zones + "\n"));
     } catch (IOException failed) {
       throw new StartException("data directory " + data + " cannot be used: " + failed, failed);
     }

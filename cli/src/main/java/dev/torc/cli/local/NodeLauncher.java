@@ -73,6 +73,7 @@ public record NodeLauncher(List<String> java, List<String> program, List<String>
     if (!isSet("cluster.seeds")) {
       line.addAll(List.of("--seeds", layout.seeds()));
     }
+    layout.zone(home).ifPresent(zone -> line.addAll(List.of("--zone", zone)));
     if (layout.isJoining(home)) {
       line.addAll(List.of("--set", "topology.join=yes"));
     }

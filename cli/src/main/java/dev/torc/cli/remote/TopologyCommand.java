@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 /** Shows the nodes of the cluster and the changes in progress. */
 @Command(name = "topology", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Shows the changes in progress: nodes that join or leave, and slots that move.",
-    subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Recover.class})
+    subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Arrange.class, TopologyCommand.Recover.class})
 public final class TopologyCommand extends ChangeCommand {
   @Override
   List<String> words() {
@@ -49,6 +49,19 @@ public final class TopologyCommand extends ChangeCommand {
     @Override
     boolean movesSlots() {
       return false;
+    }
+  }
+
+  /** Changes the placement. */
+  @Command(name = "placement", mixinStandardHelpOptions = true, sortOptions = false,
+      description = "Changes how slots are assigned to nodes. Most of the data moves.")
+  static final class Arrange extends ChangeCommand {
+    @Parameters(paramLabel = "zones|ring", description = "zones needs as many zones as replicas.")
+    private String placement;
+
+    @Override
+    List<String> words() {
+      return List.of("PLACEMENT", placement);
     }
   }
 

@@ -1,8 +1,12 @@
 package dev.torc.cluster.membership;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.ring.Copies;
+import dev.torc.cluster.ring.Placement;
 import dev.torc.cluster.ring.PositionTable;
+import dev.torc.cluster.ring.RingMember;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -12,7 +16,7 @@ import java.util.List;
  *
  * <p>
  * The configuration says how many founders to expect. When a node knows exactly that many, it publishes the digest of
- * this set and its own position, and never changes them. Its position is its rank among the founders by id; each
+ * this set and its own position, and never changes them. Its position is its rank by id among the founders, or among those of its zone ({@link Placement}); each
  * founder takes as many positions as its weight. When all founders have published the same digest, the cluster has
  * formed.
  *
@@ -39,15 +43,15 @@ public final class Founding {
   private Founding() {}
 
   /** The entries of these founders after they have formed a cluster, without any message between them. */
-  public static List<Member> formed(List<Member> founders) {
+  public static List<Member> formed(List<Member> founders, int replicas) {
     long digest = digest(founders);
     return founders.stream()
-        .map(founder -> founder.withStanding(MemberState.NORMAL, digest, position(founder, founders)))
+        .map(founder -> founder.withStanding(MemberState.NORMAL, digest, position(founder, founders, replicas)))
         .toList();
   }
 
   /** @param members all that the founder {@code self} knows, with itself */
-  static Verdict judge(Member self, Collection<Member> members, int expect) {
+  static Verdict judge(Member self, Collection<Member> members, GossipConfig config) {
     if (self.state() == MemberState.LEFT) {
       return new Verdict.Refuse(
           "this node has left the cluster and cannot return; start a new node with an empty data directory");
@@ -59,10 +63,10 @@ public final class Founding {
                 + " is in its ring); start this node with torc join, so that it is added");
       }
     }
-    return self.founders() == 0 ? beforePublishing(self, members, expect) : afterPublishing(self, members);
+    return self.founders() == 0 ? beforePublishing(self, members, config.expect(), config.replicas()) : afterPublishing(self, members);
   }
 
-  private static Verdict beforePublishing(Member self, Collection<Member> members, int expect) {
+  private static Verdict beforePublishing(Member self, Collection<Member> members, int expect, int replicas) {
     if (members.size() > expect) {
       return new Verdict.Refuse(
           "there are " + members.size() + " founders, but " + expect + " are expected: " + names(members));
@@ -75,11 +79,19 @@ public final class Founding {
       return new Verdict.Refuse(
           "the founders' weights add up to " + positions + ", the limit is " + PositionTable.MAX_POSITIONS);
     }
-    return new Verdict.Publish(position(self, members), digest(members));
+    return new Verdict.Publish(position(self, members, replicas), digest(members));
   }
 
-  private static int position(Member self, Collection<Member> members) {
-    return members.stream().filter(member -> member.id().compareTo(self.id()) < 0).mapToInt(Member::weight).sum();
+  private static int position(Member self, Collection<Member> members, int replicas) {
+    var places = members.stream().map(Founding::unplaced).toList();
+    var placement = members.stream().allMatch(it -> it.format() > Format.THIRD)
+        ? Placement.suiting(self.dataCenter(), places, Copies.spread(replicas))
+        : Placement.RING;
+    return placement.rank(unplaced(self), places);
+  }
+
+  private static RingMember unplaced(Member founder) {
+    return new RingMember(founder.id(), 0, founder.weight(), founder.zone(), founder.dataCenter());
   }
 
   private static Verdict afterPublishing(Member self, Collection<Member> members) {

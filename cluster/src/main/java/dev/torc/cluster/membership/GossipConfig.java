@@ -13,11 +13,12 @@ import java.nio.charset.StandardCharsets;
  * @param maxDatagramBytes 600 … 1,400; Vert.x cuts datagrams at 2,048 bytes, and Ethernet splits them at 1,472
  * @param detection when a peer counts as down
  * @param expect how many nodes found the cluster; with 1, a node founds it alone
+ * @param replicas N of a new cluster
  * @param maxClockSkewMillis how far this node's clock may be from the median of its peers' clocks; beyond that the node
  *   does not coordinate requests
  */
 public record GossipConfig(String cluster, int intervalMillis, int fanout, int maxDatagramBytes,
-    DetectionConfig detection, int expect, int maxClockSkewMillis) {
+    DetectionConfig detection, int expect, int replicas, int maxClockSkewMillis) {
 
   public GossipConfig {
     require(cluster.getBytes(StandardCharsets.UTF_8).length <= GossipMessage.MAX_CLUSTER_BYTES,

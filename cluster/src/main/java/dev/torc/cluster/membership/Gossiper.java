@@ -464,7 +464,7 @@ public final class Gossiper {
   /** Returns whether the next step of the founding may follow at once. */
   private boolean found(CurrentEvent event) {
     Member self = table.self();
-    return switch (Founding.judge(self, table.members(), config.expect())) {
+    return switch (Founding.judge(self, table.members(), config)) {
       case Founding.Verdict.Wait() -> false;
       case Founding.Verdict.Publish(int position, long founders) ->
         publish(self.withStanding(MemberState.FOUNDING, founders, position));

@@ -1,7 +1,6 @@
 package dev.torc.cluster.message;
 
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.PositionTable;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.SplitMix64;
 import java.nio.charset.StandardCharsets;
@@ -23,7 +22,7 @@ import java.util.Objects;
  * @param weight number of its positions, 1 … 64
  * @param founders a digest of the founding nodes' ids and weights, equal on all of them; 0 before the member knows them
  *   all
- * @param position its first position in the {@link PositionTable}; -1 if it has none yet
+ * @param position its first position as a {@link RingMember}; -1 if it has none yet
  * @param form the {@link Format} in which this copy of the entry came; it lacks the fields of later formats
  * @param ports further ports for clients. From format 2 on
  * @param service whether the member serves clients. From format 2 on
@@ -88,7 +87,7 @@ public record Member(NodeId id, String name, long generation, long version, long
     require(isWithin(zone, 0, 64), "zone", zone);
     require(isWithin(dataCenter, 0, 64), "data centre", dataCenter);
     require(weight >= 1 && weight <= RingMember.MAX_WEIGHT, "weight", weight);
-    require(position >= NO_POSITION && position <= PositionTable.MAX_POSITIONS - weight, "position", position);
+    require(position == NO_POSITION || RingMember.fits(position, weight), "position", position);
     require(form >= Format.FIRST, "form", form);
     require(ports.cluster == 0 || isPort(ports.cluster), "port for cluster clients", ports.cluster);
     require(ports.tls == 0 || isPort(ports.tls), "port for TLS", ports.tls);

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.stream.IntStream;
 
 /**
  * The tokens of each position on the ring. They depend on the position alone: a node that holds a position owns its 160
@@ -63,6 +64,16 @@ public final class PositionTable {
   /** One of the {@link #VNODES} tokens of a position. They have no order. */
   public Token token(int position, int index) {
     return new Token(tokens[position * VNODES + index] << 2, 0);
+  }
+
+  List<Token> tokens(int position) {
+    return IntStream.range(0, VNODES).mapToObj(index -> token(position, index)).toList();
+  }
+
+  /** A table that is long enough for these members. */
+  PositionTable covering(List<RingMember> members) {
+    return atLeast(members.stream().filter(it -> it.placement() == Placement.RING)
+        .mapToInt(it -> it.position() + it.weight()).max().orElse(0));
   }
 
   /** The part of the ring after the previous token, up to {@code end}. */

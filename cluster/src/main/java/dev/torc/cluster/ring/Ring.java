@@ -112,15 +112,13 @@ public final class Ring {
   /** @param copies how many replicas each data centre is to have */
   public static Ring of(List<RingMember> members, Copies copies, PositionTable table) {
     var ids = new TreeSet<NodeId>();
-    int positions = 0;
     for (RingMember member : members) {
       if (!ids.add(member.id())) {
         throw new IllegalArgumentException("two members have the id " + member.id());
       }
-      positions = Math.max(positions, member.position() + member.weight());
     }
     List<RingMember> sorted = members.stream().sorted(Comparator.comparing(RingMember::id)).toList();
-    var tokens = table.atLeast(positions);
+    var tokens = table.covering(members);
     return new Ring(sorted, copies, tokens, Optional.empty(), new Walk(sorted, tokens, copies));
   }
 
@@ -131,10 +129,9 @@ public final class Ring {
    */
   public static Ring of(Topology topology, Ring last) {
     var members = topology.members().stream().map(TopologyMember::place).toList();
-    int positions = members.stream().mapToInt(member -> member.position() + member.weight()).max().orElse(0);
-    var table = last.table.atLeast(positions);
+    var table = last.table.covering(members);
     var copies = Copies.spread(topology.terms().copies().total());
-    var walk = last.members.equals(members) ? last.walk : new Walk(members, table, copies);
+    var walk = last.walk.isOf(members, copies.total()) ? last.walk : new Walk(members, table, copies);
     return new Ring(members, copies, table, Optional.of(topology), walk);
   }
 

@@ -61,13 +61,15 @@ public record TopologyMember(RingMember place, Standing standing, Optional<Befor
   }
 
   public TopologyMember at(int position, int weight) {
-    return new TopologyMember(new RingMember(id(), position, weight, place.zone(), place.dataCenter()), standing,
+    return new TopologyMember(place.at(position, weight), standing,
         before.or(() -> Optional.of(entry())));
   }
 
-  public TopologyMember in(String zone, String dataCenter) {
-    return new TopologyMember(new RingMember(id(), place.position(), place.weight(), zone, dataCenter), standing,
-        before);
+  /** The member in another place. This cannot be taken back, so an earlier entry gets the new position too. */
+  public TopologyMember movedTo(RingMember newPlace) {
+    boolean isSameScope = newPlace.scope().equals(place.scope());
+    return new TopologyMember(newPlace, standing,
+        before.map(it -> isSameScope ? it : new Before(it.standing, newPlace.position(), newPlace.weight())));
   }
 
   /**
@@ -77,7 +79,7 @@ public record TopologyMember(RingMember place, Standing standing, Optional<Befor
   public TopologyMember as(Before wanted) {
     return wanted.equals(entry())
         ? this
-        : new TopologyMember(new RingMember(id(), wanted.position, wanted.weight, place.zone(), place.dataCenter()),
+        : new TopologyMember(place.at(wanted.position, wanted.weight),
             wanted.standing, Optional.of(wanted));
   }
 

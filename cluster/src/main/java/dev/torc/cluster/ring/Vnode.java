@@ -1,13 +1,16 @@
 package dev.torc.cluster.ring;
 
 import dev.torc.cluster.key.Token;
-import java.util.Objects;
+import java.util.Comparator;
 
-/** One token and the node that owns it. A node of weight {@code w} has {@code 160 × w} of them. */
-public record Vnode(Token token, NodeId node) {
-
-  public Vnode {
-    Objects.requireNonNull(token);
-    Objects.requireNonNull(node);
-  }
+/**
+ * A token and the node that holds it.
+ *
+ * @param position the one that has the token
+ * @param zone a hash of the node's zone and data centre
+ */
+record Vnode(Token token, NodeId node, int position, int zone) {
+  /** Among the zones that have one token, each is the first as often as the others. */
+  static final Comparator<Vnode> CLOCKWISE = Comparator.comparing(Vnode::token).thenComparingInt(it -> -it.position)
+      .thenComparingLong(it -> SplitMix64.mix(it.token.high() ^ it.zone));
 }

@@ -4,10 +4,13 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.key.Token;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The sorted vnodes of some members, and the clockwise walks over them. Members are numbered in the order of their ids,
@@ -15,11 +18,16 @@ import java.util.TreeSet;
  * walk.
  */
 final class Walk {
+  private static final int SLOT_SHIFT = Long.numberOfTrailingZeros(Slot.token(1).high());
+
   private final List<RingMember> members;
-  private final List<Vnode> vnodes = new ArrayList<>();
+  private final List<Vnode> vnodes;
   private final int[] owners;
   private final int[] zones;
   private final int zoneCount;
+  private final int replicas;
+  /** The members with {@link Placement#ZONES}. */
+  private final TreeMap<NodeId, RingMember> inZones = new TreeMap<>();
   /** The data centre of each member; all are in one if the replicas are spread. */
   private final int[] centers;
   /** How many replicas each data centre is to have; null if the replicas are spread. */
@@ -37,15 +45,9 @@ final class Walk {
    */
   Walk(List<RingMember> members, PositionTable table, Copies wanted) {
     this.members = members;
-    var held = new TreeSet<Integer>();
-    for (RingMember member : members) {
-      for (int p = member.position(); p < member.position() + member.weight(); p++) {
-        if (held.add(p)) {
-          hold(table, p, member.id());
-        }
-      }
-    }
-    vnodes.sort(Comparator.comparing(Vnode::token));
+    this.replicas = wanted.total();
+    this.vnodes = vnodesOf(members, table);
+    members.stream().filter(it -> it.placement() == Placement.ZONES).forEach(it -> inZones.put(it.id(), it));
     var numbers = new TreeMap<NodeId, Integer>();
     var zoneNumbers = new TreeMap<String, Integer>();
     var centerNumbers = new TreeMap<String, Integer>();
@@ -79,10 +81,22 @@ final class Walk {
     starts = startsOf(vnodes);
   }
 
-  private void hold(PositionTable table, int position, NodeId node) {
-    for (int i = 0; i < PositionTable.VNODES; i++) {
-      vnodes.add(new Vnode(table.token(position, i), node));
+  private static List<Vnode> vnodesOf(List<RingMember> members, PositionTable table) {
+    var vnodes = new ArrayList<Vnode>();
+    var zoneTokens = new ZoneTokens();
+    var held = new LinkedHashSet<Map.Entry<List<String>, Integer>>();
+    for (RingMember member : members) {
+      var scope = member.scope();
+      for (int p = member.position(); p < member.position() + member.weight(); p++) {
+        if (held.add(Map.entry(scope, p))) {
+          for (var token : scope.isEmpty() ? table.tokens(p) : zoneTokens.of(p - RingMember.FIRST_IN_ZONE)) {
+            vnodes.add(new Vnode(token, member.id(), p, scope.hashCode()));
+          }
+        }
+      }
     }
+    vnodes.sort(Vnode.CLOCKWISE);
+    return vnodes;
   }
 
   /** How many replicas a key gets. A data centre may have fewer nodes than it is to have replicas. */
@@ -92,6 +106,10 @@ final class Walk {
       sum += Math.min(copies[center], nodesOf[center]);
     }
     return copies == null ? wanted.total() : Math.max(1, sum);
+  }
+
+  boolean isOf(List<RingMember> others, int total) {
+    return replicas == total && members.equals(others);
   }
 
   /** The place where the walk of a slot starts; slots with the same one have the same nodes. */
@@ -124,10 +142,9 @@ final class Walk {
     var nodes = new ArrayList<NodeId>(Math.min(wanted, members.size()));
     var taken = new boolean[members.size()];
     if (copies == null) {
-      int most = Math.min(wanted, members.size());
-      var room = new int[] {most};
-      take(start, room, new int[] {Math.min(most, zoneCount)}, taken, nodes);
-      return nodes;
+      int most = Math.min(Math.max(wanted, inZones.isEmpty() ? 0 : replicas), members.size());
+      take(start, new int[] {most}, new int[] {Math.min(most, zoneCount)}, taken, nodes);
+      return nodes.size() > wanted ? nodes.subList(0, wanted) : nodes;
     }
     var room = new int[copies.length];
     var zoneRoom = new int[copies.length];
@@ -152,6 +169,7 @@ final class Walk {
   private void take(int start, int[] room, int[] zoneRoom, boolean[] taken, List<NodeId> nodes) {
     var zoneTaken = new boolean[members.size()];
     int left = Arrays.stream(zoneRoom).sum();
+    int inNewZones = left;
     for (int i = 0; i < owners.length && left > 0; i++) {
       int owner = owners[(start + i) % owners.length];
       if (!zoneTaken[zones[owner]] && zoneRoom[centers[owner]] > 0) {
@@ -161,6 +179,9 @@ final class Walk {
         add(owner, room, taken, nodes);
       }
     }
+    if (!inZones.isEmpty()) {
+      rotate(nodes.subList(0, Math.min(inNewZones, replicas)), start);
+    }
     left = Arrays.stream(room).sum();
     for (int i = 0; i < owners.length && left > 0; i++) {
       int owner = owners[(start + i) % owners.length];
@@ -169,6 +190,14 @@ final class Walk {
         add(owner, room, taken, nodes);
       }
     }
+  }
+
+  /** The zones take turns in being first. Otherwise the zone with the most tokens would be first most often. */
+  private void rotate(List<NodeId> nodes, int start) {
+    var turns = new ArrayList<>(nodes.stream().map(inZones::get).filter(Objects::nonNull).toList());
+    turns.sort(Comparator.comparing(RingMember::dataCenter).thenComparing(RingMember::zone));
+    Collections.rotate(turns, ZoneTokens.arcOf((int) (vnodes.get(start).token().high() >>> SLOT_SHIFT)));
+    nodes.replaceAll(node -> inZones.containsKey(node) ? turns.removeFirst().id() : node);
   }
 
   private void add(int owner, int[] room, boolean[] taken, List<NodeId> nodes) {

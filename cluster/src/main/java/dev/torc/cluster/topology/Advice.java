@@ -3,6 +3,8 @@ package dev.torc.cluster.topology;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Placement;
+import dev.torc.cluster.ring.RingMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -20,7 +22,8 @@ public record Advice(Reason reason, String text, int nodes) {
     LOAD,
     SHARE,
     REPLICAS,
-    ZONES
+    ZONES,
+    PLACEMENT
   }
 
   private static final double FULL = 0.70;
@@ -44,6 +47,7 @@ public record Advice(Reason reason, String text, int nodes) {
     zones(members, copies, advice);
     if (balance.slotsLeft() == 0) {
       shares(members, copies, balance, advice);
+      placement(balance.parts().stream().map(part -> part.member().place()).toList(), copies, advice);
     }
     return List.copyOf(advice);
   }
@@ -125,6 +129,20 @@ public record Advice(Reason reason, String text, int nodes) {
       advice.add(new Advice(Reason.ZONES, "there are " + zones + " zones for " + replicas
           + " replicas, so the loss of one can stop a quorum: add a node in another zone", 0));
     }
+  }
+
+  /** While a zone has a single node, each placement gives that node all keys. */
+  private static void placement(List<RingMember> places, Copies copies, List<Advice> advice) {
+    places.stream().map(RingMember::dataCenter).distinct().filter(center -> copies.in(center) > 0).forEach(center -> {
+      var suiting = Placement.suiting(center, places, copies);
+      long nodes = places.stream().filter(it -> copies.isSpread() || it.dataCenter().equals(center)).count();
+      var line = new Advice(Reason.PLACEMENT, suiting == Placement.ZONES
+          ? "each zone holds one replica, so placement by zones would share data and load evenly: torc topology placement zones"
+          : "placement by zones needs as many zones as replicas to share data evenly: torc topology placement ring", 0);
+      if (suiting != Placement.in(center, places) && nodes >= 2L * copies.in(center) && !advice.contains(line)) {
+        advice.add(line);
+      }
+    });
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.torc.cluster.topology;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Placement;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember;
@@ -10,7 +11,6 @@ import dev.torc.cluster.ring.TopologyMember.Before;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.protocol.acl.UserChange;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,10 +38,10 @@ public sealed interface OperatorChange extends TopologyChange {
       var gone = replaced.flatMap(present::member);
       members.replaceAll(member -> gone.isPresent() && member.equals(gone.get()) ? member.as(Standing.DEAD) : member);
       int weight = gone.map(member -> member.place().weight()).orElse(place.weight());
-      int position = gone.map(TopologyMember::place).filter(left -> isVacant(left, present)).map(RingMember::position)
-          .orElseGet(() -> free(present, weight));
-      members.add(TopologyMember.joining(
-          new RingMember(place.id(), position, weight, place.zone(), place.dataCenter())));
+      members.add(TopologyMember.joining(gone.map(TopologyMember::place)
+          .filter(left -> isVacant(left, present) && left.overlaps(place.at(left.position(), weight)))
+          .map(left -> place.at(left.position(), weight))
+          .orElseGet(() -> Placement.in(place.dataCenter(), present.places()).place(place.at(0, weight), all(present)))));
       var next = present.withMembers(members);
       return Optional.of(isFirstElsewhere(present)
           ? new Topology(next.epoch(), next.cluster(), next.members(),
@@ -62,19 +62,7 @@ public sealed interface OperatorChange extends TopologyChange {
 
     private static boolean isVacant(RingMember left, Topology present) {
       return present.members().stream()
-          .noneMatch(member -> member.isIn() && !member.id().equals(left.id()) && overlap(member.place(), left));
-    }
-
-    /** The lowest position from which so many are free. */
-    private static int free(Topology present, int weight) {
-      var held = new BitSet();
-      present.members().forEach(
-          member -> held.set(member.place().position(), member.place().position() + member.place().weight()));
-      int position = held.nextClearBit(0);
-      while (held.nextSetBit(position) >= 0 && held.nextSetBit(position) < position + weight) {
-        position = held.nextClearBit(held.nextSetBit(position));
-      }
-      return position;
+          .noneMatch(member -> member.isIn() && !member.id().equals(left.id()) && member.place().overlaps(left));
     }
   }
 
@@ -92,12 +80,7 @@ public sealed interface OperatorChange extends TopologyChange {
     public Optional<Topology> on(Topology present) {
       return replaced(present, id, member -> member.place().weight() == weight
           ? member
-          : member.at(Join.free(without(present, id), weight), weight));
-    }
-
-    private static Topology without(Topology present, NodeId id) {
-      var others = present.members().stream().filter(member -> !member.id().equals(id)).toList();
-      return others.isEmpty() ? present : present.withMembers(others);
+          : member.at(member.place().placement().place(member.place().at(0, weight), all(present)).position(), weight));
     }
   }
 
@@ -105,7 +88,38 @@ public sealed interface OperatorChange extends TopologyChange {
   record Relocate(NodeId id, String zone, String dataCenter) implements OperatorChange {
     @Override
     public Optional<Topology> on(Topology present) {
-      return replaced(present, id, member -> member.in(zone, dataCenter));
+      return replaced(present, id, member -> member.movedTo(there(member.place(), present)));
+    }
+
+    private RingMember there(RingMember old, Topology present) {
+      var same = new RingMember(id, old.position(), old.weight(), zone, dataCenter);
+      var placed = Placement.in(dataCenter, present.places()).place(same, all(present));
+      return same.equals(old) || placed.scope().equals(old.scope()) ? same : placed;
+    }
+  }
+
+  /** The members take positions of another kind, those of {@link Placement#ZONES} only where that suits. */
+  record Arrange(Placement wanted) implements OperatorChange {
+    @Override
+    public Optional<Topology> on(Topology present) {
+      var centers = centers(present);
+      var places = new ArrayList<>(all(present));
+      var members = new ArrayList<>(present.members());
+      for (int i = 0; i < members.size(); i++) {
+        if (members.get(i).isIn() && places.get(i).placement() != wanted && centers.contains(places.get(i).dataCenter())) {
+          places.set(i, wanted.place(places.get(i), places));
+          members.set(i, members.get(i).movedTo(places.get(i)));
+        }
+      }
+      return members.equals(present.members()) ? Optional.empty() : Optional.of(present.withMembers(members));
+    }
+
+    /** The data centres that can have the placement. */
+    public List<String> centers(Topology present) {
+      var places = present.places();
+      return places.stream().map(RingMember::dataCenter).distinct()
+          .filter(it -> wanted == Placement.RING || Placement.suiting(it, places, present.terms().copies()) == wanted)
+          .toList();
     }
   }
 
@@ -213,10 +227,11 @@ public sealed interface OperatorChange extends TopologyChange {
   private static List<TopologyMember> apart(List<TopologyMember> members, NodeId id) {
     var changed = members.stream().filter(member -> member.id().equals(id)).findFirst().orElseThrow();
     return members.stream().map(member -> !member.id().equals(id) && member.isIn() && changed.isIn()
-        && overlap(member.place(), changed.place()) ? member.as(Standing.OUT) : member).toList();
+        && member.place().overlaps(changed.place()) ? member.as(Standing.OUT) : member).toList();
   }
 
-  private static boolean overlap(RingMember one, RingMember other) {
-    return one.position() < other.position() + other.weight() && other.position() < one.position() + one.weight();
+  /** A member that leaves keeps its positions until it is gone. */
+  private static List<RingMember> all(Topology present) {
+    return present.members().stream().map(TopologyMember::place).toList();
   }
 }

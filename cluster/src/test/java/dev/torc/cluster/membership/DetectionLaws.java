@@ -96,7 +96,7 @@ enum DetectionLaws {
   private static GossipNet net(int seed, int size, DetectionConfig detection, Consumer<GossipNet> mutation) {
     var usual = GossipNet.defaults("c", size);
     var net = GossipNet.standing(seed, size, new GossipConfig("c", usual.intervalMillis(), usual.fanout(),
-        usual.maxDatagramBytes(), detection, size, usual.maxClockSkewMillis()));
+        usual.maxDatagramBytes(), detection, size, usual.replicas(), usual.maxClockSkewMillis()));
     mutation.accept(net);
     return net;
   }

@@ -136,7 +136,7 @@ class DetectionTest {
     var net = GossipNet.standing(7, 10, new GossipConfig("c", config.intervalMillis(), config.fanout(),
         config.maxDatagramBytes(), new DetectionConfig(usual.suspectAt(), usual.probeMillis(), usual.helpers(),
             usual.standMillis(), 2),
-        10, config.maxClockSkewMillis()));
+        10, config.replicas(), config.maxClockSkewMillis()));
     var suspect = net.nodes.get(0);
     var monitors = new Monitors(suspect.id, 2);
     monitors.onMembers(net.nodes.stream().map(node -> node.id).sorted().toList());

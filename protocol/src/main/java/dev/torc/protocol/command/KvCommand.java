@@ -149,6 +149,8 @@ public sealed interface KvCommand extends Command {
     REPLICAS,
     /** Each node copies at most so many bytes a second for slots that move; 0: as configured. */
     PACE,
+    /** The nodes get their positions on one ring, or within their zones. */
+    PLACEMENT,
     /** The last change of a node is taken back. */
     CANCEL,
     /** This node decides alone, because a majority of the council is lost for good. */

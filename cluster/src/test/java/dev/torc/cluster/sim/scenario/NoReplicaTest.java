@@ -71,7 +71,7 @@ class NoReplicaTest {
   /** The two replicas that answer cannot tell this from a write that has never arrived. */
   @Test
   void aForwardedIncrementThatIsRepeatedElsewhereCountsTwice() {
-    var increment = Request.Write.blind(Schedule.key("a"), Content.increment(1), Level.ONE);
+    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), Level.ONE);
     var silence = schedule.hold((node, effect) -> node.index() == replicas[0]
         && (effect instanceof Effect.Send || effect instanceof Effect.Answer));
     var first = schedule.send(other, increment);

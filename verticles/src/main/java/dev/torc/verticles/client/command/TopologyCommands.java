@@ -1,8 +1,11 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.fitness.StopCheck;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Placement;
+import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
@@ -20,6 +23,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** KV.TOPOLOGY. A change is answered when the council has agreed on it. The slots move afterwards. */
 public final class TopologyCommands {
@@ -48,6 +52,10 @@ public final class TopologyCommands {
     }
     if (command.verb() == KvCommand.TopologyVerb.REPLICAS) {
       replicate(command, topology.get(), reply);
+      return;
+    }
+    if (command.verb() == KvCommand.TopologyVerb.PLACEMENT) {
+      arrange(command, topology.get(), reply);
       return;
     }
     var names = command.node().size() == 0 ? List.<String>of() : List.of(command.node().text().split(","));
@@ -104,6 +112,22 @@ public final class TopologyCommands {
         Scopes.nextStep(result -> reply.accept(reply(result, remedy))));
   }
 
+  private void arrange(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
+    var change = Stream.of(Placement.values()).filter(it -> command.node().isWord(it.name())).findFirst()
+        .map(OperatorChange.Arrange::new);
+    if (change.isEmpty()) {
+      reply.accept(ErrorCode.ERR.error("PLACEMENT '" + command.node().text() + "' is not allowed, allowed is zones or ring"));
+    } else if (Format.ofCluster(shared.current().members()) <= Format.THIRD) {
+      reply.accept(ErrorCode.ERR.error("the placement can change when all nodes are upgraded"));
+    } else if (change.get().centers(topology).isEmpty()) {
+      reply.accept(ErrorCode.ERR.error("placement by zones needs several zones, as many as replicas; N is "
+          + topology.terms().copies() + ", and the zones are "
+          + topology.places().stream().map(RingMember::zone).distinct().sorted().collect(Collectors.joining(", "))));
+    } else {
+      make(change.get(), command.isForced(), reply);
+    }
+  }
+
   private void replicate(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
     var center = command.node().text();
     var members = topology.members().stream().filter(it -> it.place().dataCenter().equals(center)).toList();
@@ -135,7 +159,7 @@ public final class TopologyCommands {
       case CANCEL -> OperatorChange.Restore.cancelling(topology.member(node).orElseThrow());
       case WEIGHT -> new OperatorChange.Weigh(node, (int) command.number());
       case PACE -> new OperatorChange.Limit(command.number());
-      case SHOW, REPLICAS, RECOVER, CANSTOP -> throw new IllegalArgumentException("no change");
+      case SHOW, REPLICAS, PLACEMENT, RECOVER, CANSTOP -> throw new IllegalArgumentException("no change");
     };
   }
 

@@ -26,7 +26,7 @@ public final class TopologyParsing {
       case WEIGHT -> 2;
       case REPLICAS -> rest.size() > 1 && !rest.get(1).isWord("FORCE") ? 2 : 1;
       case RECOVER -> rest.isEmpty() ? 0 : 1;
-      case LEAVE, REMOVE, CANCEL, PACE, CANSTOP -> 1;
+      case LEAVE, REMOVE, CANCEL, PACE, PLACEMENT, CANSTOP -> 1;
     };
     // A node may have the name "force", too.
     boolean isForced = rest.size() == expected + 1 && rest.getLast().isWord("FORCE");
@@ -36,7 +36,7 @@ public final class TopologyParsing {
     return switch (verb) {
       case SHOW -> new Topology(verb, Bytes.EMPTY, 0, false);
       case RECOVER -> new Topology(verb, expected == 0 ? Bytes.EMPTY : rest.getFirst(), 0, isForced);
-      case LEAVE, REMOVE, CANCEL, CANSTOP -> new Topology(verb, rest.getFirst(), 0, isForced);
+      case LEAVE, REMOVE, CANCEL, PLACEMENT, CANSTOP -> new Topology(verb, rest.getFirst(), 0, isForced);
       case WEIGHT ->
         new Topology(verb, rest.getFirst(), Words.between("WEIGHT", rest.get(1), 1, MOST_WEIGHT), isForced);
       case REPLICAS -> new Topology(verb, expected == 2 ? rest.getFirst() : Bytes.EMPTY,
