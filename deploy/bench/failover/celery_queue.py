@@ -8,7 +8,7 @@ from celery import Celery, bootsteps
 
 app = Celery('queue', broker=';'.join(f'sentinel://127.0.0.1:{port}' for port in os.environ['SENTINELS'].split(',')))
 app.conf.update(task_acks_late=True, broker_transport_options={
-    'master_name': 'mymaster', 'socket_timeout': 2, 'sentinel_kwargs': {'socket_timeout': 1}})
+    'master_name': 'mymaster', 'socket_timeout': 2, 'sentinel_kwargs': {'socket_timeout': 1, 'retry': None}})
 
 
 class Ping(bootsteps.StartStopStep):

@@ -60,6 +60,30 @@ class OwnNodeTest {
     }
   }
 
+  @Test
+  void aMasterThatThawsRunsNothingForTheClientsThatHaveLeft() {
+    cluster.up();
+    int own = cluster.ports().indexOf(Integer.valueOf(master(0)));
+    int other = (own + 1) % 3;
+    try (var later = RespSocket.connect(cluster.port(other))) {
+      long pid = cluster.pid(own);
+      try (var waiter = RespSocket.connect(cluster.port(own)); var writer = RespSocket.connect(cluster.port(own))) {
+        waiter.send(RespSocket.command("BRPOP", "jobs", "0"));
+        Eventually.that("it waits", PATIENCE, () -> writer.call("INFO").toString().contains("blocked_clients:1"));
+        assertThat(master(own)).isEqualTo(master(other));
+        Torc.signal("STOP", pid);
+        writer.send(RespSocket.command("SET", "state", "old"));
+        assertThat(later.call("BLPOP", "nothing", "3")).isNull();
+        later.call("SET", "state", "new");
+        later.call("LPUSH", "jobs", "job");
+      } finally {
+        Torc.signal("CONT", pid);
+      }
+      cluster.up();
+      assertThat(List.of(later.call("GET", "state"), later.call("LLEN", "jobs"))).containsExactly("new", 1L);
+    }
+  }
+
   private static String master(int node) {
     try (var sentinel = RespSocket.connect(cluster.sentinelPort(node))) {
       return ((List<?>) sentinel.call("SENTINEL", "GET-MASTER-ADDR-BY-NAME", "mymaster")).getLast().toString();

@@ -42,6 +42,7 @@ public final class Waits {
   private static final long POLL_MILLIS = 1_000;
   /** A command that has lost elements to others for this time takes a {@link Precedence}. */
   private static final long OVERTAKEN_NANOS = 200 * NANOS_OF_MILLI;
+  private static final long NOTICE_NANOS = 50 * NANOS_OF_MILLI;
   private static final Bytes OF_LISTS = Bytes.of("\0list");
   private static final Bytes OF_SORTED_SETS = Bytes.of("\0zset");
   private static final List<String> POPS = List.of("lpop", "rpop", "zpopmin", "zpopmax");
@@ -155,6 +156,10 @@ public final class Waits {
 
     private void attempt(ProgramWork work) {
       isTrying = true;
+      if (call.caller().mayHaveLeft()) {
+        loop.after(NOTICE_NANOS, () -> resume(call.caller().mayWait() ? () -> attempt(work) : this::onNothing));
+        return;
+      }
       lines.enter(call.caller(), call.by(), answer -> finish(answer), inLine -> inLine.send(work,
           result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));
     }

@@ -8,6 +8,11 @@ public interface Caller {
   /** Whether the client is still there to take an element. */
   boolean mayWait();
 
+  /** Whether the node has just been paused, and may not have noticed yet that the client has left meanwhile. */
+  default boolean mayHaveLeft() {
+    return false;
+  }
+
   boolean isClosed();
 
   /** Whether the client has left so long ago that its commands no longer begin. */

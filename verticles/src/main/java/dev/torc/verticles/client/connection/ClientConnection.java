@@ -280,6 +280,11 @@ public final class ClientConnection implements Caller {
   }
 
   @Override
+  public boolean mayHaveLeft() {
+    return loop.isWaking(SystemClock.nanos());
+  }
+
+  @Override
   public boolean isClosed() { return closed; }
 
   @Override
@@ -383,6 +388,10 @@ public final class ClientConnection implements Caller {
     }
     session.lastActiveMillis = loop.nowMillis();
     receivedNanos = SystemClock.nanos();
+    if (loop.isWakingMaster(receivedNanos) && !isClusterClient()) {
+      abort();
+      return;
+    }
     backlog.add(data.getBytes());
     readCommands();
     if (backlog.hasEnded()) {

@@ -35,6 +35,10 @@ import java.util.function.BooleanSupplier;
 public final class ClientLoop {
   /** A connection that is not answered by then is closed. */
   private static final Duration LONGEST_END = Duration.ofSeconds(10);
+  /** So much time between two ticks is a pause, after which clients may have given up. */
+  private static final long PAUSE_NANOS = 2_500_000_000L;
+  /** The loop reads what its sockets hold within this time. */
+  private static final long WAKING_NANOS = 200_000_000;
 
   private final List<ClientDoor> doors;
   private final String host;
@@ -51,6 +55,9 @@ public final class ClientLoop {
   private final NodeMemory memory;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
   private long nowMillis = SystemClock.wallMillis();
+  private long tickNanos = SystemClock.nanos();
+  private long awakeNanos = tickNanos;
+  private boolean wasMaster;
   private UserTable users;
   private BooleanSupplier cutOff = () -> false;
   private BooleanSupplier named = () -> false;
@@ -86,6 +93,21 @@ public final class ClientLoop {
 
   boolean isLosingMaster() { return cutOff.getAsBoolean() && named.getAsBoolean(); }
 
+  /** Whether a pause has just ended. Any event may be the first one after it. */
+  boolean isWaking(long nanos) {
+    if (nanos - tickNanos > PAUSE_NANOS) {
+      tickNanos = nanos;
+      awakeNanos = nanos + WAKING_NANOS;
+      wasMaster = named.getAsBoolean();
+    }
+    return nanos - awakeNanos < 0;
+  }
+
+  /** Its clients have gone on at another master. Their old commands would undo newer ones. */
+  boolean isWakingMaster(long nanos) {
+    return isWaking(nanos) && wasMaster;
+  }
+
   /** Listens on all ports for clients. */
   public Future<?> listen() {
     Future<?> listening = Future.succeededFuture();
@@ -115,6 +137,8 @@ public final class ClientLoop {
 
   /** Called about once a second. */
   public void onTick() {
+    long nanos = SystemClock.nanos();
+    tickNanos = isWaking(nanos) ? tickNanos : nanos;
     nowMillis = SystemClock.wallMillis();
     List.copyOf(connections).forEach(connection -> connection.onTick(nowMillis));
   }
