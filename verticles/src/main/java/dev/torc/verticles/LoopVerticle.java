@@ -72,6 +72,7 @@ final class LoopVerticle extends VerticleBase {
   private CoordinatorShell shell;
   private LoopMachines machines;
   private PeerLinks links;
+  private PeerWitnesses witnesses;
   private PeerServer peerServer;
   private ClientLoop clients;
   private CommandRunner commands;
@@ -115,7 +116,9 @@ final class LoopVerticle extends VerticleBase {
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());
-    clients.follow(links::seemsCutOff, () -> node.sentinel().ask(it -> it.mayBeNamed(SystemClock.now())));
+    witnesses = new PeerWitnesses(node, links);
+    commands.receipts().connect(witnesses);
+    clients.follow(links::seemsCutOff, witnesses::areNeeded);
     pulse.quicken();
     vertx.setPeriodic(IDLE_CHECK_MILLIS, timer -> onSecond());
     return peerServer.listen(config.peer().port(), config.bind()).onSuccess(listening -> {
@@ -145,6 +148,7 @@ final class LoopVerticle extends VerticleBase {
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
       case MASTERS -> node.sentinel().onGossip(it.text());
+      case RECEIPT -> witnesses.onNotice(it, commands.receipts());
       case BACKUP -> Polls.answer(it, node.backups().answer(it.text()), node.shared());
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);

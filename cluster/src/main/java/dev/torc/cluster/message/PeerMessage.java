@@ -104,7 +104,9 @@ public sealed interface PeerMessage {
     /** The masters that the Sentinel protocol names. From format 4 on. */
     MASTERS,
     /** A question that has the receiver do its part of a backup. From format 4 on. */
-    BACKUP
+    BACKUP,
+    /** The receipt of a pop, or its withdrawal. From format 4 on. */
+    RECEIPT
   }
 
   /**

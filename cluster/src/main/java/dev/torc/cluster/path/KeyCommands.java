@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.path.order.BlockedClients;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.Lines;
+import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.order.ProgramWork;
 import dev.torc.cluster.path.order.Waits;
 import dev.torc.cluster.path.port.Action;
@@ -38,6 +39,7 @@ public final class KeyCommands {
   private final PlainCommands plain;
   private final MergedCommands merged;
   private final LargeCommands large;
+  private final PopReceipts receipts;
   private final Waits waits;
   private final boolean crossSlot;
 
@@ -49,12 +51,17 @@ public final class KeyCommands {
     this.plain = new PlainCommands(requests);
     this.merged = new MergedCommands(requests, limits);
     this.large = new LargeCommands(requests, merged);
-    this.waits = new Waits(requests, blocked, lines);
+    this.receipts = new PopReceipts(requests);
+    this.waits = new Waits(requests, blocked, lines, receipts);
     this.crossSlot = crossSlot;
   }
 
   public Paths paths() {
     return paths;
+  }
+
+  public PopReceipts receipts() {
+    return receipts;
   }
 
   public Lines lines() {

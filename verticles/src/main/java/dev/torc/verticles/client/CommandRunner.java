@@ -4,6 +4,7 @@ import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.Paths;
+import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.engine.config.WriteSync;
@@ -176,5 +177,9 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand.PolicySet request -> policies.set(request, reply);
       case KvCommand.PolicyDel request -> policies.delete(request, reply);
     }
+  }
+
+  public PopReceipts receipts() {
+    return keys.receipts();
   }
 }

@@ -13,6 +13,7 @@ import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Gathering;
 import dev.torc.commands.keyspace.KeyName;
@@ -70,7 +71,7 @@ public final class Line extends CommandScope {
    */
   public final class Place extends CommandScope {
     private final CommandScope command = sender.loop.scopes().scope();
-    private final ConnectionTerms by;
+    private ConnectionTerms by;
     private final Consumer<RespValue> reply;
     /** Null unless it waits to be sent. */
     private ProgramWork work;
@@ -98,6 +99,12 @@ public final class Line extends CommandScope {
       work = next;
       isSent = false;
       schedule();
+    }
+
+    /** The command gets a request of its own, with this id. */
+    void identify(RequestId id) {
+      by = by.withRequestId(id);
+      goesAlone = true;
     }
 
     /** Leaves the line with this reply. */

@@ -34,7 +34,7 @@ import java.util.OptionalLong;
  *
  * <p>
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
- * removed an element, the command ends with that error.
+ * removed an element, the command ends with that error, unless {@link PopReceipts} returns the element.
  */
 public final class Waits {
   private static final long NANOS_OF_MILLI = 1_000_000;
@@ -51,8 +51,10 @@ public final class Waits {
   private final KeyEvents events;
   private final BlockedClients.Shared blocked;
   private final Lines lines;
+  private final PopReceipts receipts;
 
-  public Waits(KeyRequests requests, BlockedClients.Shared blocked, Lines lines) {
+  public Waits(KeyRequests requests, BlockedClients.Shared blocked, Lines lines, PopReceipts receipts) {
+    this.receipts = receipts;
     this.loop = requests.loop();
     this.events = requests.events();
     this.blocked = blocked;
@@ -160,8 +162,14 @@ public final class Waits {
         loop.after(NOTICE_NANOS, () -> resume(call.caller().mayWait() ? () -> attempt(work) : this::onNothing));
         return;
       }
-      lines.enter(call.caller(), call.by(), answer -> finish(answer), inLine -> inLine.send(work,
-          result -> inLine.leave(() -> onResult(result)), error -> inLine.leave(() -> onError(error))));
+      var receipt = receipts.issue(call);
+      lines.enter(call.caller(), call.by(), answer -> finish(answer), inLine -> {
+        receipt.ifPresent(it -> inLine.identify(new RequestId(it.id(), it.deadlineMillis(), false)));
+        inLine.send(work, result -> inLine.leave(() -> {
+          receipt.ifPresent(call.caller().isClosed() ? receipts::redeem : receipts::withdraw);
+          onResult(result);
+        }), error -> inLine.leave(() -> onError(error, receipt)));
+      });
     }
 
     /** The events show whether an element was removed, and whether it was the last one. */
@@ -190,8 +198,11 @@ public final class Waits {
       }
     }
 
-    private void onError(Outcome error) {
-      if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
+    private void onError(Outcome error, Optional<PopReceipts.Receipt> receipt) {
+      receipt.ifPresent(error instanceof Outcome.Uncertain ? receipts::redeem : receipts::withdraw);
+      if (receipt.isPresent() && error instanceof Outcome.Uncertain) {
+        onNothing();
+      } else if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
           && (hasWaited || refused.reason().isOfOneNode() || refused.reason() == Outcome.Reason.CONTENTION)) {
         onNothing();
       } else {

@@ -18,16 +18,24 @@ public final class RequestId {
   private Request.Sending sending;
   private boolean isSpent;
 
+  public RequestId(long id, long deadlineMillis, boolean isRepeated) {
+    this.id = id;
+    this.deadlineMillis = deadlineMillis;
+    this.sending = isRepeated ? Request.Sending.AFTER_LOSS : Request.Sending.FIRST;
+  }
+
   public RequestId(KvCommand.Once once, Identity identity) {
+    this(hash(once, identity), once.deadlineMillis(), once.attempt() > 1);
+  }
+
+  private static long hash(KvCommand.Once once, Identity identity) {
     var hash = sha256();
     Stream.concat(Stream.of(identity.user().name(), once.id(), BigEndian.of(once.deadlineMillis())),
         once.words().stream()).forEach(word -> {
           hash.update(BigEndian.of(word.size()).array());
           hash.update(word.array());
         });
-    this.id = BigEndian.read(Bytes.of(hash.digest()).slice(0, Long.BYTES));
-    this.deadlineMillis = once.deadlineMillis();
-    this.sending = once.attempt() > 1 ? Request.Sending.AFTER_LOSS : Request.Sending.FIRST;
+    return BigEndian.read(Bytes.of(hash.digest()).slice(0, Long.BYTES));
   }
 
   private static MessageDigest sha256() {

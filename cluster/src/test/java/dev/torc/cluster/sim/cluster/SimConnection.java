@@ -4,6 +4,7 @@ import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
+import dev.torc.cluster.path.order.PopReceipts;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
@@ -89,6 +90,11 @@ public final class SimConnection implements Caller {
   public SimConnection at(Level read, Level write) {
     terms = terms.withLevels(Optional.of(read), Optional.of(write));
     return this;
+  }
+
+  /** Each simulated connection has an event loop of its own. */
+  public PopReceipts receipts() {
+    return keys.receipts();
   }
 
   /** As KV.SESSION RESUME. */

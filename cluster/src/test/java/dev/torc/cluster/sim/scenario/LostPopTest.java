@@ -1,0 +1,76 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.path.port.Witnesses;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.sim.cluster.SimConnection;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** A client pops at a Sentinel master, which fails at each moment of that pop. */
+class LostPopTest {
+  private static final int MOMENTS = 25;
+
+  private Schedule schedule;
+  private boolean hasFailed;
+
+  private SimConnection master(int node, boolean hasWitnesses) {
+    schedule = new Schedule().begin(3, false, "none", "jobs").withQuickDisks();
+    hasFailed = false;
+    var loops = IntStream.range(0, 3).mapToObj(schedule::connect).toList();
+    schedule.call(loops.get(node), "RPUSH jobs a b c");
+    loops.get(node).receipts().connect(new Witnesses() {
+      @Override
+      public boolean areNeeded() {
+        return hasWitnesses;
+      }
+
+      @Override
+      public void send(NodeId to, Bytes notice) {
+        if (schedule.cluster.indexOf(to) != node) {
+          loops.get(schedule.cluster.indexOf(to)).receipts().onNotice(notice, () -> hasFailed);
+        }
+      }
+    });
+    return loops.get(node);
+  }
+
+  /** Whether the client has got the job, and what is left. */
+  private String afterFailureAt(int millis, boolean hasWitnesses) {
+    int node = millis % 3;
+    var reply = pop(master(node, hasWitnesses));
+    schedule.pass(millis);
+    boolean hasJob = reply.contains("*2 $4 jobs $1 c");
+    schedule.cluster.node(node).stop(false);
+    schedule.pass(1_000);
+    hasFailed = true;
+    schedule.pass(2_000);
+    var left = schedule.call(schedule.connect((node + 1) % 3), "LRANGE jobs 0 -1");
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+    return hasJob + " " + left.getFirst().replaceAll("[^a-c]", "");
+  }
+
+  private List<String> pop(SimConnection client) {
+    return schedule.pipe(client, "BRPOP none jobs 1");
+  }
+
+  @Test
+  void theClientHasTheJobOrItIsBackInItsPlaceOnce() {
+    assertThat(IntStream.range(0, MOMENTS).mapToObj(millis -> afterFailureAt(millis, true)))
+        .contains("false abc", "true ab").isSubsetOf("false abc", "true ab", "true abc");
+  }
+
+  @Test
+  void withoutReceiptsAJobIsLost() {
+    assertThat(IntStream.range(0, MOMENTS).anyMatch(millis -> afterFailureAt(millis, false).equals("false ab"))).isTrue();
+  }
+
+  @Test
+  void aPopWithAReceiptKeepsItsPlaceInAPipeline() {
+    var client = master(0, true);
+    assertThat(schedule.call(client, "RPUSH jobs d", "BRPOP jobs 1")).containsExactly(":4", "*2 $4 jobs $1 d");
+  }
+}
