@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>
  * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch without
- * waiting for the sync of other batches.
+ * waiting for the sync of other batches. A second thread does the same for the check of a read that arrives during a sync.
  */
 public final class LedgerWorker implements LedgerState {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWorker.class);
@@ -35,6 +35,8 @@ public final class LedgerWorker implements LedgerState {
 
   /** Steps that wait for locks end at their time, also if no other step comes. */
   private static final long WAITING_NANOS = 100_000_000;
+  /** After a longer sync the ledger stays silent, so that its peers pass it over. */
+  private static final long HEALTHY_SYNC_MILLIS = 50;
   private static final StoreAnswer FULL = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many batches are waiting");
   private static final StoreAnswer UNREAD = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the ledger cannot be read");
@@ -54,6 +56,7 @@ public final class LedgerWorker implements LedgerState {
   private final KeyLocks locks;
   private final RocksLedgerStore store;
   private final Thread worker = new Thread(this::run, "torc-ledger");
+  private final Thread checker = new Thread(this::checkBesideSyncs, "torc-checks");
   private final ConcurrentLinkedQueue<Ledger.Asked<Asker>> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
@@ -64,6 +67,9 @@ public final class LedgerWorker implements LedgerState {
   private List<Ledger.Answered<Asker>> unsynced = new ArrayList<>();
   private volatile long overdueAtMillis = Long.MAX_VALUE;
   private volatile LedgerFigures figures = LedgerFigures.NONE;
+  private volatile boolean hasChecks;
+  private volatile boolean isSyncing;
+  private volatile long syncBegunMillis;
   private volatile boolean stopping;
 
   LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, EngineHost host) {
@@ -77,6 +83,7 @@ public final class LedgerWorker implements LedgerState {
   void start() {
     load();
     worker.start();
+    checker.start();
   }
 
   @Override
@@ -105,6 +112,26 @@ public final class LedgerWorker implements LedgerState {
     }
     queuedBytes.addAndGet(bytes);
     queue.add(new Ledger.Asked<>(new Asker(receiver, ticket, bytes), step));
+    if (step instanceof BatchStep.Check) {
+      hasChecks = true;
+      wakeChecker();
+    }
+  }
+
+  private void wakeChecker() {
+    if (hasChecks && isSyncing && host.time().get().steadyMillis() - syncBegunMillis < HEALTHY_SYNC_MILLIS) {
+      LockSupport.unpark(checker);
+    }
+  }
+
+  private void checkBesideSyncs() {
+    while (!stopping) {
+      if (hasChecks && isSyncing) {
+        performWaiting();
+      } else {
+        LockSupport.park(this);
+      }
+    }
   }
 
   public void wake() {
@@ -117,6 +144,7 @@ public final class LedgerWorker implements LedgerState {
   public void performWaiting() {
     inUse.lock();
     try {
+      hasChecks = false;
       for (boolean hasMore = !queue.isEmpty(); hasMore && !stopping;) {
         hasMore = performRun();
       }
@@ -133,7 +161,9 @@ public final class LedgerWorker implements LedgerState {
   void stop() throws InterruptedException {
     stopping = true;
     LockSupport.unpark(worker);
+    LockSupport.unpark(checker);
     worker.join();
+    checker.join();
     inUse.lock();
     store.close();
     inUse.unlock();
@@ -155,6 +185,7 @@ public final class LedgerWorker implements LedgerState {
     boolean isAwaited;
     inUse.lock();
     try {
+      hasChecks = false;
       performRun();
       owed = unsynced;
       unsynced = owed.isEmpty() ? owed : new ArrayList<>();
@@ -166,10 +197,19 @@ public final class LedgerWorker implements LedgerState {
       inUse.unlock();
     }
     if (!owed.isEmpty()) {
-      deliver(owed, database.sync() && database.opening() == opening ? Optional.empty() : Optional.of(UNSYNCED));
+      deliver(owed, sync() && database.opening() == opening ? Optional.empty() : Optional.of(UNSYNCED));
     } else if (queue.isEmpty() && !stopping && parked.get()) {
       LockSupport.parkNanos(this, isAwaited ? WAITING_NANOS : 10 * WAITING_NANOS);
     }
+  }
+
+  private boolean sync() {
+    syncBegunMillis = host.time().get().steadyMillis();
+    isSyncing = true;
+    wakeChecker();
+    boolean isSynced = database.sync();
+    isSyncing = false;
+    return isSynced;
   }
 
   /** Returns whether it may have left steps that were waiting. */

@@ -88,6 +88,20 @@ class LedgerWorkerTest {
     assertThat(wasOnDisk.join()).isTrue();
   }
 
+  /** A sync begins by taking this monitor. The outcome shows that the run with the vote is over. */
+  @Test
+  void aReadDoesNotWaitForTheSyncOfAnotherKey() {
+    synchronized (database.syncs()) {
+      var vote = add(creating(1, KEY));
+      var outcome = add(end(2, Verdict.ABORTED));
+      ledger.start();
+      outcome.join();
+      var check = new BatchStep.Check(1, creating(3, OTHER).batch().keys(), false);
+      assertThat(add(check)).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(YES);
+      assertThat(vote).isNotDone();
+    }
+  }
+
   @Test
   void anExecutorFindsTheWritesOfItsBatchInAllShardsWithoutASync() {
     var vote = add(creating(1, KEY, OTHER));

@@ -101,6 +101,8 @@ public final class Executor {
   private boolean hasNews;
 
   private boolean hasNewsAside;
+  /** A read shares no batch, so it does not wait for the gathering of one. */
+  private boolean hasNewReads;
 
   /** Null while no round runs on the executor's own thread. */
   private Round<Execution> round;
@@ -191,6 +193,7 @@ public final class Executor {
     context.announce(Effect.Event.STRONG);
     waiting.add(execution);
     hasNews = true;
+    hasNewReads |= execution.request.onlyReads();
   }
 
   void onAnswered(Execution execution, EventContext context) {
@@ -218,7 +221,7 @@ public final class Executor {
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
     return hasNewsAside || (hasNews && round == null && openBytes < MOST_OPEN_BYTES
-        && !waiting.isEmpty() && !gathering.holdsBack(waiting.size()));
+        && !waiting.isEmpty() && (hasNewReads || !gathering.holdsBack(waiting.size())));
   }
 
   public void pauseBy(Gathering timed) {
@@ -272,10 +275,22 @@ public final class Executor {
   }
 
   private Optional<Round<?>> shortRound(EventContext context) {
-    gathering.onBegun();
+    boolean isOfReads = hasNewReads && gathering.holdsBack(waiting.size());
+    if (!isOfReads) {
+      gathering.onBegun();
+    }
     if (!wantsRound()) {
       return Optional.empty();
     }
+    hasNewReads = false;
+    var jobs = takeFree(isOfReads, context);
+    hasNews = isOfReads || !jobs.isEmpty();
+    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
+    roundBegunMillis = context.now().steadyMillis();
+    return Optional.ofNullable(round);
+  }
+
+  private List<Round.Job<Execution>> takeFree(boolean onlyReads, EventContext context) {
     var jobs = new ArrayList<Round.Job<Execution>>();
     var left = new ArrayDeque<Execution>();
     var reserved = new LinkedHashSet<Key>();
@@ -288,6 +303,7 @@ public final class Executor {
       if (hasAny(longScripts.keys(), keys)) {
         left.add(execution);
       } else if (jobs.size() == MOST_OF_A_ROUND || hasAny(held, keys) || hasAny(reserved, keys)
+          || (onlyReads && !execution.request.onlyReads())
           || !execution.hasFetched && hasAny(fetchedFor, keys)
           || (execution.runsAlone && jobs.stream().anyMatch(job -> !Collections.disjoint(job.id().keys, keys)))) {
         left.add(execution);
@@ -299,10 +315,7 @@ public final class Executor {
       }
     }
     waiting = left;
-    hasNews = !jobs.isEmpty();
-    round = jobs.isEmpty() ? null : new Round<>(jobs, setting(context), cache, Lane.SHORT);
-    roundBegunMillis = context.now().steadyMillis();
-    return Optional.ofNullable(round);
+    return jobs;
   }
 
   /** How long rounds have run so far. */
