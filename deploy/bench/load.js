@@ -104,6 +104,13 @@ async function settle({ pids }) {
     { everySeconds: 2, limitSeconds: 1800 });
 }
 
+/** Runs a program of workloads.js, with these variables. */
+async function workload({ ports }, test, seconds, variables = {}) {
+  const [, rate, errors] = (await output(['env', ...Object.entries(variables).map(pair => pair.join('=')),
+    process.execPath, path.join(__dirname, 'workloads.js'), ports.join(), seconds, test], { shown: true })).split(' ');
+  return { 'ops/s': Number(rate), errors: Number(errors) };
+}
+
 async function redisBenchmark({ port, requests, connections, keys, pipeline = 1 }, words) {
   const csv = await output(['redis-benchmark', '-p', port, '-n', Math.ceil(requests), '-c', connections, '-r', keys,
     '-P', pipeline, '--csv', ...words]);
@@ -191,5 +198,5 @@ async function compile(source, artifacts, ...libraries) {
 }
 
 module.exports = {
-  compile, connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu,
+  compile, connect, fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, settle, steadyLoad, withCpu, workload,
 };

@@ -7,7 +7,10 @@ const { CHECKOUT, CORES, Failure, background, isInstalled, isOurs, nodePids, out
   require('./processes');
 
 const SERVERS = ['redis', 'kvrocks', 'torc1', 'torc3', 'torc5', 'former1', 'former3', 'former5'];
-const PROGRAMS = { kvrocks: process.env.KVROCKS || 'kvrocks', etcd: process.env.ETCD || 'etcd' };
+const PROGRAMS = {
+  kvrocks: process.env.KVROCKS || 'kvrocks', etcd: process.env.ETCD || 'etcd',
+  redis3: process.env.REDIS3 || path.join(CHECKOUT, 'compat-tests/servers/redis/bin/redis-server'),
+};
 const TORC = path.join(CHECKOUT, 'deploy/torc');
 const HTTP_ABOVE = 1000;
 const TLS_ABOVE = 4000;
@@ -76,6 +79,18 @@ async function startRedis(name, options, line) {
   return { name, ports, pids: [pid] };
 }
 
+/** A master with two replicas, which all sync each write. WAITAOF needs version 7.2. */
+async function startReplicated(options) {
+  const line = [PROGRAMS.redis3, '--appendonly', 'yes', '--appendfsync', 'always', '--save', '',
+    '--repl-diskless-sync-delay', 0, ...words(options.redisArgs)];
+  const master = await startRedis('redis3', options, () => line);
+  for (const name of ['replica1', 'replica2']) {
+    master.pids.push(...(await startRedis(name, options, () => [...line, '--replicaof', '127.0.0.1', master.ports[0]])).pids);
+  }
+  await until('the replicas follow', async () => (await ask(master.ports[0], 'INFO')).match(/state=online/g)?.length === 2);
+  return master;
+}
+
 async function startEtcd(options) {
   const [ports, peers] = [await freePorts(options, 3), await freePorts(options, 3)];
   const url = port => `http://127.0.0.1:${port}`;
@@ -99,6 +114,8 @@ async function start(name, options, { torc = [], redis = () => [], kvrocks = [] 
         '--save', '', ...redis(port), ...words(options.redisArgs)]);
     case 'kvrocks':
       return startRedis(name, options, () => [PROGRAMS.kvrocks, '--log-dir', 'stdout', ...kvrocks]);
+    case 'redis3':
+      return startReplicated(options);
     case 'etcd':
       return startEtcd(options);
     default:

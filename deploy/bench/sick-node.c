@@ -1,5 +1,5 @@
 // Preloaded into a node by the benchmark sick-node. The first byte of the file SICK_FILE names the present fault:
-// s slow syncs, h hung syncs, e failing syncs, f a full disk, a and b a clock that is an hour ahead or behind.
+// s and m slow syncs, h hung syncs, e failing syncs, f a full disk, a and b a clock that is an hour ahead or behind.
 // Each socket gets the mark SICK_MARK, by which nft knows the node's packets.
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -25,6 +25,7 @@ __attribute__((constructor)) static void map_fault(void) {
 
 static int sync_fails(void) {
   if (*fault == 's') usleep(100000);
+  if (*fault == 'm') usleep(2000);
   while (*fault == 'h') usleep(10000);
   return *fault == 'e' && (errno = EIO);
 }

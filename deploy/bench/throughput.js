@@ -5,8 +5,7 @@ const { once } = require('node:events');
 const fs = require('node:fs');
 const http = require('node:http');
 const net = require('node:net');
-const path = require('node:path');
-const { fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, withCpu } = require('./load');
+const { fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, withCpu, workload } = require('./load');
 const { Failure, memoryMib, nowSeconds, output, sum, until, work } = require('./processes');
 const { PATIENT, SERVERS, TLS_ABOVE, TORC, ask, metric, printHeading, start, startAll } = require('./servers');
 const { Table } = require('./table');
@@ -186,11 +185,8 @@ async function workloads(options) {
   findClients();
   const servers = await startAll(options,
     { redis: () => ['--appendfsync', 'always'], kvrocks: ['--rocksdb.write_options.sync', 'yes'] });
-  const run = (server, test) => withCpu(server, figures => figures['ops/s'] * options.seconds, async () => {
-    const [, rate, errors] = (await output([process.execPath, path.join(__dirname, 'workloads.js'), server.ports.join(),
-      options.seconds, test], { shown: true })).split(' ').map(Number);
-    return { 'ops/s': rate, errors };
-  });
+  const run = (server, test) => withCpu(server, figures => figures['ops/s'] * options.seconds,
+    () => workload(server, test, options.seconds, server.name === 'redis3' ? { WAITAOF: 1 } : {}));
   const table = await inRounds(new Table(), options, async (results, isWarmUp) => {
     for (const [test, server] of combinations(options.tests, servers)) {
       if (!isWarmUp || /^(torc|former)/.test(server.name)) {
@@ -201,7 +197,8 @@ async function workloads(options) {
   table.compare('ops/s', 'redis', beside('redis'))
     .compare('ops/s', 'kvrocks', row => row.server !== 'redis' && { server: 'kvrocks' })
     .compare('ops/s', 'torc3', row => row.server === 'torc5' && { server: 'torc3' })
-    .compare('ops/s', 'former', formerRelease).print();
+    .compare('ops/s', 'redis3', row => row.server === 'torc3' && { server: 'redis3' })
+    .compare('ops/s', 'former', formerRelease).compare(CPU, 'former CPU', formerRelease).print();
 }
 
 // hot-keys
@@ -363,6 +360,7 @@ module.exports = {
     about: 'job queues, a rate limiter, sessions and transactions beside Redis and Kvrocks',
     run: workloads,
     tests: WORKLOADS,
+    servers: [...SERVERS, 'redis3'],
     options: {
       servers: ['redis', 'kvrocks', 'torc1', 'torc3', 'torc5'], tests: WORKLOADS, rounds: 3, 'warm-ups': 3, seconds: 4,
       ...others,

@@ -1,0 +1,102 @@
+// What limits ordered commands besides their cost: the placement, the syncs of other keys, and Java's compiler.
+'use strict';
+const { Node, enterNamespace, settle } = require('./faults');
+const { findClients, redisBenchmark, workload } = require('./load');
+const { cpuMicros, nowSeconds } = require('./processes');
+const { ask, freePorts, printHeading, start } = require('./servers');
+const { Table } = require('./table');
+
+const CLIENTS_OF_A_NODE = 8;
+const BUSIEST = 'busiest node, µs';
+/** The nodes and their zones. */
+const CLUSTERS = { 3: ['torc3', 1], '6-in-zones': ['torc6', 3], 6: ['torc-ring6', 1] };
+
+async function busiest(server, test, clients, seconds) {
+  const times = () => server.pids.map(pid => cpuMicros([pid]));
+  const before = times();
+  const figures = await workload(server, test, seconds,
+    { CLIENTS: CLIENTS_OF_A_NODE * server.ports.length, ...clients === 'routing' && { ROUTING: 1 } });
+  return { ...figures, [BUSIEST]: Math.max(...times().map((time, i) => time - before[i])) / figures['ops/s'] / seconds };
+}
+
+/** One cluster runs at a time. Twice the nodes compile twice as much, so they get twice the warm-ups. */
+async function scaleOut(options) {
+  findClients();
+  await printHeading(options);
+  const table = new Table();
+  for (const nodes of options.servers) {
+    const [name, zones] = CLUSTERS[nodes];
+    const server = await start(name, options, { torc: ['--zones', zones] });
+    for (let round = 1 - options.warmUps * server.ports.length / 3; round <= options.rounds; round++) {
+      for (const test of options.tests) {
+        for (const clients of options.clients) {
+          (round > 0 ? table : new Table()).add({ test, clients, nodes }, await busiest(server, test, clients, options.seconds));
+        }
+      }
+    }
+    await server.down();
+  }
+  table.compare(BUSIEST, '3', () => ({ nodes: '3' })).print();
+}
+
+async function firstMinute(options) {
+  findClients();
+  await printHeading(options);
+  const table = new Table();
+  for (const name of options.servers) {
+    const begin = nowSeconds();
+    const server = await start(name, options);
+    const figures = { 'start s': nowSeconds() - begin };
+    for (let round = 1; round <= options.rounds; round++) {
+      figures[`to ${round * options.seconds} s`] = (await workload(server, 'bullmq', options.seconds))['ops/s'];
+    }
+    table.add({ server: name }, figures);
+    await server.down();
+  }
+  table.print();
+}
+
+/** One reader asks each node in turn, beside four writers of other keys. The table has the slowest node. */
+async function slowSync(options) {
+  findClients();
+  await enterNamespace(() => printHeading(options));
+  const ports = await freePorts(options, 3);
+  const nodes = ports.map((_, index) => new Node(index, ports, options.torcArgs.split(/\s+/).filter(Boolean)));
+  nodes.forEach(node => node.start(options.former ? `${options.former}/deploy/torc` : undefined));
+  await settle(nodes);
+  await Promise.all([ask(ports[0], 'SET', 'string', 1), ask(ports[0], 'HSET', 'hash', 'field', 1)]);
+  nodes.forEach(node => node.suffer('m'));
+  workload({ ports }, 'session', 86_400, { CLIENTS: 4 }).catch(() => {});
+  const table = new Table();
+  for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
+    for (const words of [['GET', 'string'], ['HGET', 'hash', 'field']]) {
+      const rates = [];
+      for (const port of ports) {
+        rates.push((await redisBenchmark({ port, requests: options.requests, connections: 1, keys: 1 }, words))['ops/s']);
+      }
+      (round > 0 ? table : new Table()).add({ test: words[0] }, { 'mean µs': 1e6 / Math.min(...rates) });
+    }
+  }
+  table.compare('mean µs', 'GET', () => ({ test: 'GET' })).print();
+}
+
+const choices = { servers: Object.keys(CLUSTERS), tests: ['session', 'plain-set'], clients: ['routing', 'fixed'] };
+module.exports = {
+  'scale-out': {
+    about: 'the CPU time of the busiest of three and of six nodes for one operation',
+    ...choices,
+    options: { ...choices, rounds: 3, 'warm-ups': 5, seconds: 4 },
+    run: scaleOut,
+  },
+  'first-minute': {
+    about: 'BullMQ jobs a second on nodes that have just started',
+    servers: ['torc1', 'torc3', 'former1', 'former3'],
+    options: { servers: ['torc3'], former: '', rounds: 16, seconds: 5 },
+    run: firstMinute,
+  },
+  'slow-sync': {
+    about: 'GET and HGET beside writers, if each sync takes 2 ms. It needs root and gcc',
+    options: { former: '', rounds: 3, 'warm-ups': 5, requests: 1000 },
+    run: slowSync,
+  },
+};
