@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>
  * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch without
- * waiting for the sync of other batches. A second thread does the same for the check of a read that arrives during a sync.
+ * waiting for the sync of other batches. A second thread does the same for the check of a read that arrives during a
+ * sync.
  */
 public final class LedgerWorker implements LedgerState {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWorker.class);

@@ -51,7 +51,8 @@ class PublicApiTest {
     var changes = changes("client", former);
 
     assertThat(changes).map(it -> it.getFullyQualifiedName() + " " + isCompatible(it))
-        .containsExactlyInAnyOrder("dev.torc.client.TorcLock false", "dev.torc.client.Torc$Lock false", "dev.torc.client.TorcCommand true");
+        .containsExactlyInAnyOrder("dev.torc.client.TorcLock false", "dev.torc.client.Torc$Lock false",
+            "dev.torc.client.TorcCommand true");
   }
 
   private static boolean isCompatible(JApiClass changed) {

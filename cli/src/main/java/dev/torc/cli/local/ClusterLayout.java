@@ -82,7 +82,7 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders, in
     try {
       Config config = ConfigFactory.parseFile(file.toFile());
       return new ClusterLayout(data, config.getInt("nodes"), config.getInt("base-port"))
-.inZones(config.hasPath("zones") ? config.getString("zones") : null);
+          .inZones(config.hasPath("zones") ? config.getString("zones") : null);
     } catch (com.typesafe.config.ConfigException wrong) {
       throw new StartException(file + " cannot be read: " + wrong.getMessage(), wrong);
     }
@@ -106,7 +106,7 @@ public record ClusterLayout(Path data, int nodes, int basePort, int founders, in
       Files.createDirectories(data);
       Files.writeString(data.resolve("cluster.conf"),
           "# Written by torc up; the nodes of this directory.\nnodes = " + nodes + "\nbase-port = " + basePort + "\n"
- + (zones == 1 ? "" : "zones = " + zones + "\n"));
+              + (zones == 1 ? "" : "zones = " + zones + "\n"));
     } catch (IOException failed) {
       throw new StartException("data directory " + data + " cannot be used: " + failed, failed);
     }

@@ -10,7 +10,8 @@ import picocli.CommandLine.Parameters;
 /** Shows the nodes of the cluster and the changes in progress. */
 @Command(name = "topology", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Shows the changes in progress: nodes that join or leave, and slots that move.",
-    subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Arrange.class, TopologyCommand.Recover.class})
+    subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Arrange.class,
+        TopologyCommand.Recover.class})
 public final class TopologyCommand extends ChangeCommand {
   @Override
   List<String> words() {

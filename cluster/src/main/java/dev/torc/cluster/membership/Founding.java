@@ -16,9 +16,9 @@ import java.util.List;
  *
  * <p>
  * The configuration says how many founders to expect. When a node knows exactly that many, it publishes the digest of
- * this set and its own position, and never changes them. Its position is its rank by id among the founders, or among those of its zone ({@link Placement}); each
- * founder takes as many positions as its weight. When all founders have published the same digest, the cluster has
- * formed.
+ * this set and its own position, and never changes them. Its position is its rank by id among the founders, or among
+ * those of its zone ({@link Placement}); each founder takes as many positions as its weight. When all founders have
+ * published the same digest, the cluster has formed.
  *
  * <p>
  * Two different sets that share a node cannot both form, even if messages are lost or late. Positions do not overlap,
@@ -63,7 +63,9 @@ public final class Founding {
                 + " is in its ring); start this node with torc join, so that it is added");
       }
     }
-    return self.founders() == 0 ? beforePublishing(self, members, config.expect(), config.replicas()) : afterPublishing(self, members);
+    return self.founders() == 0
+        ? beforePublishing(self, members, config.expect(), config.replicas())
+        : afterPublishing(self, members);
   }
 
   private static Verdict beforePublishing(Member self, Collection<Member> members, int expect, int replicas) {

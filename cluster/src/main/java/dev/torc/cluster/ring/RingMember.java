@@ -6,7 +6,8 @@ import java.util.Objects;
 /**
  * The properties of a node on which the ring depends.
  *
- * @param position the first of the node's positions in the {@link PositionTable}, from 0. From {@link #FIRST_IN_ZONE} on, positions are counted within the node's zone, and have {@link ZoneTokens}
+ * @param position the first of the node's positions in the {@link PositionTable}, from 0. From {@link #FIRST_IN_ZONE}
+ *   on, positions are counted within the node's zone, and have {@link ZoneTokens}
  * @param weight how many neighbouring positions it holds, 1 … {@link #MAX_WEIGHT}; its share of the slots is
  *   proportional
  * @param zone a group of nodes that may fail together, such as a rack; names are unique within a data centre

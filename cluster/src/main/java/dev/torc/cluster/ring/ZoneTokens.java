@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The tokens of the positions within a zone. They divide the ring as those of the {@link PositionTable} do, but in whole
- * slots. So the shares stay equal even if a position has fewer slots than vnodes.
+ * The tokens of the positions within a zone. They divide the ring as those of the {@link PositionTable} do, but in
+ * whole slots. So the shares stay equal even if a position has fewer slots than vnodes.
  *
  * <p>
- * A token is the last slot of its arc. A later position may take a whole arc, and has the same token then. So the higher
- * position goes first among equal tokens. Stored topologies depend on these tokens: they must never change.
+ * A token is the last slot of its arc. A later position may take a whole arc, and has the same token then. So the
+ * higher position goes first among equal tokens. Stored topologies depend on these tokens: they must never change.
  */
 final class ZoneTokens {
   private record Arc(int last, int slots) {

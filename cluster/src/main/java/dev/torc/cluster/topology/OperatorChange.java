@@ -41,7 +41,8 @@ public sealed interface OperatorChange extends TopologyChange {
       members.add(TopologyMember.joining(gone.map(TopologyMember::place)
           .filter(left -> isVacant(left, present) && left.overlaps(place.at(left.position(), weight)))
           .map(left -> place.at(left.position(), weight))
-          .orElseGet(() -> Placement.in(place.dataCenter(), present.places()).place(place.at(0, weight), all(present)))));
+          .orElseGet(
+              () -> Placement.in(place.dataCenter(), present.places()).place(place.at(0, weight), all(present)))));
       var next = present.withMembers(members);
       return Optional.of(isFirstElsewhere(present)
           ? new Topology(next.epoch(), next.cluster(), next.members(),
@@ -106,7 +107,8 @@ public sealed interface OperatorChange extends TopologyChange {
       var places = new ArrayList<>(all(present));
       var members = new ArrayList<>(present.members());
       for (int i = 0; i < members.size(); i++) {
-        if (members.get(i).isIn() && places.get(i).placement() != wanted && centers.contains(places.get(i).dataCenter())) {
+        if (members.get(i).isIn() && places.get(i).placement() != wanted
+            && centers.contains(places.get(i).dataCenter())) {
           places.set(i, wanted.place(places.get(i), places));
           members.set(i, members.get(i).movedTo(places.get(i)));
         }

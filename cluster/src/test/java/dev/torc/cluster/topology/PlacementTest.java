@@ -59,7 +59,8 @@ class PlacementTest {
   /** How many slots each node gains, by its number. */
   private static Map<Long, Long> gains(Ring before, Ring after) {
     return IntStream.range(0, Slot.COUNT).boxed()
-        .flatMap(slot -> after.preferenceList(slot).nodes().stream().filter(it -> !before.preferenceList(slot).contains(it)))
+        .flatMap(
+            slot -> after.preferenceList(slot).nodes().stream().filter(it -> !before.preferenceList(slot).contains(it)))
         .collect(Collectors.groupingBy(NodeId::value, Collectors.counting()));
   }
 
@@ -104,7 +105,8 @@ class PlacementTest {
 
   @Test
   void aNodeThatEntersAnotherZoneDisplacesNoNodeThere() {
-    for (var change : List.of(new OperatorChange.Relocate(new NodeId(1), "z2", "dc"), join(8, Optional.of(new NodeId(1))))) {
+    for (var change : List.of(new OperatorChange.Relocate(new NodeId(1), "z2", "dc"),
+        join(8, Optional.of(new NodeId(1))))) {
       assertThat(gains(Ring.empty(), after(founded(6), change))).hasSize(6).containsEntry(4L, 16_384L);
     }
   }
@@ -145,7 +147,8 @@ class PlacementTest {
   }
 
   private static List<String> advice(Topology topology) {
-    return Advice.of(List.of(), topology.terms().copies(), Balance.of(topology, new Target())).stream().map(Advice::text)
+    return Advice.of(List.of(), topology.terms().copies(), Balance.of(topology, new Target())).stream()
+        .map(Advice::text)
         .toList();
   }
 }

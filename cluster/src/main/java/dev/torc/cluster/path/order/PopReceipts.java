@@ -31,8 +31,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Returns an element to its list if the reply of its BLPOP or BRPOP may have been lost with its node. A pop is committed
- * before its reply. So without this, a failover would lose jobs that Redis with Sentinel delivers again.
+ * Returns an element to its list if the reply of its BLPOP or BRPOP may have been lost with its node. A pop is
+ * committed before its reply. So without this, a failover would lose jobs that Redis with Sentinel delivers again.
  *
  * <ol>
  * <li>The client's node sends a <em>receipt</em> to the replicas of the first key, and then pops under its id.
@@ -82,7 +82,8 @@ public final class PopReceipts {
         || witnesses.filter(Witnesses::areNeeded).isEmpty()) {
       return Optional.empty();
     }
-    var receipt = new Receipt(loop.random().nextLong(), loop.wallMillis() + VALID_MILLIS, call.by().database(), call.words());
+    var receipt = new Receipt(loop.random().nextLong(), loop.wallMillis() + VALID_MILLIS, call.by().database(),
+        call.words());
     var notice = new ByteWriter(64).i64(receipt.id).i64(receipt.deadlineMillis).u8(receipt.database)
         .varint(receipt.words.size());
     receipt.words.forEach(notice::bytes);
@@ -132,12 +133,13 @@ public final class PopReceipts {
 
   /** If the pop was never applied, this takes an element and returns it. */
   void redeem(Receipt pop) {
-    runOnce(pop, popped -> popped.events().stream().filter(it -> it.name().endsWith("pop")).findFirst().ifPresent(event -> {
-      var words = List.of(Bytes.of(event.name().replace("pop", "push")), event.key().name(),
-          element(popped.reply(), event.key().name()));
-      runOnce(new Receipt(pop.id + 1, pop.deadlineMillis + VALID_MILLIS, pop.database, words),
-          pushed -> pushed.events().forEach(requests.events()::send));
-    }));
+    runOnce(pop,
+        popped -> popped.events().stream().filter(it -> it.name().endsWith("pop")).findFirst().ifPresent(event -> {
+          var words = List.of(Bytes.of(event.name().replace("pop", "push")), event.key().name(),
+              element(popped.reply(), event.key().name()));
+          runOnce(new Receipt(pop.id + 1, pop.deadlineMillis + VALID_MILLIS, pop.database, words),
+              pushed -> pushed.events().forEach(requests.events()::send));
+        }));
   }
 
   /** The reply is an array of the key and the element. */
@@ -150,11 +152,15 @@ public final class PopReceipts {
   }
 
   private void runOnce(Receipt command, Consumer<ProgramResult> then) {
-    var program = new Program(RespVersion.RESP2, command.database, Program.UNRESTRICTED, new Program.Words(command.words));
+    var program = new Program(RespVersion.RESP2, command.database, Program.UNRESTRICTED,
+        new Program.Words(command.words));
     var request = new ProgramRequest(loop.wallMicros(), loop.random().nextLong(), requests.levels().policies().events(),
         List.of(program), Collections.emptyMap(), List.of());
-    requests.ask(new Request.Ordered(command.keys().stream().distinct().toList(), request.encoded(), Terms.of(Level.QUORUM), false, false),
-        ConnectionTerms.fresh(KeyEvents.NO_CLIENT).withRequestId(new RequestId(command.id, command.deadlineMillis, true)),
+    requests.ask(
+        new Request.Ordered(command.keys().stream().distinct().toList(), request.encoded(), Terms.of(Level.QUORUM),
+            false, false),
+        ConnectionTerms.fresh(KeyEvents.NO_CLIENT)
+            .withRequestId(new RequestId(command.id, command.deadlineMillis, true)),
         outcome -> {
           if (outcome instanceof Outcome.Executed executed) {
             ProgramResult.decode(executed.reply()).forEach(then);

@@ -65,7 +65,8 @@ class LostPopTest {
 
   @Test
   void withoutReceiptsAJobIsLost() {
-    assertThat(IntStream.range(0, MOMENTS).anyMatch(millis -> afterFailureAt(millis, false).equals("false ab"))).isTrue();
+    assertThat(IntStream.range(0, MOMENTS).anyMatch(millis -> afterFailureAt(millis, false).equals("false ab")))
+        .isTrue();
   }
 
   @Test

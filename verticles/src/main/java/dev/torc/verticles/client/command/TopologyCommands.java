@@ -116,7 +116,8 @@ public final class TopologyCommands {
     var change = Stream.of(Placement.values()).filter(it -> command.node().isWord(it.name())).findFirst()
         .map(OperatorChange.Arrange::new);
     if (change.isEmpty()) {
-      reply.accept(ErrorCode.ERR.error("PLACEMENT '" + command.node().text() + "' is not allowed, allowed is zones or ring"));
+      reply.accept(
+          ErrorCode.ERR.error("PLACEMENT '" + command.node().text() + "' is not allowed, allowed is zones or ring"));
     } else if (Format.ofCluster(shared.current().members()) <= Format.THIRD) {
       reply.accept(ErrorCode.ERR.error("the placement can change when all nodes are upgraded"));
     } else if (change.get().centers(topology).isEmpty()) {
