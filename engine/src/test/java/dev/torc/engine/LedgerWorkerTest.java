@@ -96,7 +96,7 @@ class LedgerWorkerTest {
       var outcome = add(end(2, Verdict.ABORTED));
       ledger.start();
       outcome.join();
-      var check = new BatchStep.Check(1, creating(3, OTHER).batch().keys(), false);
+      var check = new BatchStep.Check(1, ((BatchStep.Prepare) creating(3, OTHER)).batch().keys(), false);
       assertThat(add(check)).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(YES);
       assertThat(vote).isNotDone();
     }
