@@ -31,9 +31,7 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
         RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now))).toList());
       case REPLICAS -> RespValue.EMPTY_ARRAY;
       case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
-      case QUORUM -> view.serving().size() > 1
-          ? RespValue.simple("OK " + view.serving().size() + " usable Sentinels. A failover needs no election")
-          : RespValue.error("NOQUORUM no second node is fit to serve clients");
+      case QUORUM -> quorum();
       case FAILOVER -> masters.replace(masters.masterOf(name, now), now)
           ? RespValue.OK
           : RespValue.error("NOGOODSLAVE no other node is fit to serve clients");
@@ -42,6 +40,14 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
           RespValue.array(masters.names().stream().map(RespValue::bulk).toList()));
       case INFO -> info(masters, now);
     };
+  }
+
+  private RespValue quorum() {
+    long usable = view.serving().stream().flatMap(id -> view.member(id).stream()).filter(it -> sentinelPort(it) != 0)
+        .count();
+    return usable > 1
+        ? RespValue.simple("OK " + usable + " usable Sentinels. A failover needs no election")
+        : RespValue.error("NOQUORUM no second node is fit to serve clients, and has a Sentinel port");
   }
 
   /** The host and the port. This node stands in for one that it does not know. */
