@@ -20,8 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NodeCommandTest {
   private static final String COMMANDS = "help, up, down, status,"
       + " ok-to-stop, hot, partition, heal, server, join, replace, leave, "
-      + "remove, weight, replicas, topology, certificates, check-config, generate-completion, backup, backups, restore, "
-      + "import, export, profile";
+      + "remove, weight, replicas, topology, certificates, check-config, generate-completion, backup, backups, "
+      + "restore, import, export, profile";
 
   private final List<NodeConfig> started = new ArrayList<>();
   private Exception failure = new BindException("bind(..) failed: Cannot assign requested address");

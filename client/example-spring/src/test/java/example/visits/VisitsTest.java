@@ -32,6 +32,7 @@ class VisitsTest {
   }
 
   private long visit() {
-    return web.post().uri("/visits").exchange().expectBody(Visits.Count.class).returnResult().getResponseBody().visits();
+    return web.post().uri("/visits").exchange().expectBody(Visits.Count.class).returnResult()
+        .getResponseBody().visits();
   }
 }

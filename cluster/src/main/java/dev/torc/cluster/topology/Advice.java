@@ -137,7 +137,7 @@ public record Advice(Reason reason, String text, int nodes) {
       var suiting = Placement.suiting(center, places, copies);
       long nodes = places.stream().filter(it -> copies.isSpread() || it.dataCenter().equals(center)).count();
       var line = new Advice(Reason.PLACEMENT, suiting == Placement.ZONES
-          ? "each zone holds one replica, so placement by zones would share data and load evenly: torc topology placement zones"
+          ? "placement by zones would share data and load more evenly: torc topology placement zones"
           : "placement by zones needs as many zones as replicas to share data evenly: torc topology placement ring", 0);
       if (suiting != Placement.in(center, places) && nodes >= 2L * copies.in(center) && !advice.contains(line)) {
         advice.add(line);
