@@ -240,26 +240,33 @@ public final class TorcCluster
   void settle() {
     long endNanos = System.nanoTime() + PATIENCE.toNanos();
     for (var node : nodes.stream().filter(TorcTestNode::isRunning).toList()) {
-      var connection = await(TorcConnection.open(vertx, node.address(), options.withTimeout(PATIENCE)));
-      try {
-        for (var lack = lack(node, connection); lack.isPresent(); lack = lack(node, connection)) {
-          if (System.nanoTime() - endNanos > 0) {
-            throw new IllegalStateException(node + " is not ready after " + PATIENCE.toSeconds() + " s: " + lack.get());
-          }
-          LockSupport.parkNanos(LOOK_NANOS);
+      for (var lack = lack(node); lack.isPresent(); lack = lack(node)) {
+        if (System.nanoTime() - endNanos > 0) {
+          throw new IllegalStateException(node + " is not ready after " + PATIENCE.toSeconds() + " s: " + lack.get());
         }
-      } finally {
-        await(connection.close());
+        LockSupport.parkNanos(LOOK_NANOS);
       }
     }
   }
 
-  /** Why the node is not ready; empty if it is. */
+  /** Why the node is not ready; empty if it is. A Sentinel master that is cut off ends its connections. */
+  private Optional<String> lack(TorcTestNode node) {
+    try {
+      var connection = await(TorcConnection.open(vertx, node.address(), options.withTimeout(PATIENCE)));
+      try {
+        return lack(node, connection);
+      } finally {
+        await(connection.close());
+      }
+    } catch (TorcException.Unavailable | TorcException.Uncertain notYet) {
+      return Optional.of(notYet.getMessage());
+    }
+  }
+
   private Optional<String> lack(TorcTestNode node, TorcConnection connection) {
     var reached = nodes.stream().filter(other -> other.equals(node) || (node.isConnected() && other.isConnected()))
         .map(TorcTestNode::toString).collect(Collectors.toSet());
-    try {
-      var members = await(connection.send("KV.RING")).asMap().get("nodes").asList();
+    var members = await(connection.send("KV.RING")).asMap().get("nodes").asList();
       var up = members.stream().map(TorcReply::asMap).filter(member -> member.get("state").asText().equals("up"))
           .map(member -> member.get("name").asText()).collect(Collectors.toSet());
       if (!up.equals(reached)) {
@@ -272,9 +279,6 @@ public final class TorcCluster
       await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "STRONG"));
       return await(connection.send("INFO", "torc")).asText().lines()
           .filter(line -> line.startsWith("catching_up:") && !line.endsWith(":no")).findFirst();
-    } catch (TorcException.Unavailable | TorcException.Uncertain notYet) {
-      return Optional.of(notYet.getMessage());
-    }
   }
 
   static <T> T await(Future<T> future) {

@@ -7,6 +7,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.command.option.Level;
@@ -73,11 +74,17 @@ public final class BorrowedWrites {
 
   private static boolean mayBorrow(Request.Write write, EventContext context) {
     var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-    return write.isPlain() && !replicas.contains(context.self()) && !replicas.isMoving()
+    return write.isPlain() && wouldForward(write, replicas, context) && !replicas.isMoving()
         && context.format() > Format.THIRD
         && write.level().required(replicas.size()) <= Level.QUORUM.required(replicas.size())
         && !Level.STRONG.equals(write.level()) && !Level.EACH_QUORUM.equals(write.level())
         && context.affinity().coordinator(write) == null;
+  }
+
+  private static boolean wouldForward(Request.Write write, PreferenceList replicas, EventContext context) {
+    return !replicas.contains(context.self())
+        || ((context.isCatchingUp(write.key().slot()) || context.isSlow(context.self())) && replicas.nodes().stream()
+            .anyMatch(node -> !node.equals(context.self()) && context.isLive(node) && !context.isSlow(node)));
   }
 
   private final class KeyQueue extends CompositeCoordination {

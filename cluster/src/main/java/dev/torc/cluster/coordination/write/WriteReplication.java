@@ -52,6 +52,8 @@ final class WriteReplication {
   private long askedBefore;
   /** Hints that this node's own store has not confirmed yet. */
   private int openOwn;
+  /** Whether one of these steps is the record itself. Their answers look alike, so it counts with the last one. */
+  private boolean awaitsOwnMerge;
   /** The replicas that get the record from another one. */
   private List<NodeId> passedOn = List.of();
 
@@ -108,15 +110,15 @@ final class WriteReplication {
     send(self, context);
   }
 
-  /** No store has the record yet. If this node has become an owner meanwhile, it gets the record and does not count. */
+  /** No store has the record yet. */
   void beginLent(StoredRecord stamped, EventContext context) {
     record = stamped;
     int self = replicas.indexOf(context.self());
     if (self >= 0) {
-      context.tell(context.self(), new StoreStep.Merge(key, record));
       own |= bit(self);
-      lost |= bit(self);
-      failUnlessReplaced(self);
+      openOwn++;
+      awaitsOwnMerge = true;
+      context.ask(by, context.self(), new StoreStep.Merge(key, record));
     }
     send(self, context);
   }
@@ -162,7 +164,10 @@ final class WriteReplication {
   void onTaken(NodeId node, EventContext context) {
     int place = replicas.indexOf(node);
     if (node.equals(context.self())) {
-      openOwn--;
+      if (--openOwn == 0 && awaitsOwnMerge) {
+        awaitsOwnMerge = false;
+        onAcknowledged(place);
+      }
     } else if (place >= 0) {
       onAcknowledged(place);
     } else {
@@ -185,6 +190,10 @@ final class WriteReplication {
     int place = replicas.indexOf(node);
     if (node.equals(context.self())) {
       openOwn--;
+      if (awaitsOwnMerge) {
+        awaitsOwnMerge = false;
+        onLost(place, context);
+      }
     } else if (place >= 0) {
       onLost(place, context);
     } else {

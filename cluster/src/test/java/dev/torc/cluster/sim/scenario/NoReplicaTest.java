@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
@@ -14,8 +15,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Plain commands through a node that is no replica of their key. */
+/** Plain commands through a node that does not stamp them itself. */
 class NoReplicaTest {
 
   private final Schedule schedule = new Schedule().begin(5, false, "a").withQuickDisks();
@@ -82,6 +85,18 @@ class NoReplicaTest {
     silence.release();
     schedule.pass(200);
     assertThat(call("GET a")).containsExactly("$1 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aReplicaWhoseDiskSeemsSlowDoesNotDependOnAnotherOne(int frozen) {
+    schedule.cluster.node(replicas[0]).disk().take(150);
+    var client = schedule.connect(replicas[0]).at(Level.QUORUM);
+    IntStream.range(0, 3).forEach(turn -> schedule.call(client, "SET a early"));
+    var dots = schedule.watch((node, effect) -> SimNode.stepOf(effect).filter(LendStep.class::isInstance).isPresent());
+    schedule.cluster.node(replicas[frozen]).pause();
+    assertThat(schedule.call(client, "SET a late", "GET a")).containsExactly("+OK", "$4 late");
+    assertThat(dots).isNotEmpty();
   }
 
   @Test
