@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * and all others heal. Their clients must get no error, neither when the fault begins nor much later. By then their
  * ledgers must have stopped growing.
  */
-final class Liveness {
+public final class Liveness {
 
   private static final long FAULTS_MILLIS = 1_500;
 
@@ -52,7 +52,7 @@ final class Liveness {
   }
 
   /** Returns the invariants that did not hold. */
-  static Map<Invariant, String> run(long seed, Sickness sickness, Mutant mutant) {
+  public static Map<Invariant, String> run(long seed, Sickness sickness, Mutant mutant) {
     var run = new Liveness(seed, mutant);
     run.sufferAndHeal();
     run.endure(sickness);

@@ -13,7 +13,6 @@ import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.ConfirmedTime;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -41,16 +40,6 @@ class LivenessTest {
     }
     broken.values().removeIf(Map::isEmpty);
     assertThat(broken).isEmpty();
-  }
-
-  @Test
-  void aNodeThatFollowsItsOwnClockEndsValuesEarly() {
-    assertFound(Invariant.NOTHING_ENDS_EARLY, Sickness.CLOCK_AHEAD, new Mutant() {
-      @Override
-      public ConfirmedTime time(ConfirmedTime confirmed) {
-        return ConfirmedTime.ALONE;
-      }
-    });
   }
 
   @Test

@@ -5,7 +5,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import java.util.function.Predicate;
 
 /** A fault of one node that never ends. */
-enum Sickness {
+public enum Sickness {
   DEAD,
   FULL_DISK,
   FAILING_DISK,

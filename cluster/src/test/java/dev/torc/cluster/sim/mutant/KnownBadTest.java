@@ -3,6 +3,8 @@ package dev.torc.cluster.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.CollectionSimulation;
+import dev.torc.cluster.sim.Liveness;
+import dev.torc.cluster.sim.Sickness;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.kernel.Invariant;
@@ -46,13 +48,15 @@ class KnownBadTest {
     COUNTERS,
     REPETITIONS,
     PIPELINES,
-    QUEUES;
+    QUEUES,
+    WRONG_CLOCK;
 
     /** Whether the laws of the workload hold under the faults of this seed. */
     boolean fits(long seed) {
       return switch (this) {
         case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
+        case WRONG_CLOCK -> !SimConfig.of(seed).mayLoseWrites();
         case REPETITIONS -> !SimConfig.of(seed).farJumps();
       };
     }
@@ -66,6 +70,7 @@ class KnownBadTest {
         case COUNTERS -> CollectionSimulation.run(seed, mutant, null, CounterWorkload::new);
         case REPETITIONS -> CollectionSimulation.run(seed, mutant, null, RepeatingWorkload::new);
         case PIPELINES -> CollectionSimulation.run(seed, mutant, null, PipelineWorkload::new);
+        case WRONG_CLOCK -> Liveness.run(seed, Sickness.CLOCK_AHEAD, mutant);
         case QUEUES -> CollectionSimulation.run(seed, mutant, null, QueueWorkload::new);
       };
     }
@@ -189,6 +194,7 @@ class KnownBadTest {
     HIDES_WHAT_IS_UNSEEN(Invariant.COUNTERS_ARE_RIGHT, CollectionMutants.HidesWhatIsUnseen::new, Run.COUNTERS),
     STARTS_ALL_AT_ONCE(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.StartsAllAtOnce::new, Run.PIPELINES),
     FORGETS_WEAK_WRITES(Invariant.PIPELINES_KEEP_THEIR_ORDER, PathMutants.ForgetsWeakWrites::new, Run.PIPELINES),
+    FOLLOWS_ITS_OWN_CLOCK(Invariant.NOTHING_ENDS_EARLY, ShellMutants.FollowsItsOwnClock::new, Run.WRONG_CLOCK),
     MERGES_POPS(Invariant.ITEMS_ARE_TAKEN_ONCE, PathMutants.MergesPops::new, Run.QUEUES),
     MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS),
     REPEATS_UNDER_ANOTHER_ID(Invariant.APPLIED_ONCE, BatchMutants.RepeatsUnderAnotherId::new, Run.REPETITIONS),

@@ -12,6 +12,7 @@ import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -232,6 +233,13 @@ final class ShellMutants {
               ? new Effect.Reply(reply.request(), new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, maybe.detail()))
               : effect)
           .toList();
+    }
+  }
+
+  static final class FollowsItsOwnClock extends Mutant {
+    @Override
+    public ConfirmedTime time(ConfirmedTime confirmed) {
+      return ConfirmedTime.ALONE;
     }
   }
 }

@@ -41,6 +41,7 @@ class LongScriptTest {
     assertThat(test.send(nodes[1], SCRIPT).reply()).isEqualTo(":1");
     assertThat(sent.getLast().deadlineMillis()).isGreaterThan(sent.getFirst().deadlineMillis());
     assertThat(sent.getLast().id()).isNotEqualTo(sent.getFirst().id());
+    assertThat(test.count(Effect.Event.SCRIPT_ASIDE)).isPositive();
   }
 
   @Test
