@@ -1,8 +1,9 @@
 // What limits ordered commands besides their cost: the placement, the syncs of other keys, and Java's compiler.
 'use strict';
+const fs = require('node:fs');
 const { Node, enterNamespace, settle } = require('./faults');
 const { findClients, redisBenchmark, workload } = require('./load');
-const { cpuMicros, nowSeconds } = require('./processes');
+const { cpuMicros, nowSeconds, sum } = require('./processes');
 const { ask, freePorts, printHeading, start } = require('./servers');
 const { Table } = require('./table');
 
@@ -11,8 +12,20 @@ const BUSIEST = 'busiest node, µs';
 /** The nodes and their zones. */
 const CLUSTERS = { 3: ['torc3', 1], '6-in-zones': ['torc6', 3], 6: ['torc-ring6', 1] };
 
+/** Six nodes on few cores compile for many minutes, so that time does not count. Java may end a compiler's thread. */
+function microsWithoutCompiler(pid) {
+  return sum(fs.readdirSync(`/proc/${pid}/task`).map(thread => {
+    const task = `${pid}/task/${thread}`;
+    try {
+      return fs.readFileSync(`/proc/${task}/comm`, 'latin1').includes('Compiler') ? 0 : cpuMicros([task]);
+    } catch {
+      return 0;
+    }
+  }));
+}
+
 async function busiest(server, test, clients, seconds) {
-  const times = () => server.pids.map(pid => cpuMicros([pid]));
+  const times = () => server.pids.map(microsWithoutCompiler);
   const before = times();
   const figures = await workload(server, test, seconds,
     { CLIENTS: CLIENTS_OF_A_NODE * server.ports.length, ...clients === 'routing' && { ROUTING: 1 } });

@@ -267,18 +267,18 @@ public final class TorcCluster
     var reached = nodes.stream().filter(other -> other.equals(node) || (node.isConnected() && other.isConnected()))
         .map(TorcTestNode::toString).collect(Collectors.toSet());
     var members = await(connection.send("KV.RING")).asMap().get("nodes").asList();
-      var up = members.stream().map(TorcReply::asMap).filter(member -> member.get("state").asText().equals("up"))
-          .map(member -> member.get("name").asText()).collect(Collectors.toSet());
-      if (!up.equals(reached)) {
-        return Optional.of("it sees " + up + " as up, and not " + reached);
-      }
-      if (up.size() < members.size()) {
-        return Optional.empty();
-      }
-      await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "ALL"));
-      await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "STRONG"));
-      return await(connection.send("INFO", "torc")).asText().lines()
-          .filter(line -> line.startsWith("catching_up:") && !line.endsWith(":no")).findFirst();
+    var up = members.stream().map(TorcReply::asMap).filter(member -> member.get("state").asText().equals("up"))
+        .map(member -> member.get("name").asText()).collect(Collectors.toSet());
+    if (!up.equals(reached)) {
+      return Optional.of("it sees " + up + " as up, and not " + reached);
+    }
+    if (up.size() < members.size()) {
+      return Optional.empty();
+    }
+    await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "ALL"));
+    await(connection.send("KV.GET", "torc-test-ready", "LEVEL", "STRONG"));
+    return await(connection.send("INFO", "torc")).asText().lines()
+        .filter(line -> line.startsWith("catching_up:") && !line.endsWith(":no")).findFirst();
   }
 
   static <T> T await(Future<T> future) {

@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A plain write at a node that is no replica of its key, or whose store is slow or catching up. A forwarded write would be uncertain if its one replica
- * failed, because a second attempt could apply it twice. This write depends on no single replica (Attiya, Bar-Noy and
- * Dolev, 1995):
+ * A plain write at a node that is no replica of its key, or whose store is slow or catching up. A forwarded write would
+ * be uncertain if its one replica failed, because a second attempt could apply it twice. This write depends on no
+ * single replica (Attiya, Bar-Noy and Dolev, 1995):
  *
  * <ol>
  * <li>W replicas each lend a dot ({@link LendStep}). Others are asked if one fails or is late.
