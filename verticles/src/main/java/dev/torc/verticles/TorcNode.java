@@ -263,7 +263,7 @@ public final class TorcNode {
             () -> !isStopping && opened.isFounding && !state.view().isFormed(), listener::onRefused))
         .compose(deployed -> current.future())
         .compose(known -> Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList()))
-        .onSuccess(open -> gossip.announce(Member.Service.SERVING))
+        .compose(open -> gossip.announce(Member.Service.SERVING))
         .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble,
             new ConsoleRoutes(vertx, state, loops.getFirst().keyLookup()), () -> {
               metrics.refresh(state.view(), state.rounds());

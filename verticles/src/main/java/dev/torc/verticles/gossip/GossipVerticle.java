@@ -15,6 +15,7 @@ import dev.torc.verticles.config.TlsSettings;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
@@ -83,9 +84,17 @@ public final class GossipVerticle extends VerticleBase {
     return socket.close();
   }
 
-  /** Informs the other members whether this node serves clients. */
-  public void announce(Member.Service service) {
-    context.runOnContext(nothing -> doing.perform(gossiper.onService(service, SystemClock.now())));
+  /** Informs the other members whether this node serves clients. Completes when this node's own view shows it. */
+  public Future<Void> announce(Member.Service service) {
+    var announced = Promise.<Void>promise();
+    context.runOnContext(nothing -> {
+      try {
+        doing.perform(gossiper.onService(service, SystemClock.now()));
+      } finally {
+        announced.complete();
+      }
+    });
+    return announced.future();
   }
 
   private void onTick() {
