@@ -53,8 +53,11 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /** The node takes no part in the decision: it has lost what it has promised, or was no replica. */
   record Outside() implements BatchAnswer {}
 
-  /** @param overdue the batches whose locks are older than their patience */
-  record Reviewed(List<BatchHeader> overdue, List<NodeId> voters) implements BatchAnswer {}
+  /**
+   * @param overdue the batches whose locks are older than their patience
+   * @param suspect the other batches without pieces whose locks are older than the least patience
+   */
+  record Reviewed(List<BatchHeader> overdue, List<BatchHeader> suspect, List<NodeId> voters) implements BatchAnswer {}
 
   /**
    * The replica has settled each batch that is kept until before this time, but for the exceptions. It holds no lock of

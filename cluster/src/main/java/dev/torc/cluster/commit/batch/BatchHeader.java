@@ -20,6 +20,9 @@ import java.util.function.Predicate;
 public record BatchHeader(long id, long epoch, long stampMillis, long deadlineMillis, long keepMillis,
     long patienceMillis, List<Place> places, List<NodeId> voters) {
 
+  /** Of a small batch among quick replicas. */
+  public static final long LEAST_PATIENCE_MILLIS = 150;
+
   /** The ids of an executor are consecutive. So their upper half tells executors apart, well enough for fairness. */
   public static int executor(long id) {
     return (int) (id >>> Integer.SIZE);

@@ -3,7 +3,7 @@ package dev.torc.cluster.commit.batch;
 /** What any thread may ask about a ledger. The answer may be out of date. */
 public interface LedgerState {
 
-  /** The steady time from which a lock is overdue; {@link Long#MAX_VALUE} without a lock. */
+  /** The steady time from which a lock may be overdue; {@link Long#MAX_VALUE} without a lock. */
   long overdueAtMillis();
 
   /** Whether the ledger keeps any batch. */

@@ -12,11 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Starts a {@link Recovery} for each overdue lock of this node. Once a second, it asks the voters of its old batches
  * for their watermarks, and has the ledger forget what none of them needs. So a voter that is down keeps only its own
  * batches.
+ *
+ * <p>
+ * A batch gets more patience on a busy cluster. That does not count once one of its voters is down, because the
+ * executor is usually a voter.
  */
 public final class LedgerWatch implements BackgroundTask {
   private static final long REVIEW_MILLIS = 20;
@@ -51,7 +56,8 @@ public final class LedgerWatch implements BackgroundTask {
     context.ask(context.self(), new BatchStep.Review(forgets), TIMEOUT_MILLIS, (answer, later) -> {
       isReviewing = false;
       if (answer instanceof BatchAnswer.Reviewed reviewed) {
-        recover(reviewed.overdue(), later);
+        recover(Stream.concat(reviewed.overdue().stream(),
+            reviewed.suspect().stream().filter(it -> !it.voters().stream().allMatch(later::isLive))).toList(), later);
         forget(reviewed.voters(), later);
       }
     });

@@ -111,6 +111,10 @@ final class Recovery {
         end(decided.verdict(), context);
       } else if (answer instanceof BatchAnswer.Preempted preempted) {
         greatestBallot = Math.max(greatestBallot, preempted.ballot());
+        // The first round knows no ballot. The greater one may be of a process that has ended long ago.
+        if (rounds == 1) {
+          nextMillis = Math.min(nextMillis, context.now().steadyMillis() + 2 * FIRST_PAUSE_MILLIS);
+        }
       }
     }
 

@@ -86,8 +86,27 @@ final class Entries {
     }
   }
 
-  /** A batch that locks keys here. */
-  record Locking(BatchHeader header, long overdueAtMillis) {}
+  /**
+   * A batch that locks keys here.
+   *
+   * @param turn of this node among the voters. They start their recoveries one after the other, so that the first one
+   *   is not preempted
+   */
+  record Locking(BatchHeader header, long sinceMillis, int turn) {
+
+    long overdueAtMillis() {
+      return afterMillis(header.patienceMillis());
+    }
+
+    /** From then on, only a batch with more than the least patience may still be under way. */
+    long suspectAtMillis() {
+      return afterMillis(Math.min(header.patienceMillis(), BatchHeader.LEAST_PATIENCE_MILLIS));
+    }
+
+    private long afterMillis(long patienceMillis) {
+      return sinceMillis + patienceMillis + patienceMillis / 4 * turn;
+    }
+  }
 
   private interface Undo {
     void run();
@@ -125,7 +144,10 @@ final class Entries {
     switch (kind) {
       case BATCH -> {
         var entry = Entry.decode(value);
-        replace(entry.header().id(), new Kept(entry, entry.header().voters()), now);
+        // The time before this process counts towards the patience.
+        long ageMillis = Math.clamp(now.wallMillis() - entry.header().stampMillis(), 0,
+            entry.header().patienceMillis());
+        replace(entry.header().id(), new Kept(entry, entry.header().voters()), now.plus(-ageMillis));
       }
       case FENCE -> fenceMillis = new ByteReader(value.array()).i64();
       case SLOT -> copiedUpTo.put(in.u16(), new ByteReader(value.array()).i64());
@@ -252,21 +274,16 @@ final class Entries {
     if (next != null && next.isLocking()) {
       var header = next.open.header();
       locks.lock(id, next.open.batch().keys());
-      locking.putIfAbsent(id, new Locking(header, now.steadyMillis() + patienceMillis(header)));
+      locking.putIfAbsent(id,
+          new Locking(header, now.steadyMillis(), Math.clamp(header.voters().indexOf(store.self()), 0, 4)));
     } else if (before != null && before.isLocking()) {
       locks.unlock(id, before.open.batch().keys());
-      lockMillis += now.steadyMillis() - locking.remove(id).overdueAtMillis + patienceMillis(before.open.header());
+      lockMillis += now.steadyMillis() - locking.remove(id).sinceMillis;
       batches++;
       requests += before.requests.length;
       batchBytes += before.open.batch().bytes();
     }
     return before;
-  }
-
-  /** The voters start their recoveries one after the other, so that the first one is not preempted. */
-  private long patienceMillis(BatchHeader header) {
-    return header.patienceMillis()
-        + header.patienceMillis() / 4 * Math.clamp(header.voters().indexOf(store.self()), 0, 4);
   }
 
   private static Bytes name(long id) {

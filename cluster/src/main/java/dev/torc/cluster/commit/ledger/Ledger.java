@@ -122,7 +122,7 @@ public final class Ledger<T> {
   public long overdueAtMillis() {
     long least = Long.MAX_VALUE;
     for (var it : entries.locking()) {
-      least = Math.min(least, it.overdueAtMillis());
+      least = Math.min(least, it.suspectAtMillis());
     }
     return least;
   }
@@ -555,7 +555,10 @@ public final class Ledger<T> {
     var overdue = entries.locking().stream()
         .filter(it -> it.overdueAtMillis() <= now.steadyMillis() && !staged.isMerging(it.header().id()))
         .map(Entries.Locking::header).toList();
-    return new BatchAnswer.Reviewed(overdue, review.withVoters() ? forgetting.voters(now) : List.of());
+    var suspect = entries.locking().stream().filter(it -> it.suspectAtMillis() <= now.steadyMillis()
+        && now.steadyMillis() < it.overdueAtMillis() && !staged.has(it.header().id()))
+        .map(Entries.Locking::header).toList();
+    return new BatchAnswer.Reviewed(overdue, suspect, review.withVoters() ? forgetting.voters(now) : List.of());
   }
 
   // ---- Copies of slots.

@@ -68,7 +68,7 @@ public final class Executor {
   private static final long MOST_COMBINED_BYTES = 256 << 10;
   /** A long script may fetch so many times as much as another request. */
   private static final int FETCHES_ASIDE = 2;
-  private static final long LEAST_PATIENCE_MILLIS = 150;
+  private static final long LEAST_PATIENCE_MILLIS = BatchHeader.LEAST_PATIENCE_MILLIS;
 
   /** A request pauses after so many failures. Before, the abort has taken as long as the other batch needs. */
   static final int QUICK_FAILURES = 2;

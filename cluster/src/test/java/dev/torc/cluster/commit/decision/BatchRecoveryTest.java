@@ -83,6 +83,19 @@ class BatchRecoveryTest {
     assertThat(outcome(YES, LOST_DISK, LOST_DISK, YES, NO)).contains(Verdict.ABORTED);
   }
 
+  @Test
+  void aFirstRoundThatIsPreemptedIsSoonFollowedByAGreaterBallot() {
+    var patient = new BatchHeader(7, 1, 0, 1_000, 1_000, 3_000, HEADER.places(), NODES);
+    var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
+        List.of(new Recovery(patient)::goOn));
+    upkeep.onRing(RING, NOW);
+    var first = (Effect.Store) SingleEffects.of(upkeep.onTick(NOW)).getFirst();
+    upkeep.onStored(new long[] {first.ticket()}, List.of(new BatchAnswer.Preempted(5L << 32)), NOW);
+
+    var second = (Effect.Store) SingleEffects.of(upkeep.onTick(NOW.plus(100))).getFirst();
+    assertThat(((BatchStep.Recover) second.step()).ballot()).isGreaterThan(5L << 32);
+  }
+
   private static StoreAnswer accepted(long ballot, Verdict verdict) {
     return new BatchAnswer.Promised(true, Optional.of(new Proposal(ballot, verdict)));
   }

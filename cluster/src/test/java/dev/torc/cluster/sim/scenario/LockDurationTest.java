@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
@@ -42,6 +43,29 @@ class LockDurationTest {
     test.pass(70);
     slow.release();
     assertThat(sent.reply()).isEqualTo(":1");
+  }
+
+  @Test
+  void theLocksOfADeadExecutorEndSoonAlsoAfterSlowVotes() {
+    var test = new Schedule().begin(3, false, KEY);
+    int[] replicas = test.replicas(KEY);
+    var headers = new ArrayList<BatchHeader>();
+    test.watch((node, effect) -> SimNode.stepOf(effect).orElse(null) instanceof BatchStep.Prepare it
+        && headers.add(it.batch().header()));
+    for (long diskMillis : new long[] {20, 50, 100, 200, 300, 300}) {
+      test.cluster.nodes().forEach(node -> node.disk().take(diskMillis));
+      test.sendAlone(replicas[0], "INCR " + KEY).outcome();
+    }
+    test.withQuickDisks().pass(1_000);
+    var ends = test.hold(BatchStep.End.class, replicas[0]);
+    assertThat(test.sendAlone(replicas[0], "INCR " + KEY).reply()).isEqualTo(":7");
+    ends.drop();
+    test.cluster.node(replicas[0]).stop(false);
+    test.cluster.links().look(1);
+
+    long stoppedMillis = test.cluster.kernel().now();
+    assertThat(test.get(replicas[1], KEY).reply()).isEqualTo("7");
+    assertThat(test.cluster.kernel().now() - stoppedMillis).isLessThan(headers.getLast().patienceMillis() / 2);
   }
 
   /** Next owners accept nothing while they copy the slot. */
