@@ -69,7 +69,7 @@ public final class Coordinator {
   final OpenOperations open;
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
-  private final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
+  final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -228,10 +228,7 @@ public final class Coordinator {
     } else if (asked instanceof Request.Write write) {
       affinity.begin(write);
       letEarlierWritesStart(write, event);
-      var writer = new ReplyTarget.Writer(request, write);
-      if (!borrowed.takes(write, writer, event)) {
-        event.open(write, writer);
-      }
+      event.write(write, new ReplyTarget.Writer(request, write));
     } else if (asked instanceof Request.Read read) {
       stalenessBounds.copies().onRead(read, event.now.steadyMillis());
       var reader = new ReplyTarget.Reader(request, read);

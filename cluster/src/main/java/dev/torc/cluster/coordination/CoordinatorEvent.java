@@ -46,6 +46,13 @@ final class CoordinatorEvent implements EventContext {
   }
 
   @Override
+  public void write(Request.Write write, ReplyTarget target) {
+    if (!coordinator.borrowed.takes(write, target, this)) {
+      open(write, target);
+    }
+  }
+
+  @Override
   public void openHere(Request.ToReplica request, ReplyTarget target) {
     openIfAny(coordinator.operations.here(request, target, this));
   }

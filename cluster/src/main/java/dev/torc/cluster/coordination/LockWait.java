@@ -8,14 +8,15 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import java.util.function.BiConsumer;
 
 /**
  * A replica has answered a step while a batch locked its key. The batch may be committed already, so the answer counts
- * only after the locks that the step has found have ended. A read, or a step that lends a dot, is then performed again.
- * A write is stored already. The answer to an increment must contain what the batch has done to its counter, so its
+ * only after the locks that the step has found have ended. A read, or a step that lends, is then performed again. A
+ * write is stored already. The answer to an increment must contain what the batch has done to its counter, so its
  * record is merged once more.
  *
  * <p>
@@ -65,7 +66,7 @@ final class LockWait extends Coordination {
     } else if (!(answer instanceof StoreAnswer.Confirmed)) {
       onTimeout(context);
     } else if (call.step() instanceof StoreStep.OnKey write && !write.isReadOnly() && !mergesCounts()
-        && !(write instanceof LendStep)) {
+        && !(write instanceof LendStep || write instanceof LoanStep)) {
       finish(locked.answer(), context);
     } else {
       isFree = true;

@@ -216,6 +216,7 @@ public final class Bundles {
       case StoreAnswer.HeldPageSum held -> held.record().valueBytes();
       case StoreAnswer.ElementSums sums -> 2L * Long.BYTES * sums.parts().size();
       case StoreAnswer.Lent lent -> 0;
+      case StoreAnswer.LentActor lent -> lent.record().valueBytes();
       case StoreAnswer.Seen seen -> seen.record().valueBytes() + seen.survey().valueBytes();
       case StoreAnswer.HeldRange held -> held.record().valueBytes() + held.others().valueBytes();
       case StoreAnswer.Stored stored -> stored.record().valueBytes();

@@ -73,6 +73,7 @@ public record EpochStep(long epoch, StoreStep step) implements StoreStep {
       return false;
     }
     return switch (within(step)) {
+      case LoanStep.Return any -> false;
       case OnKey onKey -> ring.since(onKey.key().slot()) > epochOf(step);
       case Look look -> ring.since(look.key().slot()) > epochOf(step);
       case HintStep.Keep hint -> isForFormerOwner(hint, epochOf(step), ring);

@@ -72,6 +72,7 @@ public sealed interface ReapStep extends StoreStep {
         return new Applied(current, new ReapAnswer.Reaped(false));
       }
       context.retireActor(key.slot(), current.version());
+      context.loans().retire(key.slot(), current.version());
       return new Applied(StoredRecord.EMPTY, new ReapAnswer.Reaped(true));
     }
   }

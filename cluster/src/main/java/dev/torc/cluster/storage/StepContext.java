@@ -2,17 +2,15 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.Wholeness;
-import dev.torc.cluster.time.HybridClock;
-import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 
 /** What a step can ask the store that performs it. */
-public interface StepContext {
+public interface StepContext extends Stamper {
   long FIRST_ERA = 1;
 
-  /** The actor under which this replica stamps writes of the slot. It is created when it is first used. */
-  long actor(int slot);
+  /** They last as long as the process. */
+  Loans loans();
 
   /**
    * The store drops a record with this version. If the slot's actor has written it, the slot gets a new actor. A later
@@ -77,8 +75,4 @@ public interface StepContext {
   default boolean hasHeldSince(Key key, StoredRecord deleted, long watermark) {
     return false;
   }
-
-  HybridClock clock();
-
-  Moment now();
 }

@@ -12,8 +12,8 @@ import java.util.List;
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
     StoreAnswer.HeldPage, StoreAnswer.HeldPageSum, StoreAnswer.HeldRange,
-    StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Lent, StoreAnswer.Merged,
-    StoreAnswer.Page,
+    StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Lent, StoreAnswer.LentActor,
+    StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
     StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer,
     ReapAnswer, TreeAnswer {
@@ -99,6 +99,9 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
   /** Answers a {@link LendStep} with a dot above the version of the record. */
   record Lent(Dot dot, VersionVector past) implements StoreAnswer {}
+
+  /** Answers a {@link LoanStep.Take}. The record contains all earlier writes of the actor to this key. */
+  record LentActor(long actor, StoredRecord record) implements StoreAnswer {}
 
   record Counted(long keys) implements StoreAnswer {}
 

@@ -69,7 +69,7 @@ public sealed interface StoreStep
   }
 
   /** A step on one key, and possibly on elements of its collection. */
-  sealed interface OnKey extends StoreStep permits Fetch, Put, Merge, Commit, Confirm, LendStep {
+  sealed interface OnKey extends StoreStep permits Fetch, Put, Merge, Commit, Confirm, LendStep, LoanStep {
     Key key();
 
     /** The ids of the elements that the step needs, none twice. */
@@ -250,6 +250,10 @@ public sealed interface StoreStep
 
     @Override
     public Applied apply(StoredRecord current, StepContext at) {
+      return stamp(current, at);
+    }
+
+    public Applied stamp(StoredRecord current, Stamper at) {
       return applyAs(Hint.NO_ACTOR, current, at);
     }
 
@@ -280,7 +284,7 @@ public sealed interface StoreStep
      *
      * @param actor stamps the write; {@link Hint#NO_ACTOR} for the slot's own actor
      */
-    Applied applyAs(long actor, StoredRecord current, StepContext at) {
+    Applied applyAs(long actor, StoredRecord current, Stamper at) {
       if (hidden.isPresent() && !hidden.get().isSkipped() && current.hasSuperseded(hidden.get().dot())) {
         return new Applied(current, new StoreAnswer.Held(current));
       }
@@ -314,7 +318,7 @@ public sealed interface StoreStep
     }
 
     /** An increment supersedes all siblings, and contains what they say together. */
-    private Applied count(long actor, StoredRecord current, StepContext at) {
+    private Applied count(long actor, StoredRecord current, Stamper at) {
       long wall = at.now().wallMillis();
       var held = current.latestLive(wall).map(Sibling::content);
       if (held.filter(Content::isCollection).isPresent()) {
@@ -334,7 +338,7 @@ public sealed interface StoreStep
      * All elements get the dot that the record of the key gets. Deletions do not renew the collection, so they do not
      * keep it beside a concurrent deletion of the whole key.
      */
-    private Applied writeElements(long actor, StoredRecord current, StepContext at) {
+    private Applied writeElements(long actor, StoredRecord current, Stamper at) {
       if (!writes.isEmpty() && content.collection().strong().size() > 0) {
         return hideElements(current);
       }
@@ -400,7 +404,7 @@ public sealed interface StoreStep
       return hidden.isEmpty() && !content.isIncrement() && content.counter() == Counter.NONE && current.hasCounts();
     }
 
-    private Dot newDot(long actor, StoredRecord current, StepContext at) {
+    private Dot newDot(long actor, StoredRecord current, Stamper at) {
       long usual = actor == Hint.NO_ACTOR ? at.actor(key.slot()) : actor;
       return new Dot(isFar ? FarWrites.actor(usual) : usual, event(current, at));
     }
@@ -423,7 +427,7 @@ public sealed interface StoreStep
       return new Applied(current, new StoreAnswer.Failed(cause, reason));
     }
 
-    private long event(StoredRecord current, StepContext at) {
+    private long event(StoredRecord current, Stamper at) {
       long past = Math.max(current.version().greatestHlc(), causality.greatestHlc());
       for (var element : current.elements()) {
         past = Math.max(past, element.record().version().greatestHlc());

@@ -10,6 +10,7 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapAnswer;
@@ -70,6 +71,10 @@ final class StepCodec {
   /** From format 4 on, as a step and as an answer. */
   private static final int ELEMENT_SUMS = 60;
   private static final int LENT_DOT = 61;
+  private static final int LENT_ACTOR = 62;
+
+  /** From format 4 on. */
+  private static final int RETURNED_ACTOR = 63;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -112,6 +117,8 @@ final class StepCodec {
       case StoreStep.SumElements it -> out.u8(ELEMENT_SUMS).put(it.key()).u8(it.type().ordinal())
           .varint(it.range().first()).varint(it.range().last()).varint(it.parts());
       case LendStep lend -> out.u8(LENT_DOT).put(lend.key()).i64(lend.seenHlc());
+      case LoanStep.Take take -> writeIds(take.elements(), out.u8(LENT_ACTOR).put(take.key()).i64(take.loan()));
+      case LoanStep.Return it -> out.u8(RETURNED_ACTOR).put(it.key()).i64(it.loan());
       case StoreStep.Merge merge -> RecordCodec.write(merge.incoming(), out.u8(MERGE).put(merge.key()));
       case StoreStep.Scan scan -> {
         writeRanges(scan.ranges(), writeKind(SCAN, SCAN_IN, scan.database(), out));
@@ -150,6 +157,8 @@ final class StepCodec {
       case ELEMENT_SUMS -> new StoreStep.SumElements(Key.read(in), in.oneOf(ValueType.values()),
           new PlaceRange(in.intVarint(), in.intVarint()), in.intVarint());
       case LENT_DOT -> new LendStep(Key.read(in), in.i64());
+      case LENT_ACTOR -> new LoanStep.Take(Key.read(in), in.i64(), readIds(in));
+      case RETURNED_ACTOR -> new LoanStep.Return(Key.read(in), in.i64());
       case MERGE -> new StoreStep.Merge(Key.read(in), RecordCodec.read(in));
       case SCAN -> readScan(0, in);
       case SCAN_IN -> readScan(readDatabase(in), in);
@@ -225,6 +234,7 @@ final class StepCodec {
           .varint(it.lastPlace());
       case StoreAnswer.Lent lent ->
         RecordCodec.writeVersion(lent.past(), CausalityCodec.writeDot(lent.dot(), out.u8(LENT_DOT)));
+      case StoreAnswer.LentActor lent -> RecordCodec.write(lent.record(), out.u8(LENT_ACTOR).i64(lent.actor()));
       case StoreAnswer.Merged merged -> writeMerged(merged, out.u8(MERGED));
       case StoreAnswer.Page page -> {
         out.u8(PAGE).varint(page.keys().size());
@@ -268,6 +278,7 @@ final class StepCodec {
           in.all(part -> new StoreAnswer.ElementSums.Part(part.intVarint(), part.varint(), part.i64())),
           in.intVarint());
       case LENT_DOT -> new StoreAnswer.Lent(CausalityCodec.readDot(in), RecordCodec.readVersion(in));
+      case LENT_ACTOR -> new StoreAnswer.LentActor(in.i64(), RecordCodec.read(in));
       case MERGED -> readMerged(in);
       case PAGE -> new StoreAnswer.Page(in.all(Key::read), readPoint(in));
       case COUNTED -> new StoreAnswer.Counted(in.i64());

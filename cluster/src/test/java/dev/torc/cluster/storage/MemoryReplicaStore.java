@@ -41,6 +41,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   private final TreeMap<Key, StoredRecord> records = new TreeMap<>();
   private final TreeMap<Integer, Long> actors = new TreeMap<>();
+  private final Loans loans = new Loans();
   private final MemoryHints hints = new MemoryHints();
   private final MemoryTrees trees = new MemoryTrees();
   private final MemorySlots slots = new MemorySlots();
@@ -244,6 +245,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   @Override
   public long actor(int slot) {
     return actors.computeIfAbsent(slot, unknown -> actorIds.nextLong());
+  }
+
+  @Override
+  public Loans loans() {
+    return loans;
   }
 
   @Override

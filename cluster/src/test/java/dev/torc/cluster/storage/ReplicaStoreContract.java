@@ -24,6 +24,7 @@ import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -249,6 +250,38 @@ public abstract class ReplicaStoreContract extends LookContract {
     assertThat(List.of(before.dot().hlc(), first.dot().hlc(), second.dot().hlc())).isSorted().doesNotHaveDuplicates();
     assertThat(second.past()).isEqualTo(before.record().version());
     assertThat(((StoreAnswer.Stored) one(store, put("a", "2"))).record().version().covers(first.dot())).isFalse();
+  }
+
+  @Test
+  void anActorIsLentAgainForAKeyOnlyAfterItsReturn() {
+    var store = store();
+    var written = (StoreAnswer.Stored) one(store, put("a", "1"));
+    var first = (StoreAnswer.LentActor) one(store, take(1));
+
+    assertThat(first.record()).isEqualTo(written.record());
+    assertThat(List.of(written.dot().actor(), first.actor(), lentActor(store, 2))).doesNotHaveDuplicates();
+    assertThat(lentActor(store, 1)).isEqualTo(first.actor());
+    one(store, new LoanStep.Return(key("a"), 1));
+    assertThat(lentActor(store, 3)).isEqualTo(first.actor());
+  }
+
+  @Test
+  void anOverdueActorIsNeverLentAgainAndItsPlaceIsFree() {
+    var store = store();
+    var lent = LongStream.range(0, Loans.ACTORS).mapToObj(loan -> lentActor(store, loan)).toList();
+    assertThat(lent).doesNotHaveDuplicates();
+    assertThat(one(store, take(100))).isInstanceOf(StoreAnswer.Held.class);
+
+    var later = store.perform(List.of(take(101)), NOW.plus(Loans.OVERDUE_MILLIS)).getFirst();
+    assertThat(((StoreAnswer.LentActor) later).actor()).isNotIn(lent);
+  }
+
+  private static LoanStep.Take take(long loan) {
+    return new LoanStep.Take(key("a"), loan, List.of());
+  }
+
+  private long lentActor(ReplicaStore store, long loan) {
+    return ((StoreAnswer.LentActor) one(store, take(loan))).actor();
   }
 
   @Test

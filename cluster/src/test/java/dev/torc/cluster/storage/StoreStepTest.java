@@ -54,6 +54,11 @@ class StoreStepTest {
     public void retireActor(int slot, VersionVector dropped) {}
 
     @Override
+    public Loans loans() {
+      return new Loans();
+    }
+
+    @Override
     public long freshActor() {
       return ACTOR + 1;
     }

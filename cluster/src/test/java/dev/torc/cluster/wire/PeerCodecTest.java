@@ -7,6 +7,8 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
@@ -59,6 +61,18 @@ class PeerCodecTest {
         "Performed Open", "Performed Page", "Performed Reaped", "Performed Records", "Performed Reported",
         "Performed Reviewed",
         "Performed Seen", "Performed Settled", "Performed Tally", "Spread", "Together");
+  }
+
+  @Test
+  void loansTravel() {
+    var record = new ArbitraryMessage(new SplittableRandom(1)).storedRecord();
+    var parts = List.<PeerMessage.Single>of(new PeerMessage.Perform(1, 2, 3, new LendStep(KEY, 4)),
+        new PeerMessage.Perform(1, 2, 3, new LoanStep.Take(KEY, -4, List.of(Bytes.of("a"), Bytes.of("b")))),
+        new PeerMessage.Perform(1, 2, 3, new LoanStep.Return(KEY, -4)),
+        new PeerMessage.Performed(1, 2, new StoreAnswer.Lent(new Dot(3, 4), record.version())),
+        new PeerMessage.Performed(1, 2, new StoreAnswer.LentActor(-3, record)));
+    var all = new PeerMessage.Together(parts);
+    assertThat(PeerCodec.decode(PeerCodec.encode(all))).isEqualTo(all);
   }
 
   @Test

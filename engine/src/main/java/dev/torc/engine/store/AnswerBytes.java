@@ -57,6 +57,7 @@ final class AnswerBytes {
       return held.record().elements().isEmpty() ? held.record().valueBytes() : sizeOf(held.record().elements());
     }
     return switch (answer) {
+      case StoreAnswer.LentActor lent -> sizeOf(new StoreAnswer.Held(lent.record()));
       case StoreAnswer.HeldPage page -> sizeOf(page.record().elements());
       case StoreAnswer.Seen seen -> sizeOf(seen.record().elements()) + sizeOf(seen.survey().listed());
       case StoreAnswer.HeldRange range -> sizeOf(range.record().elements()) + sizeOf(range.others().listed());

@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.Loans;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ReplicaStore;
@@ -71,6 +72,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final SalvageRun salvaging;
   private final Listings listings;
   private final CachedReads cached;
+  private final Loans loans = new Loans();
   private final CollectionCounts collections;
   private final Summarizing summarizing;
   private final ExpiryRun sweeps;
@@ -276,6 +278,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   @Override
   public long actor(int slot) {
     return actors.of(slot);
+  }
+
+  @Override
+  public Loans loans() {
+    return loans;
   }
 
   @Override

@@ -204,7 +204,7 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   private void stage(int write, EventContext context) {
     sent[write]++;
-    context.open(writes[write], new ReplyTarget.Part(this, STAGE + write));
+    context.write(writes[write], new ReplyTarget.Part(this, STAGE + write));
   }
 
   /** Readers do not see the elements yet. So the write can be repeated, and an uncertain one counts as not applied. */

@@ -92,7 +92,7 @@ public final class ElementsCoordination extends CompositeCoordination {
     var causality = asked.after().isPresent()
         ? Causality.after(asked.after().get())
         : new Causality(Optional.empty(), Context.of(seen), false);
-    context.open(new Request.Write(asked.key(), content, false, causality,
+    context.write(new Request.Write(asked.key(), content, false, causality,
         asked.terms(), Request.Write.NO_LINE, writes), new ReplyTarget.Part(this, WRITE));
   }
 

@@ -94,7 +94,7 @@ final class EmptinessCoordination extends CompositeCoordination {
   }
 
   private void empty(Outcome.Found found, EventContext context) {
-    context.open(new Request.Write(key,
+    context.write(new Request.Write(key,
         found.record().superseding(Content.emptied(type, context.now().wallMillis())), false,
         Causality.after(Context.of(seen)), terms),
         new ReplyTarget.Part(this, EMPTIED));

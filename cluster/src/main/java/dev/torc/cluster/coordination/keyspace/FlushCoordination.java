@@ -53,7 +53,7 @@ public final class FlushCoordination extends CompositeCoordination {
     deleting = listed.keys().size();
     for (var key : listed.keys()) {
       var delete = Request.Write.blind(key, Content.TOMBSTONE, level);
-      context.open(delete, new ReplyTarget.Part(this));
+      context.write(delete, new ReplyTarget.Part(this));
     }
     if (listed.keys().isEmpty()) {
       goOn(context);

@@ -93,6 +93,9 @@ public interface EventContext {
   /** Starts the operation for the request, here or at a replica, as for a client of this node. */
   void open(Request request, ReplyTarget target);
 
+  /** Starts a write so that it depends on no single other replica, if that is possible. */
+  void write(Request.Write write, ReplyTarget target);
+
   /** Starts the operation for the request with this node as its coordinator. */
   void openHere(Request.ToReplica request, ReplyTarget target);
 

@@ -2,12 +2,14 @@ package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.command.option.Level;
@@ -18,14 +20,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.stream.Stream;
 
 /**
- * Keeps the order of the writes of a key beside a {@link BorrowCoordination}. Two of those may get their dots from
- * different replicas. So one runs at a time, and all later writes of the key wait. Of consecutive plain writes only the
- * last one is performed, and answers for all.
+ * The writes that this node's store does not stamp, because it is no replica of their key, is slow or is catching up
+ * ({@link AskLenders}). Two writes may borrow from different replicas. So one borrowing of a key runs at a time, and
+ * later writes wait. Of consecutive plain writes only the last one is performed, and answers for all. Other consecutive
+ * writes share a {@link Loan}.
+ *
+ * <p>
+ * A write is forwarded if too few replicas lend, or if its level is above a quorum.
  */
 public final class BorrowedWrites {
+
+  /** Of one loan. */
+  private static final int MOST_WRITES = 64;
+  private static final long MOST_BYTES = 64 << 10;
 
   private record Waiting(Request.Write write, ReplyTarget target, long sinceMillis) {
 
@@ -56,7 +65,7 @@ public final class BorrowedWrites {
     return waiting - 2 * queues.size();
   }
 
-  /** Whether the write of a client is performed from here. Otherwise the caller performs it now. */
+  /** Whether the write is performed from here. Otherwise the caller performs it now. */
   public boolean takes(Request.Write write, ReplyTarget target, EventContext context) {
     var present = queues.isEmpty() ? null : queues.get(write.key());
     if (present == null && !mayBorrow(write, context)) {
@@ -73,12 +82,20 @@ public final class BorrowedWrites {
   }
 
   private static boolean mayBorrow(Request.Write write, EventContext context) {
-    var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
-    return write.isPlain() && wouldForward(write, replicas, context) && !replicas.isMoving()
-        && context.format() > Format.THIRD
-        && write.level().required(replicas.size()) <= Level.QUORUM.required(replicas.size())
+    var replicas = replicas(write, context);
+    return wouldForward(write, replicas, context) && context.format() > Format.THIRD
+        && write.level().required(replicas.owners()) <= Level.QUORUM.required(replicas.owners())
         && !Level.STRONG.equals(write.level()) && !Level.EACH_QUORUM.equals(write.level())
         && context.affinity().coordinator(write) == null;
+  }
+
+  private static PreferenceList replicas(Request.Write write, EventContext context) {
+    return context.ring().preferenceList(write.key().slot(), write.terms().replicas());
+  }
+
+  /** A replica reads a quorum before it refuses a write for these reasons. */
+  private static boolean needsQuorum(Request.Write write, StoreAnswer.Failed failed) {
+    return failed.cause() == StoreAnswer.Cause.BEHIND || write.content().isIncrement();
   }
 
   private static boolean wouldForward(Request.Write write, PreferenceList replicas, EventContext context) {
@@ -89,9 +106,13 @@ public final class BorrowedWrites {
 
   private final class KeyQueue extends CompositeCoordination {
 
+    /** The part that answers for all running writes. Under a loan, each write is the part of its index plus 1. */
+    private static final int ALL = 0;
+
     private final Key key;
     private final Deque<Waiting> later = new ArrayDeque<>(2);
     private final List<Waiting> running = new ArrayList<>(1);
+    private int replicating;
 
     private KeyQueue(Key key) {
       super(new ReplyTarget.None());
@@ -106,46 +127,111 @@ public final class BorrowedWrites {
       if (later.isEmpty()) {
         queues.remove(key);
         context.end(this);
-        return;
+      } else if (later.peek().write.isPlain() && !replicas(later.peek().write, context).isMoving()) {
+        borrowDot(context);
+      } else {
+        borrowActor(context);
       }
-      var terms = later.peek().write.terms();
+    }
+
+    private boolean joins(Waiting next, EventContext context) {
+      return next != null && next.write.terms().equals(running.getFirst().write.terms())
+          && mayBorrow(next.write, context);
+    }
+
+    private void borrowDot(EventContext context) {
       do {
         running.add(later.poll());
-      } while (!later.isEmpty() && later.peek().write.terms().equals(terms) && mayBorrow(later.peek().write, context));
+      } while (joins(later.peek(), context) && later.peek().write.isPlain());
+      var last = running.getFirst().within(running.getLast().write, context);
       if (isContended.test(running.getLast().write, context)) {
-        order(context);
+        context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
+            new ReplyTarget.Part(this, ALL));
       } else {
-        context.open(new BorrowCoordination(performed(context), new ReplyTarget.Part(this), context));
+        context.open(new BorrowDot(last, new ReplyTarget.Part(this, ALL), context));
       }
     }
 
-    private Request.Write performed(EventContext context) {
-      return running.getFirst().within(running.getLast().write, context);
+    private void borrowActor(EventContext context) {
+      long bytes = 0;
+      do {
+        bytes += later.peek().write.valueBytes();
+        running.add(later.poll());
+      } while (joins(later.peek(), context) && !later.peek().write.keepsExpiry() && running.size() < MOST_WRITES
+          && bytes + later.peek().write.valueBytes() <= MOST_BYTES);
+      context.open(new BorrowActor(running.stream().map(it -> it.within(it.write, context)).toList(), this::onLoan,
+          new ReplyTarget.Part(this, ALL), context));
     }
 
-    private void order(EventContext context) {
-      var last = performed(context);
-      context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
-          new ReplyTarget.Part(this));
+    private void onLoan(Loan loan, EventContext context) {
+      replicating = 1;
+      // The operation that has borrowed has ended, and each write becomes one of its own.
+      waiting++;
+      for (int i = 0; i < running.size(); i++) {
+        var it = running.get(i);
+        var answer = loan.stamp(it.write, context);
+        if (answer instanceof StoreAnswer.Stored stored) {
+          replicating++;
+          waiting--;
+          context.open(WriteCoordination.ofStamped(it.within(it.write, context), stored, loan,
+              new ReplyTarget.Part(this, i + 1), context));
+        } else if (answer instanceof StoreAnswer.Failed failed && !needsQuorum(it.write, failed)) {
+          waiting--;
+          context.reply(it.target, Refusals.of(failed));
+        } else if (i == 0) {
+          putBack(1);
+          forward(it, context);
+        } else {
+          putBack(i);
+        }
+      }
+      loan.endUse(context);
+      onReplicated(context);
+    }
+
+    /** The running writes from this index on wait again. */
+    private void putBack(int index) {
+      while (running.size() > index) {
+        later.addFirst(running.removeLast());
+      }
+    }
+
+    private void onReplicated(EventContext context) {
+      if (--replicating == 0) {
+        waiting--;
+        running.clear();
+        start(context);
+      }
+    }
+
+    @Override
+    public void onPart(int part, Outcome outcome, EventContext context) {
+      if (part != ALL) {
+        context.reply(running.get(part - 1).target, outcome);
+        onReplicated(context);
+      } else if (outcome.equals(BorrowDot.NEEDS_RECORD)) {
+        putBack(0);
+        borrowActor(context);
+      } else {
+        onOutcomeOfAll(outcome, context);
+        running.clear();
+        start(context);
+      }
     }
 
     /** After a refusal nothing is applied, and the writes that wait would meet the same. */
-    @Override
-    public void onPart(Outcome outcome, EventContext context) {
-      var level = running.getLast().write.level();
-      if (outcome.equals(BorrowCoordination.NEEDS_PAST) && (Level.QUORUM.equals(level) || Level.SLOPPY.equals(level))) {
-        order(context);
-        return;
-      }
-      if (outcome instanceof Outcome.Refused) {
-        Stream.concat(running.stream(), later.stream()).forEach(it -> forward(it, context));
-        later.clear();
+    private void onOutcomeOfAll(Outcome outcome, EventContext context) {
+      if (outcome.equals(AskLenders.MOVED)) {
+        putBack(0);
+      } else if (outcome instanceof Outcome.Refused) {
+        putBack(0);
+        while (!later.isEmpty()) {
+          forward(later.poll(), context);
+        }
       } else {
         waiting -= running.size();
         running.forEach(it -> context.reply(it.target, outcome));
       }
-      running.clear();
-      start(context);
     }
 
     private void forward(Waiting it, EventContext context) {

@@ -7,6 +7,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.command.option.Level;
 
 /**
@@ -24,18 +25,25 @@ public final class KeepExpiryCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    var read = new Request.Read(write.key(),
-        write.terms().at(write.level().countsHints() ? Level.SLOPPY : Level.QUORUM), ReadBound.NONE);
-    context.open(read, new ReplyTarget.Part(this));
+    context.open(new Request.Read(write.key(), write.terms().at(readLevel(write)), ReadBound.NONE),
+        new ReplyTarget.Part(this));
+  }
+
+  static Level readLevel(Request.Write write) {
+    return write.level().countsHints() ? Level.SLOPPY : Level.QUORUM;
+  }
+
+  /** The value of the write with the expiry of the record. */
+  static Content content(Request.Write write, StoredRecord found, EventContext context) {
+    return Content.of(write.content().value(), found.latestLive(context.now().wallMillis())
+        .map(it -> it.content().expiresAtMillis()).orElse(Content.NEVER));
   }
 
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (outcome instanceof Outcome.Found found) {
-      long expiry = found.record().latestLive(context.now().wallMillis()).map(s -> s.content().expiresAtMillis())
-          .orElse(Content.NEVER);
-      var content = Content.of(write.content().value(), expiry);
-      var kept = new Request.Write(write.key(), content, false, write.causality(), write.terms());
+      var kept = new Request.Write(write.key(), content(write, found.record(), context), false, write.causality(),
+          write.terms());
       var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());
       context.open(new WriteCoordination(kept, replicas, target(), context));
     } else {

@@ -106,6 +106,8 @@ public final class WriteCoordination extends Coordination {
 
   /** Whether the own store has not seen the record. */
   private boolean isLent;
+  /** Null unless its lender has yet to acknowledge the record. */
+  private Loan loan;
   private boolean timedOut;
   private boolean replied;
   private Dot dot;
@@ -126,16 +128,23 @@ public final class WriteCoordination extends Coordination {
     allowFor(write.valueBytes(), write.terms(), context.config());
   }
 
-  /** Only replicates the record. Its dot is above all that a quorum holds, so the write is never made again. */
-  static WriteCoordination ofStamped(Request.Write write, StoredRecord stamped, ReplyTarget target,
+  /**
+   * Only replicates the record. Its dot is above all that a quorum holds, so the write is never made again.
+   *
+   * @param loan null if only the dot is borrowed
+   */
+  static WriteCoordination ofStamped(Request.Write write, StoreAnswer.Stored stamped, Loan loan, ReplyTarget target,
       EventContext context) {
     var made = new WriteCoordination(write, context.ring().preferenceList(write.key().slot(), write.terms().replicas()),
         target, context);
     made.phase = Phase.REPLICATING_ABOVE;
     made.isLent = true;
-    made.record = stamped;
-    made.dot = stamped.siblings().getFirst().dot();
-    made.writtenContext = Context.of(stamped.version());
+    made.loan = loan;
+    made.record = stamped.record();
+    made.dot = stamped.dot();
+    made.before = stamped.before();
+    made.writtenContext = made.contextAfter(stamped);
+    announce(stamped, context);
     return made;
   }
 
@@ -434,6 +443,10 @@ public final class WriteCoordination extends Coordination {
   private void onTaken(NodeId node, Before heldBefore, EventContext context) {
     before = phase == Phase.REPLICATING_ABOVE ? before : before.or(heldBefore);
     replication.onTaken(node, context);
+    if (loan != null && replication.hasAcknowledged(loan.lender())) {
+      loan.endUse(context);
+      loan = null;
+    }
     conclude(context);
   }
 

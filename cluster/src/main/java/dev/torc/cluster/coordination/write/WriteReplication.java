@@ -77,6 +77,11 @@ final class WriteReplication {
     return countsHints ? quorum.among(acknowledged) : quorum.successes();
   }
 
+  boolean hasAcknowledged(NodeId node) {
+    int place = replicas.indexOf(node);
+    return place >= 0 && (acknowledged & bit(place)) != 0;
+  }
+
   /** Whether each replica has the record or a hint. */
   boolean isSettled() {
     return openOwn == 0 && (acknowledged | kept | own) == (1L << replicas.size()) - 1;

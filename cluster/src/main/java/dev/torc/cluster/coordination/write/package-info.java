@@ -1,9 +1,9 @@
 /**
- * Writes of one key. A replica of the key coordinates each write, because only a replica creates dots. Other nodes
- * forward it. The package also finds out how many replicas hold a write.
+ * Writes of one key. Each dot has an actor of a replica, so other nodes borrow a dot or an actor, or else forward the
+ * write. The package also finds out how many replicas hold a write.
  *
  * <p>
  * Read first: {@link dev.torc.cluster.coordination.write.WriteCoordination},
- * {@link dev.torc.cluster.coordination.write.ForwardCoordination}.
+ * {@link dev.torc.cluster.coordination.write.BorrowedWrites}.
  */
 package dev.torc.cluster.coordination.write;

@@ -42,6 +42,9 @@ public final class ClientOracle {
 
   void onStart(Operation operation) {
     operation.begun = shown.next();
+    if (operation.request instanceof Request.Write write && operation.write >= 0) {
+      cluster.oracle().onRequested(operation.write, write.causality());
+    }
     operation.sloppyQuorum = sloppyQuorum(operation);
     if (Clients.isStrong(operation.request) && operation.request instanceof Request.Write write) {
       for (int n = replicas - Level.STRONG.required(replicas) + 1; n <= replicas; n++) {

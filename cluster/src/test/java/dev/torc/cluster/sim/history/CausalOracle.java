@@ -7,10 +7,13 @@ import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.BitSet;
@@ -34,6 +37,10 @@ public final class CausalOracle {
   /** Keys with a judge of their own. */
   private final TreeSet<Key> leftOut = new TreeSet<>();
   private final TreeSet<Dot> unusedDots = new TreeSet<>();
+  private final TreeSet<Long> lentActors = new TreeSet<>();
+
+  /** What the clients' writes supersede, by their numbers. */
+  private final TreeMap<Long, Causality> causalities = new TreeMap<>();
   private boolean rests;
 
   public CausalOracle(int nodes, SimKernel kernel, Violations violations) {
@@ -115,6 +122,11 @@ public final class CausalOracle {
           onLent(node, it.dot(), history);
         }
       }
+      case LoanStep loan -> {
+        if (answer instanceof StoreAnswer.LentActor it) {
+          lentActors.add(it.actor());
+        }
+      }
       case StoreStep.Merge merge -> {
         if (answer instanceof StoreAnswer.Merged) {
           history.seen(node).or(history.covered(merge.incoming().version()));
@@ -139,20 +151,45 @@ public final class CausalOracle {
     past.or(history.covered(VersionVector.of(dot)));
     violations.check(past.stream().allMatch(i -> history.dot(i).hlc() < dot.hlc()), Invariant.DOTS_FOLLOW_THEIR_PAST,
         () -> dot + " is lent by node " + node);
-    history.add(dot, past);
+    history.addBorrowed(dot, past);
     unusedDots.add(dot);
   }
 
-  /** A write with a lent dot is applied when its coordinator sends it. */
+  public void onRequested(long write, Causality causality) {
+    causalities.put(write, causality);
+  }
+
+  /** A write with a lent dot or actor is applied when its coordinator sends it. */
   public void onSent(StoreStep step) {
-    var record = step instanceof StoreStep.Merge merge
-        ? merge.incoming()
-        : step instanceof HintStep.Keep keep ? keep.incoming() : StoredRecord.EMPTY;
+    if (step instanceof StoreStep.Merge merge) {
+      onSent(merge.key(), merge.incoming());
+    } else if (step instanceof HintStep.Keep keep) {
+      onSent(keep.key(), keep.incoming());
+    }
+  }
+
+  private void onSent(Key key, StoredRecord record) {
     for (var sibling : record.siblings()) {
-      if (unusedDots.remove(sibling.dot())) {
-        onApplied(WriteNumbers.of(sibling.content()), sibling.dot());
+      var dot = sibling.dot();
+      if (unusedDots.remove(dot)) {
+        onApplied(WriteNumbers.of(sibling.content()), dot);
+      } else if (lentActors.contains(dot.actor()) && follows(key) && !of(key).has(dot)) {
+        onBorrowed(sibling, record, of(key));
       }
     }
+  }
+
+  /** A write with a context has seen only that. So a sibling that its dot covers by mistake is found to be lost. */
+  private void onBorrowed(Sibling written, StoredRecord record, KeyHistory history) {
+    long write = WriteNumbers.of(written.content());
+    var causality = causalities.getOrDefault(write, Causality.BLIND);
+    var held = history.covered(record.version());
+    var past = causality.latestOnly() ? held : causality.context().map(history::covered).orElse(held);
+    past.or(history.covered(causality.seen()));
+    violations.check(held.stream().allMatch(i -> history.dot(i).hlc() < written.dot().hlc()),
+        Invariant.DOTS_FOLLOW_THEIR_PAST, () -> written.dot() + " has a borrowed actor");
+    history.addBorrowed(written.dot(), past);
+    onApplied(write, written.dot());
   }
 
   private void onPut(int node, StoreStep.Put put, Dot dot, KeyHistory history) {

@@ -40,7 +40,7 @@ public final class KeyHistory {
    * does not supersede it, and is later by the clock.
    */
   private final BitSet reapedTombstones = new BitSet();
-  /** Writes that were on any disk, in a record or in a hint. */
+  /** Writes that were on any disk, in a record or in a hint, and those with a borrowed dot. */
   private final BitSet synced = new BitSet();
   /**
    * Writes that a power cut removed before they were on any disk. None of them was acknowledged, so they count as never
@@ -139,6 +139,11 @@ public final class KeyHistory {
     return number >= 0 && vanished.get(number) ? -1 : number;
   }
 
+  /** Also if the write has vanished. */
+  boolean has(Dot dot) {
+    return numbers.containsKey(dot);
+  }
+
   public Dot dot(int number) {
     return dots.get(number);
   }
@@ -153,6 +158,11 @@ public final class KeyHistory {
     pasts.add(past);
     numbers.put(dot, dots.size() - 1);
     return dots.size() - 1;
+  }
+
+  /** Such a write goes to all replicas at once. So it does not vanish with the power of one of them. */
+  void addBorrowed(Dot dot, BitSet past) {
+    synced.set(add(dot, past));
   }
 
   /** These writes are lost for good, except for those that a node still holds. */

@@ -5,10 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -51,7 +56,7 @@ class NoReplicaTest {
   }
 
   @Test
-  void aWriteThatIsForwardedWaitsForTheEarlierOnesOfItsKey() {
+  void aWriteOfAnotherKindWaitsForTheEarlierOnesOfItsKey() {
     var dots = schedule.hold(LendStep.class, other);
     var earlier = schedule.pipe(schedule.connect(other), "SET a 1", "SET a 2");
     dots.awaitOne();
@@ -71,20 +76,74 @@ class NoReplicaTest {
     assertThat(call("SET a 2 KEEPTTL", "PERSIST a", "GET a")).containsExactly("+OK", ":1", "$1 2");
   }
 
-  /** The two replicas that answer cannot tell this from a write that has never arrived. */
-  @Test
-  void aForwardedIncrementThatIsRepeatedElsewhereCountsTwice() {
-    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), Level.ONE);
-    var silence = schedule.hold((node, effect) -> node.index() == replicas[0]
-        && (effect instanceof Effect.Send || effect instanceof Effect.Answer));
-    var first = schedule.send(other, increment);
-    schedule.pass(200);
-    assertThat(first.isAnswered()).isFalse();
-    assertThat(schedule.get(replicas[1], "a").reply()).isEqualTo("nil");
-    assertThat(schedule.send(replicas[1], increment).outcome()).isInstanceOf(Outcome.Incremented.class);
+  /** The first replica performs all that it is asked, and no answer of it arrives. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIncrementThatMergesCountsOnceBesideASilentReplica(boolean isQuorum) {
+    var silence = schedule.hold((node, effect) -> node.index() == replicas[0] && effect instanceof Effect.Answer);
+    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), isQuorum ? Level.QUORUM : Level.ONE);
+    assertThat(schedule.send(other, increment).outcome()).isInstanceOf(Outcome.Incremented.class);
     silence.release();
     schedule.pass(200);
+    assertThat(schedule.send(other, increment).outcome()).isInstanceOf(Outcome.Incremented.class);
+    schedule.pass(200);
     assertThat(call("GET a")).containsExactly("$1 2");
+  }
+
+  @Test
+  void aWriteWithAContextSucceedsBesideAFrozenReplicaAndLeavesOneSibling() {
+    var first = (Outcome.Written) schedule.set(other, "a", "old").outcome();
+    schedule.cluster.node(replicas[0]).pause();
+    assertThat(schedule.send(other, after(first.context(), "new")).outcome()).isInstanceOf(Outcome.Written.class);
+    schedule.cluster.node(replicas[0]).resume();
+    schedule.pass(2_000);
+    assertThat(siblings()).containsExactly("new");
+  }
+
+  @Test
+  void aMergedCommandSucceedsBesideAFrozenReplica() {
+    schedule.cluster.node(replicas[0]).pause();
+    assertThat(schedule.call(schedule.connect(other).at(Level.ONE), "SADD a x y", "SREM a x")).containsExactly(":2",
+        ":1");
+    assertThat(call("SMEMBERS a")).containsExactly("*1 $1 y");
+  }
+
+  /** With one actor for both, the later dot would cover the earlier one. */
+  @Test
+  void twoNodesThatBorrowAtOnceKeepBothSiblings() {
+    var merges = schedule.hold(StoreStep.Merge.class, other);
+    var held = schedule.send(other, after(Context.NOTHING, "held"));
+    merges.awaitOne();
+    int second = IntStream.range(0, 5).filter(node -> IntStream.of(replicas).noneMatch(it -> it == node)).max()
+        .orElseThrow();
+    assertThat(schedule.send(second, after(Context.NOTHING, "quick")).outcome()).isInstanceOf(Outcome.Written.class);
+    merges.release();
+    assertThat(held.outcome()).isInstanceOf(Outcome.Written.class);
+    assertThat(siblings()).containsExactlyInAnyOrder("held", "quick");
+  }
+
+  @Test
+  void writesThatWaitShareALoanAndTheVersionDoesNotGrowWithThem() {
+    var loans = schedule.watch((node, it) -> node.index() == other
+        && SimNode.stepOf(it).filter(LoanStep.Take.class::isInstance).isPresent());
+    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), Level.QUORUM);
+    for (int round = 0; round < 20; round++) {
+      Stream.generate(() -> schedule.send(other, increment)).limit(10).toList().forEach(Schedule.Sent::outcome);
+    }
+    var found = (Outcome.Found) schedule.get(other, "a").outcome();
+    assertThat(call("GET a")).containsExactly("$3 200");
+    assertThat(found.record().version().size()).isLessThanOrEqualTo(2);
+    assertThat(loans).hasSizeLessThanOrEqualTo(20 * 2 * replicas.length);
+  }
+
+  private static Request.Write after(Context context, String value) {
+    return new Request.Write(Schedule.key("a"), Content.of(Bytes.of(value)), false, Causality.after(context),
+        Terms.of(Level.QUORUM));
+  }
+
+  private List<String> siblings() {
+    var found = (Outcome.Found) schedule.send(other, new Request.Read(Schedule.key("a"), Level.ALL)).outcome();
+    return found.record().siblings().stream().map(it -> it.content().value().text()).toList();
   }
 
   @ParameterizedTest

@@ -21,8 +21,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A slow replica is not down. A process that is paused for two seconds keeps its connections. Only requests that were
- * sent before the coordinators noticed the pause wait for it.
+ * A slow replica is not down. A process that is paused for two seconds keeps its connections. No request depends on
+ * it.
  */
 class PausedReplicaTest {
   private static final int PAUSED = 1;
@@ -52,13 +52,14 @@ class PausedReplicaTest {
   private long openWhenPaused;
 
   @Test
-  void onlyRequestsBeforeThePauseIsNoticedWaitForIt() {
+  void noRequestFailsBeforeOrAfterThePauseIsNoticed() {
     for (long seed = 1; seed <= 10; seed++) {
       run(seed);
     }
     assertThat(sinceNoticed).isGreaterThan(2_000);
     assertThat(failedSinceNoticed).isZero();
-    assertThat(failedBefore).isBetween(1L, openWhenPaused + 20);
+    assertThat(openWhenPaused).isPositive();
+    assertThat(failedBefore).isZero();
   }
 
   @Test

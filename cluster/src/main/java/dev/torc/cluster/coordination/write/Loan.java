@@ -1,0 +1,69 @@
+package dev.torc.cluster.coordination.write;
+
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.LoanStep;
+import dev.torc.cluster.storage.Stamper;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Parts;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.StoredRecord;
+import java.util.List;
+
+/**
+ * A borrowed actor, with a record that contains all earlier writes of that actor. With both, this node performs writes
+ * as a replica's store does. The actor is returned when its lender has acknowledged each of them.
+ */
+final class Loan {
+
+  private record Borrowed(long actor, HybridClock clock, Moment now) implements Stamper {
+    @Override
+    public long actor(int slot) {
+      return actor;
+    }
+  }
+
+  private final NodeId lender;
+  private final long actor;
+  private final LoanStep.Return giving;
+  private StoredRecord held;
+
+  /** The writes that the lender has not acknowledged, and one more while writes are stamped. */
+  private int uses = 1;
+
+  /** @param held with the elements of all writes */
+  Loan(NodeId lender, long actor, StoredRecord held, LoanStep.Return giving) {
+    this.lender = lender;
+    this.actor = actor;
+    this.held = held;
+    this.giving = giving;
+  }
+
+  NodeId lender() {
+    return lender;
+  }
+
+  /** Answers as {@link StoreStep.Put}. A write that is stamped is one more use. */
+  StoreAnswer stamp(Request.Write write, EventContext context) {
+    var content = write.keepsExpiry() ? KeepExpiryCoordination.content(write, held, context) : write.content();
+    var put = new StoreStep.Put(write.key(), content, write.causality(), context.seenHlc(),
+        context.config().siblings(), write.elements());
+    var answer = put.stamp(Parts.together(held.withElements(List.of()), put.elements(), held::element),
+        new Borrowed(actor, new HybridClock(0, context.config().maxSkewMillis()), context.now())).answer();
+    if (answer instanceof StoreAnswer.Stored stored) {
+      held = held.merge(stored.record());
+      context.onSeen(stored.dot().hlc());
+      uses++;
+    }
+    return answer;
+  }
+
+  void endUse(EventContext context) {
+    if (--uses == 0) {
+      context.tell(lender, giving);
+    }
+  }
+}

@@ -1,0 +1,57 @@
+package dev.torc.cluster.storage;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
+import java.util.List;
+
+/**
+ * Steps on a store's {@link Loans}. They change no record. From format 4 on.
+ */
+public sealed interface LoanStep extends StoreStep.OnKey {
+
+  /**
+   * Reads a record and borrows an actor for it. Answered with {@link StoreAnswer.LentActor}, or with the record alone
+   * if no actor is free or the replica is catching up.
+   *
+   * @param loan a number that the borrower uses for no other loan
+   */
+  record Take(Key key, long loan, List<Bytes> elements) implements LoanStep {
+
+    public Take {
+      elements = List.copyOf(elements);
+    }
+
+    @Override
+    public StoreStep.Applied apply(StoredRecord current, StepContext at) {
+      var held = StoreAnswer.CatchingUp.unless(key.slot(), at, new StoreAnswer.Held(current));
+      if (held instanceof StoreAnswer.CatchingUp) {
+        return new StoreStep.Applied(current, held);
+      }
+      var actor = at.loans().lend(key, loan, at);
+      return new StoreStep.Applied(current,
+          actor.isPresent() ? new StoreAnswer.LentActor(actor.getAsLong(), current) : held);
+    }
+
+    /** A full disk refuses the write here, where nothing is applied yet. */
+    @Override
+    public boolean storesValue() {
+      return true;
+    }
+  }
+
+  /** The borrower has not used the actor, or this store has acknowledged all writes under it. */
+  record Return(Key key, long loan) implements LoanStep {
+
+    @Override
+    public StoreStep.Applied apply(StoredRecord current, StepContext at) {
+      at.loans().onReturned(key, loan);
+      return new StoreStep.Applied(current, new StoreAnswer.Confirmed(true));
+    }
+
+    @Override
+    public boolean isEnough(StoredRecord outline) {
+      return true;
+    }
+  }
+}
