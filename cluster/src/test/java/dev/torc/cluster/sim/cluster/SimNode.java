@@ -57,6 +57,7 @@ public final class SimNode {
   private final SimDisk disk;
   private final long steadyBase;
   private final List<Runnable> backlog = new ArrayList<>();
+  private final List<SimNetwork.Envelope> unread = new ArrayList<>();
   private long offsetMillis;
   private long greatestWallMillis;
   private long ceiling;
@@ -300,8 +301,18 @@ public final class SimNode {
   private void receiveIfRoom(SimNetwork.Envelope envelope) {
     if (disk.queued() < FULL_QUEUE_STEPS) {
       receive(envelope);
+    } else if (unread.add(envelope) && unread.size() == 1) {
+      cluster.kernel().after(1, this::readIfRoom);
+    }
+  }
+
+  private void readIfRoom() {
+    if (disk.queued() < FULL_QUEUE_STEPS) {
+      var envelopes = List.copyOf(unread);
+      unread.clear();
+      envelopes.forEach(this::onArrival);
     } else {
-      cluster.kernel().after(1, () -> onArrival(envelope));
+      cluster.kernel().after(1, this::readIfRoom);
     }
   }
 
