@@ -78,4 +78,19 @@ class Table {
   }
 }
 
-module.exports = { Table };
+/** Runs the warm-ups and then the rounds. `round` gets the table for its figures, and whether it is a warm-up. */
+async function inRounds(table, { warmUps, rounds }, round) {
+  for (let i = 1 - warmUps; i <= rounds; i++) {
+    console.error(i > 0 ? `round ${i} of ${rounds}` : `warm-up ${i + warmUps} of ${warmUps}`);
+    if (i > 0) {
+      await round(table, false);
+    } else {
+      const warmUp = new Table();
+      await round(warmUp, true);
+      warmUp.print(console.error);
+    }
+  }
+  return table;
+}
+
+module.exports = { Table, inRounds };

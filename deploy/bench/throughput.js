@@ -8,7 +8,7 @@ const net = require('node:net');
 const { fill, findClients, fullSpeed, jdk, key, load, redisBenchmark, withCpu, workload } = require('./load');
 const { Failure, memoryMib, nowSeconds, output, sum, until, work } = require('./processes');
 const { PATIENT, SERVERS, TLS_ABOVE, TORC, ask, metric, printHeading, start, startAll } = require('./servers');
-const { Table } = require('./table');
+const { Table, inRounds } = require('./table');
 
 const CPU = 'CPU µs';
 const VALUE = 'x'.repeat(100);
@@ -20,21 +20,6 @@ const formerRelease = ({ server }) => ({ server: server.replace('torc', 'former'
 /** All combinations of the values of some lists. The last list varies fastest. */
 const combinations = (...lists) =>
   lists.reduce((all, list) => all.flatMap(some => list.map(one => [...some, one])), [[]]);
-
-/** Runs the warm-ups and then the rounds. `round` gets the table for its figures, and whether it is a warm-up. */
-async function inRounds(table, { warmUps, rounds }, round) {
-  for (let i = 1 - warmUps; i <= rounds; i++) {
-    console.error(i > 0 ? `round ${i} of ${rounds}` : `warm-up ${i + warmUps} of ${warmUps}`);
-    if (i > 0) {
-      await round(table, false);
-    } else {
-      const warmUp = new Table();
-      await round(warmUp, true);
-      warmUp.print(console.error);
-    }
-  }
-  return table;
-}
 
 /** A pipeline is faster, so it gets more requests. A warm-up has half as many. */
 const requestsOf = ({ requests }, pipeline, isWarmUp) => requests * (pipeline > 1 ? 4 : 1) / (isWarmUp ? 2 : 1);
