@@ -1,4 +1,4 @@
-# Alert rules for Prometheus. docs/metrics.md explains the metrics, and docs/operations.md the tasks.
+# Alert rules for Prometheus. docs/reference/metrics.md explains the metrics. Each runbook is a section of the manual.
 #
 # The rules expect one scrape job for each cluster, whose name begins with torc:
 #
@@ -16,30 +16,35 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer Prometheus"
+          runbook: "docs/operate/operations.md#a-node-is-down"
       - alert: TorcNodeDown
         expr: torc_ring_alive < torc_ring_nodes
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} reaches {{ $value }} nodes, and the cluster has more"
+          runbook: "docs/operate/operations.md#a-node-is-down"
       - alert: TorcNotReady
         expr: torc_ready == 0
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not serve: the cluster has not formed"
+          runbook: "docs/start/production.md#4-start-and-check"
       - alert: TorcCouncilLost
         expr: torc_council_lost == 1
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }}: the council cannot vote, so no user can be revoked and no node added"
+          runbook: "docs/operate/topology.md#what-if-the-council-is-lost"
           description: "Start the nodes that are down. If their disks are lost, run torc topology recover; torc status says how"
       - alert: TorcClockWrong
         expr: increase(torc_coordination_events_total{event="clock_too_far_ahead"}[10m]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses messages of a node whose clock is ahead"
+          runbook: "docs/operate/operations.md#a-clock-is-wrong"
 
   - name: torc-disks
     rules:
@@ -49,23 +54,27 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} refuses writes: its disk is full or fails"
+          runbook: "docs/operate/operations.md#the-disk-is-full"
       - alert: TorcNodeUnfit
         expr: torc_unfit == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is unfit ({{ $labels.reason }}), and other nodes do its work"
+          runbook: "docs/operate/failures.md#what-if-a-node-is-alive-but-unfit"
       - alert: TorcDiskNearlyFull
         expr: torc_disk_usable_bytes / (torc_disk_usable_bytes + torc_disk_used_bytes) < 0.15
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
+          runbook: "docs/operate/operations.md#the-disk-is-full"
       - alert: TorcDiskDamaged
         expr: increase(torc_damage_found_total[1h]) > 0 or increase(torc_storage_failed_reads_total[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} cannot read parts of its database"
+          runbook: "docs/operate/operations.md#a-file-is-damaged"
 
   - name: torc-repair
     rules:
@@ -75,17 +84,20 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} keeps more and more writes for {{ $labels.owner }}"
+          runbook: "docs/operate/operations.md#a-node-is-down"
       - alert: TorcHintsDropped
         expr: increase(torc_hints_dropped_total[1h]) > 0
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} dropped hints, which may have been the only copies of writes"
+          runbook: "docs/operate/failures.md#how-do-replicas-repair-themselves"
       - alert: TorcCatchUpWaits
         expr: torc_catchup_waiting == 1
         for: 10m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} catches up, and reaches too few other replicas to continue"
+          runbook: "docs/operate/failures.md#when-does-a-node-catch-up"
       - alert: TorcNoComparison
         expr: |
           torc_antientropy_last_round_seconds > 600
@@ -95,6 +107,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has not compared its records with {{ $labels.peer }} for ten minutes"
+          runbook: "docs/operate/failures.md#how-do-replicas-repair-themselves"
 
   - name: torc-topology
     rules:
@@ -104,18 +117,21 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.job }} should change, because of its {{ $labels.reason }}: see torc topology"
+          runbook: "docs/operate/topology.md#when-does-a-cluster-need-more-nodes"
       - alert: TorcMoveStands
         expr: torc_topology_slots_left > 0 and changes(torc_topology_slots_left[30m]) == 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} slots of {{ $labels.job }} are to move, and none has moved for half an hour"
+          runbook: "docs/operate/topology.md#how-long-does-a-change-take"
       - alert: TorcTopologyOld
         expr: torc_topology_epoch < on (job) group_left () max by (job) (torc_topology_epoch offset 10m)
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} follows a topology that is more than ten minutes old"
+          runbook: "docs/operate/operations.md#is-the-cluster-healthy"
 
   - name: torc-users
     rules:
@@ -125,32 +141,38 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "the certificate of {{ $labels.instance }} ends within 14 days, or has ended: replace its files"
+          runbook: "docs/operate/security.md#how-do-i-replace-a-certificate-or-the-secret"
       - alert: TorcPeersUnconnected
         expr: torc_peers_unconnected > 0
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} hears nodes whose connections fail: see torc status and the logs"
+          runbook: "docs/operate/security.md#how-do-i-encrypt-a-cluster"
       - alert: TorcPeersUnguarded
         expr: torc_cluster_key_awaited == 1
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has a password, but admits any node: see torc status"
+          runbook: "docs/operate/security.md#how-do-nodes-recognise-each-other"
       - alert: TorcScriptStopped
         expr: increase(torc_coordination_events_total{event=~"script_stopped|script_overdue"}[10m]) > 0
         labels: {severity: warning}
         annotations:
           summary: "a script on {{ $labels.instance }} has reached a limit, so a queue may be stuck: see the log"
+          runbook: "docs/programs/transactions.md#how-do-scripts-behave"
       - alert: TorcBackupOverdue
         expr: torc_backup_overdue == 1
         for: 15m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} knows no recent backup: see torc status and the logs"
+          runbook: "docs/operate/backup.md#how-do-i-back-up-every-night"
       - alert: TorcWrongPasswords
         expr: rate(torc_clients_denied_total{reason="auth"}[5m]) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "clients send {{ $value }} wrong passwords a second to {{ $labels.instance }}: see ACL LOG"
+          runbook: "docs/operate/security.md#how-do-i-give-each-program-its-own-user"

@@ -1,5 +1,5 @@
 # Do not edit: deploy/helm/generate prints this file from the chart.
-# Three nodes in Kubernetes, each with a volume of its own. docs/install.md explains how to use this file.
+# Three nodes in Kubernetes, each with a volume of its own. docs/start/install.md explains how to use this file.
 # The pods start when the Secret torc exists. It is not part of this file, so that no two clusters share its values.
 #   kubectl create secret generic torc \
 #     --from-literal=TORC_REQUIREPASS="$(openssl rand -hex 24)" \
@@ -84,7 +84,7 @@ metadata:
   name: torc
   labels: {app: "torc"}
 spec:
-  # A greater number adds nodes. Before you choose a smaller one, read docs/topology.md.
+  # A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
   replicas: 3
   serviceName: torc
   # The founders become ready together.

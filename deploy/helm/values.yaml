@@ -1,10 +1,10 @@
-# docs/install.md explains the chart. All objects have the name of the release.
+# docs/start/install.md explains the chart. All objects have the name of the release.
 
 # Push the image of mvn -Ppackages package to your registry, and name it here.
 image: torc:0.1.0-SNAPSHOT
 imagePullSecrets: []
 
-# A greater number adds nodes. Before you choose a smaller one, read docs/topology.md.
+# A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
 replicas: 3
 # So many pods found the cluster, or restore it. Do not change it later.
 founders: 3
@@ -14,7 +14,7 @@ founders: 3
 secret: ""
 serviceAccountName: ""
 
-# Any keys of docs/configuration.md, such as {engine.fsync: always}.
+# Any keys of docs/reference/configuration.md, such as {engine.fsync: always}.
 settings: {}
 
 resources:
@@ -43,7 +43,7 @@ tls:
   secret: ""
   # With optional, clients with TLS have ports of their own, 4000 above the others.
   clients: required
-  # A running cluster goes through optional: docs/security.md.
+  # A running cluster goes through optional: docs/operate/security.md.
   peers: required
 
 backup:
@@ -51,7 +51,7 @@ backup:
   target: ""
   # Or an existing claim that all pods can mount (ReadWriteMany).
   claim: ""
-  # These are the keys of backup in docs/configuration.md. Empty ones have their defaults.
+  # These are the keys of backup in docs/reference/configuration.md. Empty ones have their defaults.
   endpoint: ""
   region: ""
   every: ""

@@ -15,7 +15,7 @@ metadata:
   name: {{ .Release.Name }}
   labels: {app: {{ .Release.Name | quote }}}
 spec:
-  # A greater number adds nodes. Before you choose a smaller one, read docs/topology.md.
+  # A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}
   # The founders become ready together.

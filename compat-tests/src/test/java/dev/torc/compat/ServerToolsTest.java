@@ -37,7 +37,7 @@ class ServerToolsTest {
 
   @Test
   void theManualListsExactlyTheCommandsOfRedisThatAreMissing() throws IOException {
-    var manual = Files.readString(Path.of("../docs/compatibility.md"));
+    var manual = Files.readString(Path.of("../docs/reference/compatibility.md"));
     var table = manual.substring(manual.indexOf("## What is missing?"), manual.indexOf("## What behaves differently?"))
         .lines().filter(line -> line.startsWith("| `")).map(line -> line.substring(0, line.indexOf(" | ")));
     var listed = Pattern.compile("`([^`]+)`").matcher(table.collect(Collectors.joining())).results()

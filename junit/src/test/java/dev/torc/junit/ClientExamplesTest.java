@@ -37,7 +37,7 @@ class ClientExamplesTest {
       """;
 
   @ParameterizedTest
-  @ValueSource(strings = {"README.md", "docs/java-client.md"})
+  @ValueSource(strings = {"README.md", "docs/programs/java-client.md"})
   void theExamplesCompile(String page, @TempDir Path directory) throws IOException {
     var examples = EXAMPLE.matcher(Files.readString(HOME.resolve(page))).results().map(it -> it.group(1)).toList();
     var source = Files.writeString(directory.resolve("Examples.java"),

@@ -72,7 +72,7 @@ class RepairsTest {
     var n1 = example(1, "33.3", 60127, 8_493_466, 167, "");
     var n2 = example(2, "33.3", 60127, 7_969_178, 166, "phi=0.0,compared_s=7");
     var n3 = example(3, "33.4", 0, 574_566, 3, "phi=0.0,compared_s=9");
-    var page = Files.readString(Path.of("..", "docs", "operations.md"));
+    var page = Files.readString(Path.of("..", "docs", "operate", "operations.md"));
     assertThat(page).contains(RingTable.render(RingView.parse(info("n1", "no", n1, n2, n3))));
     var catchingUp = info("n3", "16384 of 16384 slots left after 2 s, 2601 records so far", n1, n2, n3);
     assertThat(page).contains(repairs(info("n1", "no", n1, n2, n3), catchingUp).lines());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Nodes that crash, pause, are cut off and come back. */
 class DetectionTest {
 
-  /** The times in docs/detection.md. */
+  /** The times in docs/operate/failures.md. */
   @ParameterizedTest
   @ValueSource(ints = {2, 3, 5, 10})
   void aDeadNodeIsSuspectAfterTwoToFourSecondsAndDownAfterSixToNine(int size) {

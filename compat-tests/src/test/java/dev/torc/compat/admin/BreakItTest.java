@@ -19,14 +19,14 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The demonstrations in README.md and docs/break-it.md print what they say. */
+/** The demonstrations in README.md and docs/operate/failures.md print what they say. */
 @Tag("system")
 class BreakItTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String SHOWN = "#> ";
 
   static List<String> pages() {
-    return TestSize.of(List.of("README.md"), List.of("README.md", "docs/break-it.md"));
+    return TestSize.of(List.of("README.md"), List.of("README.md", "docs/operate/failures.md"));
   }
 
   @ParameterizedTest

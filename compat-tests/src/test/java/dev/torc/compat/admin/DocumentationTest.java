@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @OnSharedCluster
 @Tag("system")
 class DocumentationTest {
-  private static final Path PAGE = Path.of("").toAbsolutePath().resolveSibling("docs").resolve("conflicts.md");
+  private static final Path PAGE = Path.of("").toAbsolutePath().resolveSibling("docs/programs/conflicts.md");
   private static final String SHOWN = "#> ";
   private static final int FIRST_PORT = 7001;
   /** The first redis-cli that has --json. */

@@ -60,8 +60,8 @@ class PackagesTest {
   void eachArchiveHasTheManualTheAlertsAndTheDashboard() throws IOException {
     for (var archive : List.of("linux-x64.tar.gz", "linux-arm64.tar.gz")) {
       assertThat(Program.run("tar", "--list", "--file", Packages.built(archive).toString()).out()).contains(
-          "/docs/metrics.md", "/docs/console.png", "/deploy/alerts.yml", "/deploy/grafana-dashboard.json",
-          "/lib/uplot-");
+          "/docs/reference/metrics.md", "/docs/operate/console.png", "/deploy/alerts.yml",
+          "/deploy/grafana-dashboard.json", "/lib/uplot-");
     }
   }
 
@@ -205,18 +205,23 @@ class PackagesTest {
     }
   }
 
-  /** The commands that the README shows first, as a script that fails if one has another answer there. */
+  /**
+   * The commands that the README shows first, as a script that fails if one has another answer there. An ellipsis in an
+   * answer stands for any text.
+   */
   private static String firstCommands(String torc, int port, int nodes) throws IOException {
     var readme = Files.readAllLines(Packages.CHECKOUT.resolve("README.md"));
     int begin = readme.indexOf("Try it in another terminal:");
     var script = new StringBuilder("redis-cli() { command redis-cli --no-raw -e \"$@\"; }\n");
     int commands = 0;
     for (var line : readme.stream().skip(begin + 3).takeWhile(line -> !line.equals("```")).toList()) {
-      if (line.startsWith("$ ")) {
+      if (line.matches("\\$ \\w+=.*")) {
+        script.append(line.substring(2)).append('\n');
+      } else if (line.startsWith("$ ")) {
         script.append("answer=$(").append(line.substring(2).replaceFirst(" +#.*", "")).append(")\n");
         commands++;
       } else {
-        script.append("test \"$answer\" = '").append(line).append("'\n");
+        script.append("[[ $answer == '").append(line.replace("…", "'*'")).append("' ]] || exit 1\n");
       }
     }
     assertThat(commands).isGreaterThan(5);

@@ -124,7 +124,7 @@ class OwnNodeTest {
 
   /** Only the addresses differ from the page. */
   private static Path printedConfiguration(int port) throws IOException {
-    var text = Files.readString(Packages.CHECKOUT.resolve("docs/failover.md"))
+    var text = Files.readString(Packages.CHECKOUT.resolve("docs/programs/clients.md"))
         .replaceFirst("(?s).*```haproxy\n(.*?)```.*", "$1").replace("bind :7001", "bind 127.0.0.1:" + port);
     for (int node = 0; node < 3; node++) {
       text = text.replace("n" + (node + 1) + ".example.org:7001 port 8001",

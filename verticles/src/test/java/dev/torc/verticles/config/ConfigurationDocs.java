@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Turns the file reference.conf into the page docs/configuration.md, with a table for each section and a row for each
- * key.
+ * Turns the file reference.conf into the page docs/reference/configuration.md, with a table for each section and a row
+ * for each key.
  *
  * <p>
  * The comment above a key is its explanation. A line that starts with {@code Allowed:} begins the allowed values. The
@@ -85,7 +85,8 @@ final class ConfigurationDocs {
     var page = new StringBuilder("# Configuration\n\n" + String.join("\n", opening)).append("""
 
 
-        This page is generated from [reference.conf](../verticles/src/main/resources/reference.conf). To write it again:
+        This page is generated from [reference.conf](../../verticles/src/main/resources/reference.conf).
+        To write it again:
 
         ```
         mvn -pl verticles -am test -Dtest=ConfigurationDocsTest -Dconfiguration.write=true \\

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationDocsTest {
-  private static final Path PAGE = Path.of("..", "docs", "configuration.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "configuration.md");
 
   private final ConfigurationDocs docs;
 
@@ -23,7 +23,7 @@ class ConfigurationDocsTest {
       Files.writeString(PAGE, docs.markdown());
     }
     assertThat(Files.exists(PAGE) ? Files.readString(PAGE) : "")
-        .as("docs/configuration.md; its first lines say how to write it again").isEqualTo(docs.markdown());
+        .as("docs/reference/configuration.md; its first lines say how to write it again").isEqualTo(docs.markdown());
   }
 
   @Test

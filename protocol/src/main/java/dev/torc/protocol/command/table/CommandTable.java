@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * All commands of Torc. The parser, the COMMAND family and docs/commands.md are built from this table. A new command
- * needs a row in the file of its group, a record, and a parsing.
+ * All commands of Torc. The parser, the COMMAND family and docs/reference/commands.md are built from this table. A new
+ * command needs a row in the file of its group, a record, and a parsing.
  */
 public final class CommandTable {
   private static final List<CommandSpec> COMMANDS = Stream

@@ -1,6 +1,6 @@
 /**
  * The table of all commands, with names, arity, keys, flags and documentation. The parser, the replies of {@code
- * COMMAND} and {@code docs/commands.md} are built from it.
+ * COMMAND} and {@code docs/reference/commands.md} are built from it.
  *
  * <p>
  * Read first: {@link dev.torc.protocol.command.table.CommandTable},

@@ -5,7 +5,7 @@ import dev.torc.protocol.command.spec.Merging;
 import java.util.List;
 import java.util.Locale;
 
-/** Writes the table as the page docs/commands.md. */
+/** Writes the table as the page docs/reference/commands.md. */
 final class CommandDocs {
   private static final List<String> GROUPS = List.of("string", "hash", "set", "sorted-set", "list", "stream", "bitmap",
       "hyperloglog", "geo", "generic",
@@ -19,16 +19,17 @@ final class CommandDocs {
       | argument | meaning |
       |---|---|
       | *level* | `one`, `quorum`, `all`, `sloppy`, `local_quorum`, `each_quorum`, `strong`, or a number of replicas; `any` \
-      for writes. Upper or lower case. See [levels](consistency.md) |
+      for writes. Upper or lower case. See [levels](../programs/consistency.md) |
       | `R n`, `W n` | a level of 1 to 16 replicas |
       | `default` (`KV.LEVEL` only) | removes the connection's level. The key's policy or the configuration decides \
       then |
       | *context* | a text that `KV.GET` or another command returned for this key. The empty one covers nothing. See \
-      [contexts](conflicts.md#what-is-a-context) |
+      [contexts](../programs/conflicts.md#what-is-a-context) |
       | `AFTER context` | The answer must cover the context |
       | `CONTEXT context` | The write supersedes exactly what the context covers |
       | `TIMEOUT` | 1 to 600000 milliseconds, limited by `request.max-timeout` (60000) |
-      | `MAXSTALE` | 0 to 3600000 milliseconds: [how old an answer may be](sessions.md#how-old-may-an-answer-be) |
+      | `MAXSTALE` | 0 to 3600000 milliseconds: \
+      [how old an answer may be](../programs/consistency.md#how-old-may-an-answer-be) |
       | *prefix* | all keys that begin with it |
       | `N` | 1 to 16 replicas |
 
@@ -54,8 +55,9 @@ final class CommandDocs {
       | | `context` | of the present value |
       | `KV.MGET`, `KV.MSET` | | An array with one such map, or an error, for each key. `KV.MSET` answers once for a \
       key that is given twice |
-      | `KV.SESSION TOKEN` | | [a text](sessions.md#how-does-a-session-move-to-another-connection) of at most 8 KiB |
-      | `KV.ONCE` | | the reply of its command: [exactly once](ordered-commands.md#how-do-i-repeat-a-command-safely) |
+      | `KV.SESSION TOKEN` | | [a text](../programs/consistency.md#how-do-i-read-my-own-writes) of at most 8 KiB |
+      | `KV.ONCE` | | the reply of its command: \
+      [exactly once](../programs/transactions.md#how-do-i-repeat-a-command-safely) |
       | `KV.LRANGE` | | An id and a value for each item, from the head on. `after` and `before` are such ids, or empty \
       for an end of the list. An item keeps its id, so pages miss nothing while clients pop |
       | `KV.RING` | `time`, `data-center` | the clock of this node in Unix milliseconds, and its data centre |
@@ -79,7 +81,7 @@ final class CommandDocs {
             Every command answers as in Redis, in RESP2 and RESP3, unless its line says otherwise.
             [Compatibility](compatibility.md#what-behaves-differently) lists the differences.
             *Since* is the first version of Redis with the command, or of Torc in the group Torc.
-            *Merges* says whether it [can do without a majority](collections.md#when-does-a-command-merge).
+            *Merges* says whether it [can do without a majority](../programs/conflicts.md#when-does-a-command-merge).
 
             This page is generated from the table that drives the parser and `COMMAND`. To write it again:
             `mvn -pl protocol test -Dtest=CommandDocsTest -Dcommands.write=true`.

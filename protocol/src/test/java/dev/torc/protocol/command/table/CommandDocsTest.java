@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
 class CommandDocsTest {
-  private static final Path PAGE = Path.of("..", "docs", "commands.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "commands.md");
 
   @Test
   void thePageHasEachCommand() {
@@ -23,7 +23,7 @@ class CommandDocsTest {
       Files.writeString(PAGE, CommandDocs.markdown());
     }
     assertThat(Files.exists(PAGE) ? Files.readString(PAGE) : "")
-        .as("docs/commands.md; write it anew: mvn -pl protocol test -Dtest=CommandDocsTest -Dcommands.write=true")
+        .as("%s; write it anew: mvn -pl protocol test -Dtest=CommandDocsTest -Dcommands.write=true", PAGE)
         .isEqualTo(CommandDocs.markdown());
   }
 }
