@@ -86,6 +86,11 @@
                 <copy todir="${home}">
                   <fileset dir="../.." includes="README.md,CHANGELOG.md,docs/**,deploy/alerts.yml,deploy/grafana-dashboard.json,deploy/kubernetes.yaml"/>
                 </copy>
+                <!-- A package lacks the other files of the checkout, so links to them become text. -->
+                <replaceregexp flags="g" encoding="UTF-8" replace="\1 (\2 in the source)"
+                    match="\[([^]]*)]\((?:\.\./\.\./)?((?:ARCHITECTURE|CONTRIBUTING|cli/|client/|cluster/|commands/|compat-tests/|engine/|verticles/|deploy/(?!alerts|grafana|kubernetes))[^)#]*)[^)]*\)">
+                  <fileset dir="${home}" includes="README.md,CHANGELOG.md,docs/**/*.md"/>
+                </replaceregexp>
                 <!-- The service has a directory of its own. -->
                 <copy todir="${project.build.directory}/deb" file="${home}/conf/torc.conf"/>
                 <touch datetime="${project.build.outputTimestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX">

@@ -3,17 +3,19 @@ package dev.torc.verticles;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -22,8 +24,13 @@ import org.junit.jupiter.api.Test;
 class DocumentationLinksTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final Set<String> NOT_OURS = Set.of("target", "data", "node_modules");
+  private static final Set<String> FETCHED = Set.of("compat-tests/servers", "compat-tests/redis-suite/source");
   private static final Pattern LINK = Pattern.compile("]\\(([^)\\s]+)\\)|<img src=\"([^\"]+)\"");
   private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
+  private static final Pattern PAGE_OF_THE_MANUAL = Pattern.compile("\\bdocs/[\\w/-]+\\.md(#[\\w-]+)?");
+  private static final String OF_A_FORMER_RELEASE = "kubernetes-at-72395826.yaml";
+  private static final Pattern COPIED = Pattern.compile("<fileset dir=\"\\.\\./\\.\\.\" includes=\"(README[^\"]+)\"");
+  private static final Pattern UNLINKED = Pattern.compile("in the source\\)\"\\s+match=\"([^\"]+)\"");
 
   private static final Pattern CLASS = Pattern.compile("`(?:[^` ]*/)?([A-Z][a-z]+(?:[A-Z][a-z]*)+)`");
   private static final Pattern TESTS = Pattern.compile("-Dtest=([\\w,]+)");
@@ -34,7 +41,7 @@ class DocumentationLinksTest {
     var broken = new ArrayList<String>();
     var pages = files(".md");
     for (var page : pages) {
-      relativeLinks(page).filter(target -> !leadsSomewhere(page, target))
+      relativeLinks(prose(page).stream()).filter(target -> !leadsSomewhere(page, target))
           .forEach(target -> broken.add(HOME.relativize(page) + ": " + target));
     }
     assertThat(pages).hasSizeGreaterThan(10);
@@ -42,19 +49,59 @@ class DocumentationLinksTest {
   }
 
   @Test
-  void everyPageOfTheManualIsReachedFromTheReadme() throws IOException {
-    var reached = new HashSet<Path>();
-    var next = new ArrayDeque<>(List.of(HOME.resolve("README.md")));
-    while (!next.isEmpty()) {
-      var page = next.remove();
-      if (Files.isRegularFile(page) && reached.add(page)) {
-        relativeLinks(page).map(target -> page.resolveSibling(target.replaceFirst("#.*", "")).normalize())
-            .filter(target -> target.toString().endsWith(".md")).forEach(next::add);
+  void everyPageOfTheManualIsAtMostTwoLinksFromTheReadme() throws IOException {
+    var first = linkedPages(HOME.resolve("README.md")).toList();
+    var reached = Stream.concat(first.stream(), first.stream().flatMap(DocumentationLinksTest::linkedPages)).toList();
+    assertThat(manual()).hasSizeGreaterThan(10).isSubsetOf(reached);
+  }
+
+  /** These are messages, alerts, the chart, the files of the packages, comments, and the tests that read pages. */
+  @Test
+  void everyPageThatAnotherFileNamesExists() throws IOException {
+    var named = new ArrayList<String>();
+    var broken = new ArrayList<String>();
+    for (var file : files("")) {
+      if (Files.isRegularFile(file) && !file.endsWith(OF_A_FORMER_RELEASE)) {
+        var text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        var targets = PAGE_OF_THE_MANUAL.matcher(text).results().map(MatchResult::group).toList();
+        named.addAll(targets);
+        targets.stream().filter(target -> !leadsSomewhere(HOME.resolve("README.md"), target))
+            .forEach(target -> broken.add(HOME.relativize(file) + ": " + target));
       }
     }
-    try (var manual = Files.list(HOME.resolve("docs"))) {
-      assertThat(reached).containsAll(manual.filter(page -> page.toString().endsWith(".md")).toList());
+    assertThat(named).hasSizeGreaterThan(50);
+    assertThat(broken).isEmpty();
+  }
+
+  @Test
+  void everyAlertNamesItsSectionOfTheManual() throws IOException {
+    var alerts = Stream.of(Files.readString(HOME.resolve("deploy/alerts.yml")).split("- alert: ")).skip(1);
+    assertThat(alerts).isNotEmpty().allSatisfy(alert -> assertThat(alert).containsPattern("runbook: \"docs/.*#"));
+  }
+
+  /** The build of the packages copies some files, and turns the links to all others into text. */
+  @Test
+  void noLinkOfThePackagedManualLeavesThePackage() throws IOException {
+    var build = Files.readString(HOME.resolve("deploy/packages/pom.xml"));
+    var packaged = FileSystems.getDefault().getPathMatcher("glob:{LICENSE," + attribute(build, COPIED) + "}");
+    var unlinked = Pattern.compile(attribute(build, UNLINKED));
+    var broken = new ArrayList<String>();
+    for (var page : files(".md").stream().filter(page -> packaged.matches(HOME.relativize(page))).toList()) {
+      relativeLinks(prose(page).stream().map(line -> unlinked.matcher(line).replaceAll("")))
+          .filter(target -> !packaged.matches(HOME.relativize(file(page, target))))
+          .forEach(target -> broken.add(HOME.relativize(page) + ": " + target));
     }
+    assertThat(manual()).allMatch(page -> packaged.matches(HOME.relativize(page)));
+    assertThat(broken).isEmpty();
+  }
+
+  /** {@link #everyClassThatAPageNamesExists} checks the names. */
+  @Test
+  void everyGuaranteeNamesItsTest() {
+    var rows = read(HOME.resolve("docs/programs/guarantees.md")).stream()
+        .dropWhile(line -> !line.equals("## On a healthy cluster"))
+        .filter(line -> line.startsWith("| ") && !line.endsWith("| test |"));
+    assertThat(rows).isNotEmpty().allMatch(row -> row.endsWith("Test` |"));
   }
 
   @Test
@@ -76,8 +123,26 @@ class DocumentationLinksTest {
     assertThat(unknown).isEmpty();
   }
 
-  private static Stream<String> relativeLinks(Path page) {
-    return prose(page).stream().flatMap(line -> LINK.matcher(line).results())
+  private static List<Path> manual() throws IOException {
+    return files(".md").stream().filter(page -> page.startsWith(HOME.resolve("docs"))).toList();
+  }
+
+  private static String attribute(String build, Pattern place) {
+    return place.matcher(build).results().findFirst().orElseThrow().group(1);
+  }
+
+  private static Stream<Path> linkedPages(Path page) {
+    return relativeLinks(prose(page).stream()).map(target -> file(page, target))
+        .filter(file -> file.toString().endsWith(".md"));
+  }
+
+  private static Path file(Path page, String target) {
+    var path = target.replaceFirst("#.*", "");
+    return path.isEmpty() ? page : page.resolveSibling(path).normalize();
+  }
+
+  private static Stream<String> relativeLinks(Stream<String> lines) {
+    return lines.flatMap(line -> LINK.matcher(line).results())
         .map(link -> link.group(1) == null ? link.group(2) : link.group(1)).filter(target -> !target.contains("://"));
   }
 
@@ -95,7 +160,8 @@ class DocumentationLinksTest {
       @Override
       public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
         var name = directory.getFileName().toString();
-        boolean isSkipped = !directory.equals(HOME) && (name.startsWith(".") || NOT_OURS.contains(name));
+        boolean isSkipped = !directory.equals(HOME) && (name.startsWith(".") || NOT_OURS.contains(name)
+            || FETCHED.stream().map(HOME::resolve).anyMatch(directory::equals));
         return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
       }
 
@@ -112,8 +178,7 @@ class DocumentationLinksTest {
 
   private static boolean leadsSomewhere(Path page, String target) {
     int hash = target.indexOf('#');
-    var path = hash < 0 ? target : target.substring(0, hash);
-    var file = path.isEmpty() ? page : page.resolveSibling(path);
+    var file = file(page, target);
     return Files.exists(file) && (hash < 0 || anchors(prose(file)).contains(target.substring(hash + 1)));
   }
 
