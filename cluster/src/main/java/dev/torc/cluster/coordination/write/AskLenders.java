@@ -31,6 +31,7 @@ import java.util.List;
 abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowActor {
 
   static final Outcome TOO_FEW = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "too few replicas have lent");
+  static final Outcome ALL_LENT = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "other nodes have all actors");
   static final Outcome MOVED = new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the slot has other owners");
 
   final PreferenceList replicas;
@@ -131,13 +132,15 @@ abstract sealed class AskLenders extends Coordination permits BorrowDot, BorrowA
 
   private void goOn(EventContext context) {
     boolean isReached = quorum.verdict() == Quorum.Verdict.REACHED;
-    if (isReached && (!hasLent() || wantsMore())) {
+    if (isReached && hasLent() && wantsMore()) {
       ask(order.live(), context);
     }
     // After a pause of this node, the answers may be older than a deletion that was reaped.
     if (context.now().steadyMillis() >= endsAtMillis() || quorum.verdict() == Quorum.Verdict.IMPOSSIBLE) {
       giveUp(TOO_FEW, context);
-    } else if (isReached && hasLent() && (!wantsMore() || openCalls() == 0)) {
+    } else if (isReached && !hasLent()) {
+      giveUp(ALL_LENT, context);
+    } else if (isReached && (!wantsMore() || openCalls() == 0)) {
       context.end(this);
       stamp(context);
     } else if (openCalls() == 0) {

@@ -134,6 +134,11 @@ public final class BorrowedWrites {
       }
     }
 
+    @Override
+    public void onWake(EventContext context) {
+      start(context);
+    }
+
     private boolean joins(Waiting next, EventContext context) {
       return next != null && next.write.terms().equals(running.getFirst().write.terms())
           && mayBorrow(next.write, context);
@@ -212,6 +217,10 @@ public final class BorrowedWrites {
       } else if (outcome.equals(BorrowDot.NEEDS_RECORD)) {
         putBack(0);
         borrowActor(context);
+      } else if (outcome.equals(AskLenders.ALL_LENT)
+          && context.now().steadyMillis() - running.getFirst().sinceMillis < context.config().hintAfterMillis()) {
+        putBack(0);
+        context.wakeAfter(this, 1);
       } else {
         onOutcomeOfAll(outcome, context);
         running.clear();

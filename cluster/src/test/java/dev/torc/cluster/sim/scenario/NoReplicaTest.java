@@ -16,7 +16,9 @@ import dev.torc.cluster.version.Context;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -134,6 +136,20 @@ class NoReplicaTest {
     assertThat(call("GET a")).containsExactly("$3 200");
     assertThat(found.record().version().size()).isLessThanOrEqualTo(2);
     assertThat(loans).hasSizeLessThanOrEqualTo(20 * 2 * replicas.length);
+  }
+
+  @Test
+  void aWriteWaitsForAFreeActorAndIsNotForwarded() {
+    var loans = LongStream.range(0, 100).boxed().toList();
+    Consumer<StoreStep> atAll = step -> IntStream.of(replicas).mapToObj(schedule.cluster::node)
+        .forEach(node -> node.disk().store().perform(List.of(step), node.moment()));
+    loans.forEach(loan -> atAll.accept(new LoanStep.Take(Schedule.key("a"), loan, List.of())));
+    schedule.cluster.node(replicas[0]).pause();
+    var sent = schedule.send(other, after(Context.NOTHING, "v"));
+    schedule.pass(200);
+    assertThat(sent.isAnswered()).isFalse();
+    loans.forEach(loan -> atAll.accept(new LoanStep.Return(Schedule.key("a"), loan)));
+    assertThat(sent.outcome()).isInstanceOf(Outcome.Written.class);
   }
 
   private static Request.Write after(Context context, String value) {
