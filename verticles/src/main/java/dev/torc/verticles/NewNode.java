@@ -24,6 +24,7 @@ final class NewNode implements AutoCloseable {
 
   private final Member member;
   private final Path directory;
+  private final NodeClock clock = new NodeClock();
   private final RocksEngine engine;
   private List<StoreStep> waiting = new ArrayList<>();
   private int slot;
@@ -34,7 +35,7 @@ final class NewNode implements AutoCloseable {
     this.member = member;
     this.directory = directory;
     this.engine = RocksEngine.open(EngineConfig.of(directory, memoryBytes),
-        EngineHost.ofThisMachine(new NodeClock()::now, new SecureRandom(), TorcNode::onBroken));
+        EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken));
   }
 
   Member member() {
@@ -45,7 +46,7 @@ final class NewNode implements AutoCloseable {
     return engine;
   }
 
-  /** The number of keys so far. */
+  /** The number of keys with a value so far, without elements. */
   long keys() {
     return keys;
   }
@@ -57,7 +58,7 @@ final class NewNode implements AutoCloseable {
     }
     slot = key.slot();
     bytes += record.valueBytes();
-    keys++;
+    keys += key.database() < Key.DATABASES && record.isLive(clock.now().wallMillis()) ? 1 : 0;
     waiting.add(new StoreStep.Merge(key, record));
   }
 

@@ -82,7 +82,7 @@ record OwnRestore(NodeConfig config) {
       }
     }
     DirectoryTree.delete(scratch);
-    LOG.info("restored {} records of the backup {}", restored.keys(), manifest);
+    LOG.info("restored {} keys of the backup {}", restored.keys(), manifest);
   }
 
   private String secret(BackupManifest manifest) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.verticles.config.Seed;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,9 +34,18 @@ class FormatThreeDataTest {
   @Test
   void aBackupIsRestoredWhole() throws Exception {
     ReleasedDataTest.unpack("/released/backups-at-72395826.zip", directory);
-    assertIsWhole(
-        new Restore(List.of(directory.resolve("n1"), directory.resolve("n2")), List.of(Seed.parse("127.0.0.1:7001")),
-            directory.resolve("new"), false).run().getFirst().directory());
+    var restored = new Restore(List.of(directory.resolve("n1"), directory.resolve("n2")),
+        List.of(Seed.parse("127.0.0.1:7001")), directory.resolve("new"), false).run().getFirst();
+    assertIsWhole(restored.directory());
+    FormatTwoDataTest.assertIsWhole(restored.directory(),
+        client -> assertThat(restored.keys()).isEqualTo(keys(client)));
+  }
+
+  private static long keys(RespClient client) {
+    return IntStream.range(0, 16)
+        .mapToLong(database -> Long.parseLong(
+            client.askAll("SELECT " + database, "DBSIZE", "SELECT 0").get(1).substring(1)))
+        .sum();
   }
 
   private static void assertIsWhole(Path data) throws InterruptedException {
