@@ -4,7 +4,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { FAULTS, Node, enterNamespace, settle } = require('./faults');
 const { findClients } = require('./load');
-const { Failure, memoryMib, sleep, sum } = require('./processes');
+const { Failure, memoryMib, nowSeconds, sleep, sum } = require('./processes');
 const { TORC, freePorts, metric, printHeading } = require('./servers');
 const { SickLoad } = require('./sick-load');
 const { Table } = require('./table');
@@ -22,13 +22,15 @@ async function measure(fault, sick, nodes, options) {
   await FAULTS[fault](sick, options.seconds, others);
   clearInterval(watch);
   const during = load.take();
-  await Promise.all([sleep(options.afterSeconds), settle(nodes)]);
+  const ended = nowSeconds();
+  const [settled] = await Promise.all([settle(nodes).then(() => nowSeconds() - ended), sleep(options.afterSeconds)]);
   const after = await load.stop();
   const errors = [healthy, during, after].flatMap(phase => phase.errors);
   console.error(`${fault} ${sick.name}: ${[healthy, during, after].map(phase => `${phase.rates.map(Math.round)} a second, ${
     Math.round(phase.pause * 1000)} ms`).join('; ')}; ${errors.length} errors ${errors[0] ?? ''}`);
   return {
     errors: errors.length,
+    settled,
     pause: Math.max(during.pause, after.pause),
     parts: healthy.rates.map((rate, i) => Math.min(during.rates[i], after.rates[i]) / rate),
   };
@@ -63,6 +65,7 @@ async function run(options) {
     table.add({ fault }, {
       errors: sum(all.map(it => it.errors)), 'pause ms': 1000 * Math.max(...all.map(it => it.pause)),
       '× BullMQ': least(0), '× sessions': least(1), '× plain': least(2),
+      'fit after s': Math.max(...all.map(it => it.settled)),
     });
   }
   table.print();

@@ -21,8 +21,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * A slow replica is not down. A process that is paused for two seconds keeps its connections. No request depends on
- * it.
+ * A slow replica is not down. A process that is paused for two seconds keeps its connections. No request depends on it.
  */
 class PausedReplicaTest {
   private static final int PAUSED = 1;
