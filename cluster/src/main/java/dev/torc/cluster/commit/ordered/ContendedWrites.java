@@ -89,6 +89,10 @@ public final class ContendedWrites {
 
     @Override
     public void onPart(Outcome outcome, EventContext context) {
+      if (context.ring().preferenceList(key.slot(), terms.replicas()).isMoving()) {
+        onMoving(outcome, context);
+        return;
+      }
       var answered = sent;
       sent = waiting;
       waiting = new ArrayList<>();
@@ -102,6 +106,18 @@ public final class ContendedWrites {
         context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
             new ReplyTarget.Part(this));
       }
+    }
+
+    /** A batch may have to wait for the copy of the slot. So the writes that are not applied are plain ones again. */
+    private void onMoving(Outcome outcome, EventContext context) {
+      lines.remove(key);
+      context.end(this);
+      if (outcome instanceof Outcome.Refused) {
+        waiting.addAll(0, sent);
+      } else {
+        sent.forEach(it -> context.reply(it.target, outcome));
+      }
+      waiting.forEach(it -> context.openHere(it.write, it.target));
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.topology.OperatorChange;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,30 @@ class BatchBesideMoveTest {
   @Test
   void itDoesNotIfTheOwnersTakeBatchesOfAnOlderEpoch() {
     assertThat(run(new TakesOldBatches())).isEqualTo(":1");
+  }
+
+  /** No batch passes, as while two next owners copy the slot. */
+  @Test
+  void aPlainWriteThatWaitsToBeOrderedIsPlainAgainWhenItsSlotMoves() {
+    var test = new Schedule().begin(4, true, KEY);
+    int[] replicas = test.replicas(KEY);
+    var node = test.cluster.node(replicas[0]);
+    var contention = new BatchStep.LongClaim(new BatchStep.Claim(1, 0, 0, List.of(Schedule.key(KEY)), 0));
+    node.perform(new Effect.Store(Effect.Store.UNANSWERED, contention));
+    test.pass(100);
+    var client = test.connect(replicas[0]);
+    assertThat(test.call(client, "SET " + KEY + " 1")).containsExactly("+OK");
+    test.hold(SlotStep.IsReady.class, Schedule.ANY);
+    test.hold(BatchStep.Prepare.class, Schedule.ANY);
+    var read = test.hold(StoreStep.Fetch.class, replicas[0]);
+    var replies = test.pipe(client, "SET " + KEY + " 2");
+    read.awaitOne();
+
+    node.topology().change(new OperatorChange.Stand(test.cluster.node(replicas[2]).id(), TopologyMember.Standing.OUT));
+    test.passUntil(() -> node.ring().preferenceList(Schedule.key(KEY).slot()).isMoving());
+    read.release();
+    test.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly("+OK");
   }
 
   private static String run(Schedule test) {
