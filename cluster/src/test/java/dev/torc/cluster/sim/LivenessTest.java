@@ -12,11 +12,7 @@ import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.Seeds;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchAnswer;
-import dev.torc.cluster.storage.LoanStep;
-import dev.torc.cluster.storage.MemoryReplicaStore;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.Moment;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -69,18 +65,6 @@ class LivenessTest {
   void aStaleCopyThatIsNotRepairedAtOnceLetsRequestsFail() {
     assertFound(Invariant.RECOVERS, Sickness.DEAD_BESIDE_STALE_COPY,
         losing(message -> message instanceof PeerMessage.Perform it && it.step() instanceof StoreStep.Look));
-  }
-
-  @Test
-  void aWriteThatIsForwardedToOneReplicaFailsWithIt() {
-    assertFound(Invariant.RECOVERS, Sickness.MUTE, new Mutant() {
-      @Override
-      public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
-        return step instanceof LoanStep
-            ? new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "nothing is lent")
-            : super.perform(store, step, now);
-      }
-    });
   }
 
   private static Mutant losing(Predicate<PeerMessage.Single> isLost) {

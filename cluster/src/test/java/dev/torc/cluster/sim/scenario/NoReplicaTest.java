@@ -9,7 +9,10 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -100,6 +103,21 @@ class NoReplicaTest {
     schedule.cluster.node(replicas[0]).resume();
     schedule.pass(2_000);
     assertThat(siblings()).containsExactly("new");
+  }
+
+  /** The mutant of the test above. */
+  @Test
+  void withoutLoansThatWriteDependsOnTheFrozenReplica() {
+    var test = new Schedule() {
+      @Override
+      public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
+        return step instanceof LoanStep
+            ? new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "nothing is lent")
+            : super.perform(store, step, now);
+      }
+    }.begin(5, false, "a").withQuickDisks();
+    test.cluster.node(replicas[0]).pause();
+    assertThat(test.send(other, after(Context.NOTHING, "new")).outcome()).isInstanceOf(Outcome.Uncertain.class);
   }
 
   @Test
