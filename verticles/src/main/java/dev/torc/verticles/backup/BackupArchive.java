@@ -69,17 +69,26 @@ public final class BackupArchive implements AutoCloseable {
 
   // ---- manifests
 
-  /** The newest first. Each manifest that cannot be read goes to the handler. */
+  /**
+   * The newest first. Each manifest that cannot be read goes to the handler. If the retention deletes one meanwhile,
+   * there is a newer one, so the target is listed again.
+   */
   public List<BackupManifest> list(Consumer<BackupException> onUnreadable) {
     var found = new ArrayList<BackupManifest>();
-    for (var listed : target.list(MANIFESTS)) {
-      var name = MANIFEST.matcher(listed.name());
-      try {
-        if (name.matches()) {
-          find(name.group(1)).ifPresent(found::add);
+    var tried = new HashSet<String>();
+    for (boolean isOutdated = true; isOutdated;) {
+      isOutdated = false;
+      for (var listed : target.list(MANIFESTS)) {
+        var name = MANIFEST.matcher(listed.name());
+        try {
+          if (name.matches() && tried.add(name.group(1))) {
+            var manifest = find(name.group(1));
+            manifest.ifPresent(found::add);
+            isOutdated |= manifest.isEmpty();
+          }
+        } catch (BackupException unreadable) {
+          onUnreadable.accept(unreadable);
         }
-      } catch (BackupException unreadable) {
-        onUnreadable.accept(unreadable);
       }
     }
     found.sort(Comparator.comparingLong(BackupManifest::takenMillis).thenComparing(BackupManifest::name).reversed());

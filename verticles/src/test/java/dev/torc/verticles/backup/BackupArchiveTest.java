@@ -12,6 +12,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,22 @@ class BackupArchiveTest {
     assertThat(archive.list()).hasSize(3).containsAll(kept).allSatisfy(it -> archive.verify(it.copies().getFirst()));
     assertThat(archive.pieces(NODE)).hasSize(3 * 2 + 1);
     assertThat(note).exists();
+  }
+
+  /** The handler runs between the listing and the reading of some manifests, whatever their order. */
+  @Test
+  void aListBesideTheRetentionHasTheNewestBackup() throws IOException {
+    var later = backUp("later", "c", false);
+    var manifests = root.resolve("manifests");
+    Files.delete(manifests.resolve("later.json"));
+    var damaged = IntStream.range(0, 20).mapToObj(number -> manifests.resolve("damaged" + number + ".json")).toList();
+    for (var file : damaged) {
+      Files.writeString(file, "{");
+    }
+    assertThat(archive.list(unreadable -> {
+      damaged.forEach(file -> archive.target.delete("manifests/" + file.getFileName()));
+      archive.target.write("manifests/later.json", later.encoded());
+    })).containsExactly(later);
   }
 
   @Test
