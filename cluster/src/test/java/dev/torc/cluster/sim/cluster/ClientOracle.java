@@ -51,7 +51,9 @@ public final class ClientOracle {
         operation.acknowledged.or(of(write.key()).acknowledged[n]);
       }
     } else if (operation.request instanceof Request.Read read) {
-      int others = replicas - cluster.required(operation.node, read.key(), read.level());
+      // A read of a moving slot may end among the next owners.
+      int others = replicas - Math.min(cluster.required(operation.node, read.key(), read.level()),
+          cluster.requiredOfNext(operation.node, read.key(), read.level()));
       for (int n = others + 1; n <= replicas; n++) {
         operation.acknowledged.or(of(read.key()).acknowledged[n]);
         operation.read.or(of(read.key()).read[n]);
