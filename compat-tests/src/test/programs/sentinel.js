@@ -1,18 +1,22 @@
-// Clients that find their node through Sentinel: node sentinel.js PORT...
-// For each line of its input, it prints the ports at which they are served, with 0 after an error.
+// A client that finds its node through Sentinel: node sentinel.js ioredis|node-redis PORT...
+// For each line of its input, it prints the port at which it is served, or 0 after an error.
 const readline = require('node:readline');
 const Redis = require('ioredis');
 const { createSentinel } = require('redis');
 
-const nodes = process.argv.slice(2).map(port => ({ host: '127.0.0.1', port: Number(port) }));
+const nodes = process.argv.slice(3).map(port => ({ host: '127.0.0.1', port: Number(port) }));
 const ignore = () => {};
 
 async function main() {
-  const clients = [new Redis({ name: 'mymaster', sentinels: nodes, failoverDetector: true }).on('error', ignore),
-    await createSentinel({ name: 'mymaster', sentinelRootNodes: nodes }).on('error', ignore).connect()];
+  // node-redis logs its retries.
+  console.log = console.error;
+  // Without pauses between its attempts, ioredis gets the events of a failover while it asks for the master.
+  const client = process.argv[2] === 'ioredis'
+    ? new Redis({ name: 'mymaster', sentinels: nodes, failoverDetector: true, retryStrategy: () => 0 })
+      .on('error', ignore)
+    : await createSentinel({ name: 'mymaster', sentinelRootNodes: nodes }).on('error', ignore).connect();
   for await (const _ of readline.createInterface({ input: process.stdin })) {
-    const ports = clients.map(client => client.info('server').then(text => text.match(/tcp_port:(\d+)/)[1], () => 0));
-    console.log([...new Set(await Promise.all(ports))].join());
+    process.stdout.write(`${await client.info('server').then(text => text.match(/tcp_port:(\d+)/)[1], () => 0)}\n`);
   }
   process.exit();
 }

@@ -18,6 +18,7 @@ import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.cluster.version.SiblingLimits;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.verticles.client.CommandRunner;
@@ -148,6 +149,7 @@ final class LoopVerticle extends VerticleBase {
       case AWAITED -> node.notifications().arrivals().onAwaited(it);
       case PRECEDENCE -> node.notifications().arrivals().onPrecedence(it);
       case MASTERS -> node.sentinel().onGossip(it.text());
+      case PRESENCE -> Polls.answer(it, Bytes.EMPTY, node.shared());
       case RECEIPT -> witnesses.onNotice(it, commands.receipts());
       case BACKUP -> Polls.answer(it, node.backups().answer(it.text()), node.shared());
       case ADDED -> node.notifications().arrivals().onAdded(it);

@@ -106,7 +106,9 @@ public sealed interface PeerMessage {
     /** A question that has the receiver do its part of a backup. From format 4 on. */
     BACKUP,
     /** The receipt of a pop, or its withdrawal. From format 4 on. */
-    RECEIPT
+    RECEIPT,
+    /** A question that shows only that the receiver runs. From format 4 on. */
+    PRESENCE
   }
 
   /**

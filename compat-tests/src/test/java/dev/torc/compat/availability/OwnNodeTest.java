@@ -52,9 +52,13 @@ class OwnNodeTest {
       servedBy
           .forEach((name, port) -> Eventually.that(name + " is served", PATIENCE, () -> ports.contains(port.call())));
       int own = ports.indexOf(master(0));
-      cluster.kill(own);
+      // The clients ask at once, before any node has replaced the master.
+      long pid = cluster.pid(own);
+      Torc.signal("KILL", pid);
+      var others = ports.stream().filter(port -> !port.equals(ports.get(own))).toList();
       servedBy.forEach(
-          (name, port) -> Eventually.that(name + " has followed", PATIENCE, () -> ports.contains(port.call())));
+          (name, port) -> Eventually.that(name + " has followed", PATIENCE, () -> others.contains(port.call())));
+      Eventually.that("the process has ended", PATIENCE, () -> ProcessHandle.of(pid).isEmpty());
       Eventually.that("the others agree", PATIENCE, () -> master((own + 1) % 3).equals(master((own + 2) % 3)));
       assertThat(master((own + 1) % 3)).isNotEqualTo(ports.get(own));
     }
@@ -73,6 +77,10 @@ class OwnNodeTest {
         assertThat(master(own)).isEqualTo(master(other));
         Torc.signal("STOP", pid);
         writer.send(RespSocket.command("SET", "state", "old"));
+        try (var sentinel = RespSocket.connect(cluster.sentinelPort(other))) {
+          assertThat(sentinel.call("SENTINEL", "MASTER", "mymaster").toString())
+              .doesNotContainPattern("port, " + cluster.port(own) + ", .*flags, master");
+        }
         assertThat(later.call("BLPOP", "nothing", "3")).isNull();
         later.call("SET", "state", "new");
         later.call("LPUSH", "jobs", "job");

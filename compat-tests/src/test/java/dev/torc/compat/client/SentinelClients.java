@@ -33,9 +33,10 @@ public final class SentinelClients implements AutoCloseable {
 
   /** By the name of the client. */
   public Map<String, Callable<String>> open(List<Integer> ports) throws IOException {
-    program("node", "sentinel.js", ports);
-    program("/usr/bin/python3", "sentinel.py", ports);
-    program("ruby", "sentinel.rb", ports);
+    program("node-redis", ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), "node-redis");
+    program("ioredis", ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), "ioredis");
+    program("redis-py", ports, "/usr/bin/python3", Packages.PROGRAMS.resolve("sentinel.py"));
+    program("redis-rb", ports, "ruby", Packages.PROGRAMS.resolve("sentinel.rb"));
     var urls = ports.stream().map(port -> "redis://" + HOST + ":" + port).toList();
 
     var jedis = RedisSentinelClient.builder().masterName(NAME)
@@ -63,11 +64,11 @@ public final class SentinelClients implements AutoCloseable {
     return servedBy;
   }
 
-  private void program(String runtime, String file, List<Integer> ports) throws IOException {
-    var line = Stream.concat(Stream.of(runtime, Packages.PROGRAMS.resolve(file)), ports.stream()).map(Object::toString)
+  private void program(String name, List<Integer> ports, Object... command) throws IOException {
+    var line = Stream.concat(Stream.of(command), ports.stream()).map(Object::toString)
         .toList();
-    var process = new ProcessBuilder(line).redirectErrorStream(true).start();
-    add(file, () -> {
+    var process = new ProcessBuilder(line).redirectError(ProcessBuilder.Redirect.INHERIT).start();
+    add(name, () -> {
       process.outputWriter().append('\n').flush();
       return process.inputReader().readLine();
     }, process::destroyForcibly);

@@ -4,6 +4,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.sentinel.MasterChoice;
 import dev.torc.cluster.sentinel.Masters;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.PubSubCommand;
@@ -32,6 +33,8 @@ public final class NodeSentinel implements Masters.Effects {
   private final SharedView shared;
   private final ClientRegistry clients;
   private final Masters masters;
+  /** The peers in this data centre that had a link at the last tick. */
+  private List<Member> linked = List.of();
 
   public NodeSentinel(SharedView shared, ClientRegistry clients, List<String> names) {
     this.shared = shared;
@@ -45,6 +48,10 @@ public final class NodeSentinel implements Masters.Effects {
     return use.apply(masters);
   }
 
+  public synchronized MasterChoice masterOf(Bytes name) {
+    return masters.masterOf(name, SystemClock.now());
+  }
+
   public synchronized void onGossip(Bytes gossip) {
     masters.onGossip(gossip);
   }
@@ -55,7 +62,7 @@ public final class NodeSentinel implements Masters.Effects {
     var self = view.self();
     var near = view.members().stream().filter(it -> it.isInRing() && it.dataCenter().equals(self.dataCenter()))
         .toList();
-    var linked = near.stream().filter(it -> isLinked.test(it.id())).toList();
+    linked = near.stream().filter(it -> isLinked.test(it.id())).toList();
     long reached = view.members().stream().map(Member::id).filter(isLinked).count();
     var serving = new HashSet<>(view.serving());
     var fit = Stream.concat(linked.stream(), view.hasLeft() ? Stream.empty() : Stream.of(self)).map(Member::id)
@@ -82,14 +89,29 @@ public final class NodeSentinel implements Masters.Effects {
     for (boolean isSecure : List.of(false, true)) {
       var replies = new SentinelReplies(view, new LocalEnd(view.self().host(), isSecure));
       var old = name.text() + " " + String.join(" ", replies.address(from));
-      publish("+sdown", "master " + old, isSecure);
-      publish("+switch-master", old + " " + String.join(" ", replies.address(to)), isSecure);
+      var channels = clients.sentinelChannels(isSecure);
+      channels.deliver(event("+sdown", "master " + old));
+      channels.deliver(event("+switch-master", old + " " + String.join(" ", replies.address(to))),
+          client -> hasEnded(from) && isIoredis(client));
     }
   }
 
-  private void publish(String channel, String text, boolean isSecure) {
-    clients.sentinelChannels(isSecure)
-        .deliver(new PubSubCommand.Publish(PubSubCommand.Kind.CHANNEL, Bytes.of(channel), Bytes.of(text)));
+  private static PubSubCommand.Publish event(String channel, String text) {
+    return new PubSubCommand.Publish(PubSubCommand.Kind.CHANNEL, Bytes.of(channel), Bytes.of(text));
+  }
+
+  /** Its link has ended before gossip misses it. So the connections of its clients have ended too. */
+  private boolean hasEnded(NodeId node) {
+    var view = shared.current();
+    return !node.equals(view.self().id()) && view.isAlive(node) && linked.stream().map(Member::id).noneMatch(node::equals);
+  }
+
+  /**
+   * ioredis asks for the master again after a lost connection. If it gets +switch-master while it asks, it ends and never
+   * connects again.
+   */
+  private static boolean isIoredis(ClientConnection client) {
+    return client.session().libraryName().text().startsWith("ioredis");
   }
 
   /** A node that stops ends its connections later, when load balancers have noticed it. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,11 @@ public final class Channels {
    * @return the number of deliveries; a client gets the message once for each of its channels and patterns that match
    */
   public int deliver(Publish publish) {
+    return deliver(publish, client -> false);
+  }
+
+  /** As {@link #deliver(Publish)}, without some of the listeners. */
+  public int deliver(Publish publish, Predicate<ClientConnection> isLeftOut) {
     var channel = RespValue.bulk(publish.channel());
     var message = RespValue.bulk(publish.message());
     var deliveries = new ArrayList<Delivery>();
@@ -74,6 +80,7 @@ public final class Channels {
         }
       });
     }
+    deliveries.removeIf(delivery -> isLeftOut.test(delivery.to));
     deliveries.forEach(delivery -> delivery.message.retain());
     var byLoop = new LinkedHashMap<ClientLoop, List<Delivery>>();
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())

@@ -90,6 +90,10 @@ public final class ClientSession {
     name = newName;
   }
 
+  public Bytes libraryName() {
+    return libraryName;
+  }
+
   public void libraryName(Bytes newLibraryName) {
     libraryName = newLibraryName;
   }

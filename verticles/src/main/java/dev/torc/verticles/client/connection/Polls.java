@@ -15,10 +15,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /**
- * Asks all other nodes a question, and collects their answers. These arrive on any event loop, so any thread may use
- * it.
+ * Asks other nodes a question, and collects their answers. These arrive on any event loop, so any thread may use it.
  */
 public final class Polls {
   /** After this time, the nodes that have not answered are left out. */
@@ -41,13 +41,28 @@ public final class Polls {
   }
 
   /** The result is completed on any thread, and never fails. */
-  public synchronized CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question,
-      SharedView shared) {
+  public CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question, SharedView shared) {
+    return open(subject, question, shared, shared::postToAll);
+  }
+
+  /** @param result the next step of the current command. It learns whether the node has answered */
+  public void askOne(NodeId node, PeerMessage.Subject subject, SharedView shared, Vertx vertx,
+      Consumer<Boolean> result) {
+    var back = Scopes.backOn(vertx.getOrCreateContext());
+    var unused = open(subject, Bytes.EMPTY, shared, notice -> {
+      shared.post(node, notice);
+      return 1;
+    }).thenAccept(answers -> back.execute(() -> result.accept(!answers.isEmpty())));
+  }
+
+  /** @param post returns the number of receivers */
+  private synchronized CompletableFuture<List<Bytes>> open(PeerMessage.Subject subject, Bytes question,
+      SharedView shared, ToIntFunction<PeerMessage.Notice> post) {
     var poll = new Poll();
     long id = ++lastId;
     open.put(id, poll);
     var asker = new ByteWriter(16).i64(shared.current().self().id().value()).i64(id);
-    poll.unanswered = shared.postToAll(new PeerMessage.Notice(subject, Bytes.of(asker.toArray()), question));
+    poll.unanswered = post.applyAsInt(new PeerMessage.Notice(subject, Bytes.of(asker.toArray()), question));
     if (poll.unanswered == 0) {
       poll.ended.complete(null);
     }

@@ -26,9 +26,9 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
     var name = command.name();
     return switch (command.question()) {
       case ADDRESS -> RespValue.array(bulks(address(masters.masterOf(name, now).node()).toArray()));
-      case MASTER -> master(name, masters.masterOf(name, now));
+      case MASTER -> master(name, masters.masterOf(name, now), true);
       case MASTERS ->
-        RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now))).toList());
+        RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now), true)).toList());
       case REPLICAS -> RespValue.EMPTY_ARRAY;
       case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
       case QUORUM -> quorum();
@@ -59,10 +59,11 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
     return List.of(NodeNames.host(member, view.self(), end), Integer.toString(port));
   }
 
-  private RespValue master(Bytes name, MasterChoice choice) {
+  public RespValue master(Bytes name, MasterChoice choice, boolean isUp) {
     var address = address(choice.node());
     return new RespValue.MapReply(bulks("name", name, "ip", address.getFirst(), "port", address.getLast(), "runid",
-        NodeNames.id(choice.node()), "flags", "master", "role-reported", "master", "config-epoch", choice.version(),
+        NodeNames.id(choice.node()), "flags", isUp ? "master" : "s_down,master", "role-reported", "master",
+        "config-epoch", choice.version(),
         "num-slaves", 0, "num-other-sentinels", others().size(), "quorum", 1));
   }
 

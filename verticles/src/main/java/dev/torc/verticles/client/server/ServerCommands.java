@@ -14,7 +14,6 @@ import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
-import dev.torc.verticles.client.reply.SentinelReplies;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
@@ -59,6 +58,7 @@ public final class ServerCommands {
     switch (command) {
       case ServerCommand.ConfigSet set -> configure(set, reply);
       case ServerCommand.Save save -> save(save, reply);
+      case ServerCommand.Sentinel asked -> new SentinelCommands(vertx, node).run(asked, connection.localEnd(), reply);
       case ServerCommand.KvSlowLog log -> times.slowLogOfCluster(log.count(), by.identity().user(), vertx, reply);
       default -> reply.accept(reply(command, connection, by));
     }
@@ -169,10 +169,9 @@ public final class ServerCommands {
       case ServerCommand.LatencyHistogram asked -> times.histograms(asked.names());
       case ServerCommand.MemoryStats stats -> MemoryUse.of(node).stats(node);
       case ServerCommand.Lolwut art -> drawing();
-      case ServerCommand.Sentinel asked ->
-        node.sentinel().ask(masters -> new SentinelReplies(node.view(), end).reply(asked, masters, SystemClock.now()));
       case ServerCommand.Shutdown shutdown -> shutDown(connection);
       case ServerCommand.ConfigSet set -> throw new IllegalArgumentException("its reply follows later");
+      case ServerCommand.Sentinel asked -> throw new IllegalArgumentException("its reply follows later");
       case ServerCommand.Save save -> throw new IllegalArgumentException("its reply follows later");
       case ServerCommand.KvSlowLog log -> throw new IllegalArgumentException("its reply follows later");
     };
