@@ -26,8 +26,10 @@ const STEPS = {
 class SickLoad {
   isRunning = true;
 
-  constructor(ports) {
+  /** A limit is in operations a second, for each of the three loads; 0 for none. */
+  constructor(ports, limit = 0) {
     this.take();
+    this.gapSeconds = limit && 1 / limit;
     this.address = client => ({ port: ports[client % ports.length], host: '127.0.0.1', maxRetriesPerRequest: null });
     this.ends = [this.queue(), ...Object.keys(STEPS)
       .flatMap(name => Array.from({ length: CLIENTS }, (_, client) => this.repeat(name, client)))];
@@ -52,6 +54,9 @@ class SickLoad {
     while (this.isRunning) {
       const begin = nowSeconds();
       await STEPS[name](redis, client).then(() => this.onDone(name, begin), this.onError);
+      if (this.gapSeconds) {
+        await sleep(Math.max(0, begin + CLIENTS * this.gapSeconds - nowSeconds()));
+      }
     }
     redis.disconnect();
   }
@@ -65,8 +70,8 @@ class SickLoad {
       this.onDone('bullmq', last);
       [open, last] = [open - 1, nowSeconds()];
     }));
-    for (; this.isRunning; await sleep(0.002)) {
-      for (; open < OPEN_JOBS; open++) {
+    for (; this.isRunning; await sleep(this.gapSeconds || 0.002)) {
+      for (const most = this.gapSeconds ? Math.min(open + 1, OPEN_JOBS) : OPEN_JOBS; open < most; open++) {
         queue.add('job', {}, { removeOnComplete: true }).catch(error => this.onError(error) && open--);
       }
     }

@@ -12,7 +12,7 @@ const { Table } = require('./table');
 /** The lesser rates of the fault and of the time after it, as parts of the healthy ones. */
 async function measure(fault, sick, nodes, options) {
   const others = nodes.filter(node => node !== sick);
-  const load = new SickLoad(others.map(node => node.port));
+  const load = new SickLoad(others.map(node => node.port), options.limit);
   await sleep(0.5);
   load.take();
   await sleep(Math.min(options.seconds / 2, 10));
@@ -88,7 +88,7 @@ module.exports = {
     tests: Object.keys(FAULTS),
     options: {
       servers: ['torc3'], former: '', tests: Object.keys(FAULTS), seconds: 20, 'after-seconds': 60, 'warm-ups': 9,
-      'executor-only': false,
+      'executor-only': false, limit: 0,
     },
     run,
   },
