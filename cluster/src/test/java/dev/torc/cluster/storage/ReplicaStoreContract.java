@@ -276,6 +276,28 @@ public abstract class ReplicaStoreContract extends LookContract {
     assertThat(((StoreAnswer.LentActor) later).actor()).isNotIn(lent);
   }
 
+  @Test
+  void beyondTheLimitOfOpenLoansTheOldestActorIsNeverLentAgain() {
+    var store = store();
+    long oldest = lentActor(store, 0);
+    store.perform(LongStream.range(1, Loans.MOST_OPEN)
+        .<StoreStep>mapToObj(loan -> new LoanStep.Take(key("other" + loan), loan, List.of())).toList(), NOW);
+
+    assertThat(LongStream.rangeClosed(1, Loans.ACTORS).mapToObj(loan -> lentActor(store, loan))).doesNotContain(oldest);
+  }
+
+  @Test
+  void anActorIsNeverLentAgainAfterTheStoreHasReleasedItsWrite() {
+    var store = store();
+    long actor = lentActor(store, 1);
+    var written = record("1", new Dot(actor, 1));
+    one(store, new StoreStep.Merge(key("a"), written));
+    one(store, new LoanStep.Return(key("a"), 1));
+
+    assertThat(one(store, new ReapStep.Release(key("a"), written))).isEqualTo(new ReapAnswer.Reaped(true));
+    assertThat(lentActor(store, 2)).isNotEqualTo(actor);
+  }
+
   private static LoanStep.Take take(long loan) {
     return new LoanStep.Take(key("a"), loan, List.of());
   }
