@@ -176,10 +176,12 @@ final class OpenOperations {
     switch (kind) {
       case LATE -> operation.onLate(context);
       case TIMEOUT -> {
+        if (context.now().steadyMillis() >= operation.endsAtMillis()) {
+          operation.onTimeout(context);
+        }
+        // The operation may have got more time, also at its timeout.
         if (context.now().steadyMillis() < operation.endsAtMillis()) {
           deadlines.add(operation.endsAtMillis(), operation.id() << KIND_BITS | TIMEOUT);
-        } else {
-          operation.onTimeout(context);
         }
       }
       case WAKE -> operation.onWake(context);

@@ -62,7 +62,7 @@ public final class OrderedCoordination extends Coordination {
   private Request.Once once;
   private long requestId;
   private long deadlineMillis;
-  /** The deadline is so much later than the timeout. The request gets this time if an executor fails it. */
+  /** The deadline is so much later than the timeout. The request gets this time if an executor fails it, or a crowd delays it. */
   private long spareMillis;
   private CommitLevel level;
   private int anchor;
@@ -289,13 +289,36 @@ public final class OrderedCoordination extends Coordination {
   private void passOver(Request.Sending next, EventContext context) {
     if (context.now().steadyMillis() - sentMillis >= Routes.SILENT_MILLIS) {
       routes.onFailed(executor, context.now());
-      allowUpTo(timeoutMillis(context.config()) + spareMillis, context.config());
-      spareMillis = 0;
+      takeSpareTime(context);
     }
-    sending = next.compareTo(sending) > 0 ? next : sending;
     passedOver.add(executor);
     context.announce(Effect.Event.STRONG_HANDED_ON);
+    sendAgain(next, context);
+  }
+
+  private void takeSpareTime(EventContext context) {
+    allowUpTo(timeoutMillis(context.config()) + spareMillis, context.config());
+    spareMillis = 0;
+  }
+
+  private void sendAgain(Request.Sending next, EventContext context) {
+    sending = next.compareTo(sending) > 0 ? next : sending;
+    isNearby &= !sending.isAgain();
     send(context);
+  }
+
+  /** A crowd also delays the requests that came before it, for example on nodes that have just started. */
+  private boolean isDelayedByCrowd(EventContext context) {
+    return spareMillis > 0 && routes.open() >= CROWD && !hasTimeLeft(context);
+  }
+
+  private boolean hasTimeLeft(EventContext context) {
+    return leftMillis(context) > timeoutMillis(context.config()) / MARGIN_PARTS;
+  }
+
+  private void outlastCrowd(Request.Sending next, EventContext context) {
+    takeSpareTime(context);
+    sendAgain(next, context);
   }
 
   @Override
@@ -307,13 +330,14 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
-    boolean mayPassOver = !executor.equals(context.self())
-        && leftMillis(context) > timeoutMillis(context.config()) / MARGIN_PARTS;
+    boolean mayPassOver = !executor.equals(context.self()) && hasTimeLeft(context);
     switch (outcome) {
       case Outcome.Executed it -> {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
       }
+      case Outcome.Uncertain it when isDelayedByCrowd(context) -> outlastCrowd(Request.Sending.AGAIN, context);
+      case Outcome.Refused it when isDelayedByCrowd(context) -> outlastCrowd(sending, context);
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it -> prolong(it, context);
@@ -364,6 +388,10 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
+    if (isDelayedByCrowd(context)) {
+      outlastCrowd(Request.Sending.AGAIN, context);
+      return;
+    }
     finish(onlyReads
         ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
         : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),
