@@ -62,7 +62,10 @@ public final class OrderedCoordination extends Coordination {
   private Request.Once once;
   private long requestId;
   private long deadlineMillis;
-  /** The deadline is so much later than the timeout. The request gets this time if an executor fails it, or a crowd delays it. */
+  /**
+   * The deadline is so much later than the timeout. The request gets this time if an executor fails it, or others delay
+   * it.
+   */
   private long spareMillis;
   private CommitLevel level;
   private int anchor;
@@ -171,14 +174,9 @@ public final class OrderedCoordination extends Coordination {
     }
     allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
     if (routes.open() >= CROWD && terms.timeoutMillis() == 0 && once == null) {
-      allowUpTo(Math.min(CROWD_TIMEOUTS * context.config().timeoutMillis(), context.config().maxTimeoutMillis()),
-          context.config());
+      allowUpTo(crowdMillis(context), context.config());
     }
-    spareMillis = once == null && terms.timeoutMillis() == 0
-        ? Math.clamp(context.config().maxTimeoutMillis() - leftMillis(context), 0, context.config().timeoutMillis())
-        : 0;
-    requestId = once == null ? own.nextId() : once.id();
-    deadlineMillis = deadlineMillis(context);
+    takeId(context);
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     routes.onBegun(this, context.now());
@@ -187,6 +185,18 @@ public final class OrderedCoordination extends Coordination {
     isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
         && own.place(mainKey(), context).nodes().isOwner(context.self()) && !Routes.hasFitter(anchor, context));
     send(context);
+  }
+
+  private static long crowdMillis(EventContext context) {
+    return Math.min(CROWD_TIMEOUTS * context.config().timeoutMillis(), context.config().maxTimeoutMillis());
+  }
+
+  private void takeId(EventContext context) {
+    spareMillis = once == null && terms.timeoutMillis() == 0
+        ? Math.clamp(context.config().maxTimeoutMillis() - leftMillis(context), 0, context.config().timeoutMillis())
+        : 0;
+    requestId = once == null ? own.nextId() : once.id();
+    deadlineMillis = deadlineMillis(context);
   }
 
   private long deadlineMillis(EventContext context) {
@@ -307,17 +317,32 @@ public final class OrderedCoordination extends Coordination {
     send(context);
   }
 
-  /** A crowd also delays the requests that came before it, for example on nodes that have just started. */
-  private boolean isDelayedByCrowd(EventContext context) {
-    return spareMillis > 0 && routes.open() >= CROWD && !hasTimeLeft(context);
+  /**
+   * Whether its time is over for a reason that passes. A crowd also delays the requests that came before it. And while
+   * a majority answers, the request waits for other batches, such as those of a slow executor.
+   */
+  private boolean isOnlyDelayed(EventContext context) {
+    return spareMillis > 0 && !hasTimeLeft(context) && (routes.open() >= CROWD || keys.stream()
+        .allMatch(key -> own.place(key, context).hasMajority(node -> answers(node, context))));
+  }
+
+  private static boolean answers(NodeId node, EventContext context) {
+    return node.equals(context.self())
+        || (context.isLive(node) && context.silentMillis(node) <= context.config().timeoutMillis() / 2);
   }
 
   private boolean hasTimeLeft(EventContext context) {
     return leftMillis(context) > timeoutMillis(context.config()) / MARGIN_PARTS;
   }
 
-  private void outlastCrowd(Request.Sending next, EventContext context) {
-    takeSpareTime(context);
+  /** If no batch has the request, it can begin again under a new id, with the time of a crowd. */
+  private void tryLonger(Request.Sending next, EventContext context) {
+    if (!next.isAgain() && timeoutMillis(context.config()) < crowdMillis(context)) {
+      allowUpTo(crowdMillis(context), context.config());
+      takeId(context);
+    } else {
+      takeSpareTime(context);
+    }
     sendAgain(next, context);
   }
 
@@ -336,8 +361,8 @@ public final class OrderedCoordination extends Coordination {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
       }
-      case Outcome.Uncertain it when isDelayedByCrowd(context) -> outlastCrowd(Request.Sending.AGAIN, context);
-      case Outcome.Refused it when isDelayedByCrowd(context) -> outlastCrowd(sending, context);
+      case Outcome.Uncertain it when isOnlyDelayed(context) -> tryLonger(Request.Sending.AGAIN, context);
+      case Outcome.Refused it when isOnlyDelayed(context) -> tryLonger(sending, context);
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it -> prolong(it, context);
@@ -388,8 +413,8 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
-    if (isDelayedByCrowd(context)) {
-      outlastCrowd(Request.Sending.AGAIN, context);
+    if (isOnlyDelayed(context)) {
+      tryLonger(Request.Sending.AGAIN, context);
       return;
     }
     finish(onlyReads

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** No replica votes for longer than a timeout, as when many clients return to nodes that have just started. */
+/** Requests are delayed for longer than a timeout, as when many clients return to nodes that have just started. */
 class CrowdTest {
 
   private static final int CLIENTS = 40;
@@ -56,8 +57,21 @@ class CrowdTest {
   }
 
   @Test
-  void aRequestWithoutACrowdEndsWithItsTimeout() {
-    schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
+  void aRequestOutlastsTheLocksOfAnotherExecutor() {
+    var ends = schedule.hold(BatchStep.End.class, Schedule.ANY);
+    var recoveries = schedule.hold(BatchStep.Recover.class, Schedule.ANY);
+    schedule.call(schedule.connect(replicas[1]), "INCR n");
+    var reply = increment(replicas[0], 1).getFirst();
+    schedule.pass(2 * delayMillis);
+    List.of(ends, recoveries).forEach(Schedule.Hold::drop);
+    schedule.passUntil(() -> !reply.isEmpty());
+
+    assertThat(reply).containsExactly(":2");
+  }
+
+  @Test
+  void aRequestAloneBesideSilentReplicasEndsWithItsTimeout() {
+    schedule.hold((node, effect) -> effect instanceof Effect.Answer);
     var reply = increment(replicas[0], 1).getFirst();
     schedule.pass(delayMillis);
 

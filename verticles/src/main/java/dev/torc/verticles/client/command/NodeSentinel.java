@@ -103,12 +103,13 @@ public final class NodeSentinel implements Masters.Effects {
   /** Its link has ended before gossip misses it. So the connections of its clients have ended too. */
   private boolean hasEnded(NodeId node) {
     var view = shared.current();
-    return !node.equals(view.self().id()) && view.isAlive(node) && linked.stream().map(Member::id).noneMatch(node::equals);
+    return !node.equals(view.self().id()) && view.isAlive(node)
+        && linked.stream().map(Member::id).noneMatch(node::equals);
   }
 
   /**
-   * ioredis asks for the master again after a lost connection. If it gets +switch-master while it asks, it ends and never
-   * connects again.
+   * ioredis asks for the master again after a lost connection. If it gets +switch-master while it asks, it ends and
+   * never connects again.
    */
   private static boolean isIoredis(ClientConnection client) {
     return client.session().libraryName().text().startsWith("ioredis");
