@@ -94,7 +94,7 @@ public final class CatchUp implements BackgroundTask {
     this.replicas = replicas;
     this.listener = listener;
     this.pageSize = new PageSize(config, open::size);
-    this.pace = new Pace(config.maxBytesPerSecond());
+    this.pace = new Pace(config.maxBytesPerSecond(), true);
     this.movingPace = new Pace(config.maxMovedBytesPerSecond());
   }
 

@@ -23,8 +23,8 @@ public final class Pace {
   /** By how much the byte limit rises for urgent work. */
   static final int HURRY = 4;
   /**
-   * Requests with fewer bytes on average are not what makes a store slow. Without a configured limit, some of them may
-   * always be open. Otherwise almost empty slots would move one by one on a busy machine.
+   * Requests with fewer bytes on average are not what makes a store slow. Some of them may always be open for a replica
+   * that catches up, and without a configured limit. Otherwise a busy machine would take almost empty slots one by one.
    */
   private static final double LIGHT_BYTES = 2 << 10;
   static final int LIGHT_OPEN = 8;
@@ -32,6 +32,7 @@ public final class Pace {
   private static final double WEIGHT = 1 / 16.0;
 
   private final long configured;
+  private final boolean isNeeded;
   private long maxBytesPerSecond;
   private final DelayWindow window = new DelayWindow(FIRST, SLACK_MILLIS);
   private final SpareRate spare = new SpareRate();
@@ -45,6 +46,12 @@ public final class Pace {
   private boolean hurries;
 
   public Pace(long maxBytesPerSecond) {
+    this(maxBytesPerSecond, false);
+  }
+
+  /** @param isNeeded whether a replica counts in no quorum until the work is done */
+  public Pace(long maxBytesPerSecond, boolean isNeeded) {
+    this.isNeeded = isNeeded;
     this.configured = maxBytesPerSecond;
     this.maxBytesPerSecond = maxBytesPerSecond;
     this.room = limit() * START_PART * SAVED_SECONDS;
@@ -71,7 +78,7 @@ public final class Pace {
   /** As {@link #mayAsk}, without the limit of bytes. */
   public boolean isCalm(long nowMillis) {
     return open < window.size() && nowMillis >= restUntilMillis
-        || maxBytesPerSecond == SPARE && bytesOfARequest < LIGHT_BYTES && open < LIGHT_OPEN;
+        || ((isNeeded || maxBytesPerSecond == SPARE) && bytesOfARequest < LIGHT_BYTES && open < LIGHT_OPEN);
   }
 
   /** The present byte limit. It is lower than the configured one after a start. */

@@ -9,13 +9,13 @@ class PaceTest {
 
   @Test
   void slowAnswersHoldBackHeavyRequestsButNotAFewLightOnes() {
-    assertThat(openAfterSlowAnswers(Pace.SPARE, 500)).isEqualTo(Pace.LIGHT_OPEN);
-    assertThat(openAfterSlowAnswers(Pace.SPARE, 10_000)).isZero();
-    assertThat(openAfterSlowAnswers(1 << 30, 500)).as("with a configured limit").isZero();
+    assertThat(openAfterSlowAnswers(new Pace(Pace.SPARE), 500)).isEqualTo(Pace.LIGHT_OPEN);
+    assertThat(openAfterSlowAnswers(new Pace(Pace.SPARE), 10_000)).isZero();
+    assertThat(openAfterSlowAnswers(new Pace(1 << 30), 500)).as("with a configured limit").isZero();
+    assertThat(openAfterSlowAnswers(new Pace(1 << 30, true), 500)).as("to catch up").isEqualTo(Pace.LIGHT_OPEN);
   }
 
-  private static int openAfterSlowAnswers(long limit, int bytes) {
-    var slowed = new Pace(limit);
+  private static int openAfterSlowAnswers(Pace slowed, int bytes) {
     for (int i = 0; i < 50; i++) {
       slowed.onAsked();
       slowed.onBytes(bytes);
