@@ -135,12 +135,10 @@
             </goals>
             <configuration>
               <forkCount>2</forkCount>
-              <!-- In this order, the chaos test starts early. It takes as long as the others together. -->
-              <runOrder>reversealphabetical</runOrder>
               <groups>quiet</groups>
             </configuration>
           </execution>
-          <!-- Classes that measure time run alone. -->
+          <!-- Classes that measure time, or that fill all cores, run alone. -->
           <execution>
             <id>alone</id>
             <phase>integration-test</phase>

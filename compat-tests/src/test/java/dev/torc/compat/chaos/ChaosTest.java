@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * second, with an odd seed it syncs always. Without {@code -Dchaos.seed=} the short size has a fixed even seed, and the
  * full size a new seed of each kind. The faults and the outcomes are in target/reliability-SEED.md.
  */
-@Tag("quiet")
+@Tag("alone")
 @Tag("system")
 class ChaosTest {
   private static final long ALWAYS_THE_SAME = 20261130;
