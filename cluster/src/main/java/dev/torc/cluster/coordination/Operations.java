@@ -54,7 +54,7 @@ final class Operations {
       case Request.Swap swap -> OrderedCoordination.of(swap, executor, target, context.now().wallMillis());
       case Request.Once once -> OrderedCoordination.of(once, executor, target, context.now().wallMillis());
       case Request.Publish publish -> new PublicationCoordination(publish, executor, publications, target);
-      case Request.Execute execute -> executor.of(execute, target);
+      case Request.Execute execute -> executor.of(execute, target, context);
       case Request.Write write when write.level() == Level.STRONG ->
         OrderedCoordination.of(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
@@ -116,7 +116,7 @@ final class Operations {
   Coordination here(Request.ToReplica asked, ReplyTarget target, EventContext context) {
     return switch (asked) {
       case Request.Write write -> coordinated(write, target, context);
-      case Request.Execute execute -> executor.of(execute, target);
+      case Request.Execute execute -> executor.of(execute, target, context);
     };
   }
 

@@ -95,7 +95,7 @@ public sealed interface Effect {
     BATCH_ABORTED_DISK,
     /** A batch was aborted, because replicas were silent, busy or catching up. */
     BATCH_ABORTED_UNANSWERED,
-    /** This node left an ordered request to a fitter one. */
+    /** This node left an ordered request to another executor. */
     EXECUTION_DECLINED,
     /** A command at SLOPPY merged, because no majority of its replicas could be reached. It was not atomic. */
     MERGED_WITHOUT_MAJORITY,

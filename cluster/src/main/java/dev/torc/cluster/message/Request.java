@@ -100,6 +100,17 @@ public sealed interface Request {
     public boolean isAgain() { return this == AGAIN || this == AFTER_LOSS; }
   }
 
+  /** Whether the node that gets a request may pass it on to another executor. Nodes send the number. */
+  enum Passing {
+    NEVER,
+    /** If the node has met another executor. */
+    ALLOWED,
+    /** Such a node has passed it on. The receiver chooses the executor. */
+    ONCE,
+    /** The receiver executes it. */
+    TWICE
+  }
+
   /**
    * An ordered request on its way to an executor.
    *
@@ -111,14 +122,21 @@ public sealed interface Request {
    * @param commitLevel from format 4 on
    * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
    *   From format 4 on
+   * @param passing from format 4 on
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
       int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, CommitLevel commitLevel,
-      boolean mayBeGivenBack) implements ToReplica {
+      boolean mayBeGivenBack, Passing passing) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
         throw new IllegalArgumentException("a request with " + leftMillis + " ms left");
       }
+    }
+
+    /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
+    public Execute passedOn(long millis) {
+      return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
+          mayTakeLonger, commitLevel, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE);
     }
 
     /** Its replicas keep the reply. A request that declares no key has one that is made from its id. */

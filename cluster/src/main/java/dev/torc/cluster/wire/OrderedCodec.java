@@ -42,7 +42,8 @@ final class OrderedCodec {
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
     if (out.format() >= 4) {
       out.optional(Optional.of(request.commitLevel()).filter(it -> !it.isMajority()),
-          (it, to) -> to.text(it.level().toString()).text(it.dataCenter())).bool(request.mayBeGivenBack());
+          (it, to) -> to.text(it.level().toString()).text(it.dataCenter())).bool(request.mayBeGivenBack())
+          .u8(request.passing().ordinal());
     }
   }
 
@@ -55,7 +56,7 @@ final class OrderedCodec {
   static Request.Execute readRequest(ByteReader in) {
     return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
         BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevel(in),
-        in.format() >= 4 && in.bool());
+        in.format() >= 4 && in.bool(), in.format() >= 4 ? in.oneOf(Request.Passing.values()) : Request.Passing.NEVER);
   }
 
   private static CommitLevel readLevel(ByteReader in) {

@@ -206,14 +206,31 @@ final class Execution extends CompositeCoordination {
   /** Only the first outcome counts. */
   void answer(Outcome outcome, EventContext context) {
     if (stage != Stage.ANSWERED) {
-      stage = Stage.ANSWERED;
-      executor.onAnswered(this, context);
-      if (!claimed.isEmpty()) {
-        claim(List.of(), 0, context);
-      }
-      context.end(this);
+      end(context);
       context.reply(this, outcome);
     }
+  }
+
+  /** After a conflict. Returns whether the request has gone to another node. */
+  boolean handsOver(EventContext context) {
+    if (mayBeApplied || isAside || request.passing() == Request.Passing.TWICE) {
+      return false;
+    }
+    var next = executor.routes().handOver(request, context);
+    if (!next.equals(context.self())) {
+      end(context);
+      context.open(new HandOverCoordination(request.passedOn(leftMillis(context)), next, executor.routes(), target()));
+    }
+    return stage == Stage.ANSWERED;
+  }
+
+  private void end(EventContext context) {
+    stage = Stage.ANSWERED;
+    executor.onAnswered(this, context);
+    if (!claimed.isEmpty()) {
+      claim(List.of(), 0, context);
+    }
+    context.end(this);
   }
 
   /** The request is committed, and no further replica will confirm its writes. */

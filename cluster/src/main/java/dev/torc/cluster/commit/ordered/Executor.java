@@ -176,10 +176,14 @@ public final class Executor {
 
   // ---- The queue.
 
-  public Coordination of(Request.Execute request, ReplyTarget target) {
-    return request.anchor() % count == number || request.sending() == Request.Sending.NEARBY
+  public Coordination of(Request.Execute request, ReplyTarget target, EventContext context) {
+    if (request.anchor() % count != number && request.sending() != Request.Sending.NEARBY) {
+      return new RelayCoordination(request, target);
+    }
+    var next = routes.handOver(request, context);
+    return next.equals(context.self())
         ? new Execution(request, this, target)
-        : new RelayCoordination(request, target);
+        : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, target);
   }
 
   /** An executor holds each id once. A second send takes the place of the first one. */

@@ -40,9 +40,6 @@ import java.util.stream.Stream;
  * that gives the id itself continues this through another node: {@link Request.Once}.
  */
 public final class OrderedCoordination extends Coordination {
-  /** After this time without an answer, a question finds out whether the executor's node answers at all. */
-  private static final long PROBE_MILLIS = Routes.SILENT_MILLIS / 2;
-
   /** The executor ends earlier by this part of the time, so that its answer arrives. */
   private static final int MARGIN_PARTS = 10;
 
@@ -71,6 +68,8 @@ public final class OrderedCoordination extends Coordination {
   private int anchor;
   private boolean isNearby;
   private boolean isProlonged;
+  /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
+  private boolean wasGivenBack;
   /** Whether it runs a long script, or waits for one. */
   private boolean isLong;
   private Request.Sending sending = Request.Sending.FIRST;
@@ -240,7 +239,7 @@ public final class OrderedCoordination extends Coordination {
     mayBeGivenBack = !isLong && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
-        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack);
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack, passing(context));
     askedMillis = context.now().steadyMillis();
     sentMillis = askedMillis;
     if (sends++ == 0) {
@@ -253,20 +252,27 @@ public final class OrderedCoordination extends Coordination {
       context.openHere(request, new ReplyTarget.Part(this, sends));
     } else {
       context.forward(this, executor, request);
-      context.lateAfter(this, PROBE_MILLIS + ByteTime.millis(work.bytes()));
+      context.lateAfter(this, Routes.PROBE_MILLIS + ByteTime.millis(work.bytes()));
     }
+  }
+
+  /** A node that passes a request on has little patience, and cannot tell long work from silence. */
+  private Request.Passing passing(EventContext context) {
+    return isNearby || isProlonged || wasGivenBack || !level.isMajority() || context.format() <= Format.THIRD
+        ? Request.Passing.NEVER
+        : Request.Passing.ALLOWED;
   }
 
   /** A request may take long because it is large. So only a node that answers nothing counts as silent. */
   @Override
   public void onLate(EventContext context) {
     long now = context.now().steadyMillis();
-    if (executor.equals(context.self()) || now - askedMillis < PROBE_MILLIS) {
+    if (executor.equals(context.self()) || now - askedMillis < Routes.PROBE_MILLIS) {
       return;
     }
     if (isProbing && isLong && now - askedMillis < StagingCoordination.SILENT_MILLIS) {
       // Another executor would have to begin the long work again.
-      context.lateAfter(this, PROBE_MILLIS);
+      context.lateAfter(this, Routes.PROBE_MILLIS);
       return;
     }
     if (isProbing && (isLong || routes.silentMillis(executor, context.now()) > 0)) {
@@ -275,11 +281,11 @@ public final class OrderedCoordination extends Coordination {
     }
     isProbing = true;
     if (!isLong) {
-      routes.onLate(executor, now - PROBE_MILLIS);
+      routes.onLate(executor, now - Routes.PROBE_MILLIS);
     }
     askedMillis = now;
     context.ask(this, executor, new BatchStep.Await(List.of(), 0));
-    context.lateAfter(this, PROBE_MILLIS);
+    context.lateAfter(this, Routes.PROBE_MILLIS);
   }
 
   @Override
@@ -356,10 +362,15 @@ public final class OrderedCoordination extends Coordination {
   @Override
   public void onForwarded(Outcome outcome, EventContext context) {
     boolean mayPassOver = !executor.equals(context.self()) && hasTimeLeft(context);
+    wasGivenBack |= outcome instanceof Outcome.Uncertain || outcome instanceof Outcome.Refused;
     switch (outcome) {
       case Outcome.Executed it -> {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
+      }
+      case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) -> {
+        takeSpareTime(context);
+        sendAgain(Request.Sending.AGAIN, context);
       }
       case Outcome.Uncertain it when isOnlyDelayed(context) -> tryLonger(Request.Sending.AGAIN, context);
       case Outcome.Refused it when isOnlyDelayed(context) -> tryLonger(sending, context);

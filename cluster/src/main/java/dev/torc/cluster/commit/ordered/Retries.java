@@ -140,6 +140,12 @@ final class Retries {
           context);
       return true;
     }
+    if (!own.isEmpty()) {
+      executor.routes().onConflict(context.now());
+      if (execution.handsOver(context)) {
+        return true;
+      }
+    }
     execution.trouble = trouble(execution, own.isEmpty() && votes.failure.isEmpty() ? votes.conflicts : own, votes);
     execution.onOvertaken(own.stream().map(Conflict::key).toList(), context);
     var repair = own.stream().map(it -> repairs.get(it.key())).filter(Objects::nonNull).findFirst();

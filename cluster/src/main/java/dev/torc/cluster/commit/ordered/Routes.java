@@ -4,6 +4,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SplitMix64;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** What a node has learned about where requests go. None of it matters for safety. */
 public final class Routes {
@@ -25,6 +27,12 @@ public final class Routes {
 
   /** An executor whose ledger has answered nothing for so long is passed over. */
   static final long SILENT_MILLIS = 200;
+
+  /** After this time without an answer, a question finds out whether the executor's node answers at all. */
+  static final long PROBE_MILLIS = SILENT_MILLIS / 2;
+
+  /** Requests are passed on for this time after a conflict, and after each one that another node has then executed. */
+  private static final long RIVALRY_MILLIS = 1_000;
 
   /** Within this time, a node that answers again finds out that it has missed writes. */
   private static final long PROBATION_MILLIS = 1_000;
@@ -51,6 +59,7 @@ public final class Routes {
   private Coordination latest;
   private int open;
   private long aloneFromMillis = Long.MIN_VALUE;
+  private long rivalUntilMillis = Long.MIN_VALUE;
 
   /**
    * The owners of a slot, in the order in which they execute its requests. The order depends only on the set of these
@@ -71,17 +80,57 @@ public final class Routes {
    * The first of the fittest owners of the anchor that answer. Any node can execute, so this one is the last choice.
    */
   NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
+    return first(anchor,
+        node -> context.isLive(node) && !passedOver.contains(node)
+            && (node.equals(context.self()) || answers(node, context.now())),
+        context);
+  }
+
+  private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {
     var best = context.self();
     int least = Integer.MAX_VALUE;
     for (var node : executors(context.ring().preferenceList(anchor))) {
       int reluctance = context.fitness(node).reluctance(anchor);
-      if (reluctance < least && context.isLive(node) && !passedOver.contains(node)
-          && (node.equals(context.self()) || answers(node, context.now()))) {
+      if (reluctance < least && among.test(node)) {
         best = node;
         least = reluctance;
       }
     }
     return best;
+  }
+
+  /**
+   * The node that gets a request which has arrived here; this one if it runs here. A node that only stands in for
+   * another executor, and whose batches meet conflicts, passes its requests on. If the first executor is silent towards
+   * this node, they go through a third one, which may reach it.
+   */
+  NodeId handOver(Request.Execute request, EventContext context) {
+    var self = context.self();
+    Predicate<NodeId> answers = node -> context.isLive(node) && silentMillis(node, context.now()) < SILENT_MILLIS;
+    return switch (request.passing()) {
+      case NEVER -> self;
+      case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
+          && !first(request.anchor(), any -> true, context).equals(self)
+              ? first(request.anchor(), answers.and(node -> !node.equals(self)), context)
+              : self;
+      case ONCE -> first(request.anchor(), answers.or(self::equals), context);
+      case TWICE -> {
+        // If this node has passed it on, then no other one executes.
+        rivalUntilMillis = Long.MIN_VALUE;
+        yield self;
+      }
+    };
+  }
+
+  /** Another batch or write has been in the way of a batch of this node. */
+  void onConflict(Moment now) {
+    rivalUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
+  }
+
+  void onHandedOver(boolean isAnswered, Moment now) {
+    rivalUntilMillis = isAnswered && now.steadyMillis() < rivalUntilMillis
+        ? now.steadyMillis() + RIVALRY_MILLIS
+        : Long.MIN_VALUE;
   }
 
   private boolean answers(NodeId node, Moment now) {

@@ -1,0 +1,87 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.ByteTime;
+import java.util.List;
+
+/**
+ * Passes a request on to another node, so that two executors do not abort each other's batches. That happens if only
+ * some nodes have passed over the first executor of an anchor. {@link Routes#handOver} says when and where to.
+ *
+ * <p>
+ * This node never runs the request. So the client's node alone decides when it is sent a second time.
+ */
+final class HandOverCoordination extends Coordination {
+  /** The client's node sends the request again, and then it is not passed on. */
+  static final Outcome FAILED = new Outcome.Uncertain("the command was passed on in vain, it may be applied");
+
+  private final Request.Execute request;
+  private final NodeId next;
+  private final Routes routes;
+  private long askedMillis;
+  private boolean isProbing;
+
+  /** @param request as the next node gets it */
+  HandOverCoordination(Request.Execute request, NodeId next, Routes routes, ReplyTarget target) {
+    super(target, 2 * request.leftMillis());
+    this.request = request;
+    this.next = next;
+    this.routes = routes;
+  }
+
+  @Override
+  public void start(EventContext context) {
+    askedMillis = context.now().steadyMillis();
+    context.announce(Effect.Event.EXECUTION_DECLINED);
+    context.forward(this, next, request);
+    context.lateAfter(this, Routes.PROBE_MILLIS + ByteTime.millis(request.work().bytes()));
+  }
+
+  @Override
+  public void onLate(EventContext context) {
+    if (context.now().steadyMillis() - askedMillis < Routes.PROBE_MILLIS) {
+      return;
+    }
+    if (isProbing) {
+      routes.onLate(next, askedMillis - Routes.PROBE_MILLIS);
+      onTimeout(context);
+    } else {
+      isProbing = true;
+      askedMillis = context.now().steadyMillis();
+      context.ask(this, next, new BatchStep.Await(List.of(), 0));
+      context.lateAfter(this, Routes.PROBE_MILLIS);
+    }
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    isProbing = false;
+  }
+
+  @Override
+  public void onForwarded(Outcome outcome, EventContext context) {
+    boolean hasFailed = outcome instanceof Outcome.Uncertain
+        || (outcome instanceof Outcome.Refused it && it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK);
+    routes.onHandedOver(!hasFailed, context.now());
+    context.end(this);
+    context.reply(this, hasFailed ? FAILED : outcome);
+  }
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    onTimeout(context);
+  }
+
+  @Override
+  public void onTimeout(EventContext context) {
+    onForwarded(FAILED, context);
+  }
+}

@@ -1,0 +1,99 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.sim.cluster.SimConnection;
+import dev.torc.cluster.sim.cluster.SimNetwork;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.storage.BatchStep;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Clients of three nodes count on one key, while only some nodes pass over its executor. */
+class RivalExecutorsTest {
+  private static final int CLIENTS = 2;
+
+  private final Schedule schedule = new Schedule().begin(3, false, "a").withQuickDisks();
+  private final int[] nodes = schedule.replicas("a");
+  private final List<String> replies = new ArrayList<>();
+  private int open;
+  private boolean isOver;
+
+  @AfterEach
+  void eachIncrementHasCountedOnce() {
+    isOver = true;
+    schedule.passUntil(() -> open == 0);
+    assertThat(replies)
+        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, replies.size()).mapToObj(n -> ":" + n).toList());
+    assertThat(schedule.cluster.violations().found()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void aNodeThatCannotReachTheExecutorGoesThroughTheThirdOne(int cutOff) {
+    startClients();
+    schedule.part(nodes[0], nodes[cutOff]);
+    schedule.pass(700);
+    assertThatTheFirstExecutorRunsAllFor(2_000);
+  }
+
+  @Test
+  void anExecutorThatWasPausedGetsTheRequestsBackBeforeItIsTrustedAgain() {
+    startClients();
+    schedule.cluster.node(nodes[0]).pause();
+    schedule.pass(300);
+    schedule.cluster.node(nodes[0]).resume();
+    schedule.pass(250);
+    assertThatTheFirstExecutorRunsAllFor(600);
+  }
+
+  @Test
+  void aRequestIsAppliedOnceIfItsAnswerIsLostOnTheDetour() {
+    startClients();
+    schedule.part(nodes[0], nodes[1]);
+    schedule.pass(700);
+    int duplicates = duplicates();
+    schedule.hold((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Answer it
+        && it.message() instanceof PeerMessage.Forwarded && duplicates() == duplicates).awaitOne();
+    schedule.pass(50);
+    schedule.cluster.network().disturbConnections(it -> it.from() == nodes[0] ? SimNetwork.LOST : 0);
+    schedule.passUntil(() -> duplicates() > duplicates);
+    schedule.cluster.network().disturbConnections(it -> 0);
+  }
+
+  private int duplicates() {
+    return schedule.count(Effect.Event.BATCH_ABORTED_DUPLICATE);
+  }
+
+  private void startClients() {
+    IntStream.range(0, CLIENTS * nodes.length).forEach(client -> count(schedule.connect(client % nodes.length)));
+    schedule.pass(300);
+  }
+
+  private void count(SimConnection connection) {
+    open++;
+    connection.send("INCR a", reply -> {
+      open--;
+      replies.add(reply.text());
+      if (!isOver) {
+        count(connection);
+      }
+    });
+  }
+
+  private void assertThatTheFirstExecutorRunsAllFor(long millis) {
+    var ofOthers = schedule.watch((node, effect) -> node.index() != nodes[0] && effect instanceof Effect.Send
+        && SimNode.stepOf(effect).filter(BatchStep.Prepare.class::isInstance).isPresent());
+    int counted = replies.size();
+    schedule.pass(millis);
+    assertThat(replies.size() - counted).isGreaterThan((int) millis / 20);
+    assertThat(ofOthers).isEmpty();
+  }
+}
