@@ -108,7 +108,9 @@ public sealed interface Request {
     /** Such a node has passed it on. The receiver chooses the executor. */
     ONCE,
     /** The receiver executes it. */
-    TWICE
+    TWICE;
+
+    public boolean isPassedOn() { return this == ONCE || this == TWICE; }
   }
 
   /**

@@ -186,9 +186,16 @@ public final class Executor {
         : new HandOverCoordination(request.passedOn(request.leftMillis()), next, routes, target);
   }
 
-  /** An executor holds each id once. A second send takes the place of the first one. */
+  /**
+   * An executor holds each id once. A second send takes the place of the first one, unless it was passed on. Such a one
+   * may be the older of the two.
+   */
   void onArrived(Execution execution, EventContext context) {
     var first = byId.get(execution.request.id());
+    if (first != null && execution.request.passing().isPassedOn()) {
+      execution.answer(HandOverCoordination.FAILED, context);
+      return;
+    }
     if (first != null) {
       execution.mayBeApplied = first.mayBeApplied || first.stage == Execution.Stage.IN_BATCH;
       first.answer(new Outcome.Uncertain("the request was sent again, it may be applied"), context);
@@ -203,7 +210,7 @@ public final class Executor {
   void onAnswered(Execution execution, EventContext context) {
     longScripts.onAnswered(execution, context);
     hasNews |= execution.isAside;
-    byId.remove(execution.request.id());
+    byId.remove(execution.request.id(), execution);
   }
 
   /** The requests run again, before those that wait. */

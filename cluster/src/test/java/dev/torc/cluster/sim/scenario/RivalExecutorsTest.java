@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -66,6 +67,23 @@ class RivalExecutorsTest {
     schedule.cluster.network().disturbConnections(it -> it.from() == nodes[0] ? SimNetwork.LOST : 0);
     schedule.passUntil(() -> duplicates() > duplicates);
     schedule.cluster.network().disturbConnections(it -> 0);
+  }
+
+  @Test
+  void aLateCopyFromADetourDoesNotDisplaceTheRequest() {
+    var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it
+        && it.message() instanceof PeerMessage.Forward);
+    var votes = schedule.hold(BatchStep.Prepare.class, nodes[0]);
+    var sent = schedule.send(nodes[1], "INCR a");
+    votes.awaitOne();
+    var send = (Effect.Send) forwards.getLast();
+    var first = (PeerMessage.Forward) send.message();
+    schedule.cluster.node(nodes[2]).perform(new Effect.Send(send.to(), new PeerMessage.Forward(first.id(),
+        first.deadlineMillis(), first.hlc(), ((Request.Execute) first.request()).passedOn(1_000))));
+    schedule.pass(20);
+    votes.release();
+    assertThat(sent.reply()).isEqualTo(":1");
+    assertThat(schedule.count(Effect.Event.STRONG_HANDED_ON)).isZero();
   }
 
   private int duplicates() {
