@@ -54,6 +54,8 @@ public final class ClientOracle {
       // A read of a moving slot may end among the next owners.
       int others = replicas - Math.min(cluster.required(operation.node, read.key(), read.level()),
           cluster.requiredOfNext(operation.node, read.key(), read.level()));
+      operation.mayAskFormerOwner = !read.level().isLocal() && replicas - others < Level.QUORUM.required(replicas)
+          && hasMissedAMove(cluster.node(operation.node), read.key());
       for (int n = others + 1; n <= replicas; n++) {
         operation.acknowledged.or(of(read.key()).acknowledged[n]);
         operation.read.or(of(read.key()).read[n]);
@@ -131,7 +133,8 @@ public final class ClientOracle {
     }
     excused.or(seen);
     checkSloppyQuorum(operation, read.level(), found.replicas());
-    boolean counts = !read.level().countsHints() || found.replicas() >= required && found.staleMillis() == 0;
+    boolean counts = !operation.mayAskFormerOwner
+        && (!read.level().countsHints() || (found.replicas() >= required && found.staleMillis() == 0));
     violations().check(!counts || KeyHistory.isWithin(operation.acknowledged, excused),
         strong ? Invariant.STRONG_SEES_WRITES : Invariant.READS_SEE_WRITES,
         () -> read + " misses " + history.names(operation.acknowledged, excused) + ", has " + found.record());
@@ -296,6 +299,13 @@ public final class ClientOracle {
     if (write.level().isLocal()) {
       local(operation, write.key()).set(number);
     }
+  }
+
+  /** A majority of the former owners knows of the move. A single one that is cut off cannot. */
+  private boolean hasMissedAMove(SimNode node, Key key) {
+    var replicasNow = cluster.ring().preferenceList(key.slot());
+    return !node.ring().isEmpty()
+        && !node.ring().preferenceList(key.slot()).owned().nodes().stream().allMatch(replicasNow::contains);
   }
 
   /** Whether a node has the write that has lost the slot, and does not know that yet. It passes the write on later. */

@@ -28,6 +28,8 @@ final class Operation {
    */
   BitSet acknowledged = new BitSet();
   BitSet read = new BitSet();
+  /** Whether it is a read of less than a majority, at a node that takes a former owner for a replica. */
+  boolean mayAskFormerOwner;
   boolean isOver;
 
   Operation(long id, int node, Request request, long write, boolean isForged, long startedAt,
