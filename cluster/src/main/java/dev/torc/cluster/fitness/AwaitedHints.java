@@ -23,7 +23,7 @@ public final class AwaitedHints implements BackgroundTask {
   private static final long LOOK_MILLIS = 250;
   private static final long TIMEOUT_MILLIS = 1_000;
 
-  /** A node that has been up all the time stays fit beside so many hints. Votes repair their keys. */
+  /** A node that has reached a majority all the time stays fit beside so many hints. Votes repair their keys. */
   static final long FEW_HINTS = 100;
 
   public enum State {
@@ -52,8 +52,13 @@ public final class AwaitedHints implements BackgroundTask {
   private final Consumer<State> listener;
   private long knownSigns;
   private long nextSurveyMillis = Long.MIN_VALUE;
+  /** Until then, a peer that comes up shows that this node returns to a majority, and not that the peer does. */
+  private long returnsUntilMillis = Long.MIN_VALUE;
 
-  /** @param signs changes whenever a vote finds this node's copy of a key different from another one */
+  /**
+   * @param signs changes whenever a vote finds this node's copy of a key different from another one, and whenever its
+   *   disk begins or ceases to take writes
+   */
   public AwaitedHints(LongSupplier signs, Consumer<State> listener) {
     this.signs = signs;
     this.listener = listener;
@@ -61,7 +66,13 @@ public final class AwaitedHints implements BackgroundTask {
 
   @Override
   public void onPeerUp(NodeId peer, TaskContext context) {
-    holders.put(peer, new Holder(0, context.now()));
+    long now = context.now().steadyMillis();
+    long others = context.ring().members().stream().map(RingMember::id)
+        .filter(node -> !node.equals(peer) && !node.equals(context.self()) && context.isLive(node)).count();
+    if (context.ring().isEmpty() || 2 * (others + 1) <= context.ring().members().size()) {
+      returnsUntilMillis = now + PATIENCE_MILLIS;
+    }
+    holders.put(peer, new Holder(now < returnsUntilMillis ? 0 : FEW_HINTS, context.now()));
     report();
   }
 

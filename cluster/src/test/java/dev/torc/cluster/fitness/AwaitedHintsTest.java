@@ -54,6 +54,21 @@ class AwaitedHintsTest {
     assertThat(aSecondLater(AwaitedHints.FEW_HINTS)).isEqualTo(State.NONE);
   }
 
+  @Test
+  void aFewHintsOfAPeerThatReturnsLeaveANodeOfTheMajorityFit() {
+    aSecondLater(0);
+    now = now.plus(AwaitedHints.PATIENCE_MILLIS);
+    upkeep.onPeerUp(Transcript.C, now);
+    assertThat(aSecondLater(AwaitedHints.FEW_HINTS)).isEqualTo(State.NONE);
+  }
+
+  @Test
+  void aNodeThatReturnsAlsoWaitsForFewHintsOfItsSecondPeer() {
+    aSecondLater(0);
+    upkeep.onPeerUp(Transcript.C, now);
+    assertThat(aSecondLater(1)).isEqualTo(State.ARRIVING);
+  }
+
   private State aSecondLater(long hints) {
     now = now.plus(1_000);
     var tally = new HintAnswer.Tally(
