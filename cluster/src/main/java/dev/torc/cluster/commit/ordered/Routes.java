@@ -52,7 +52,7 @@ public final class Routes {
   /** Since when a node owes an answer and has sent none. */
   private final Map<NodeId, Long> silentSince = new TreeMap<>();
 
-  /** Of the executors that have left a request without an answer. */
+  /** Of the executors that were down, or have left a request without an answer. */
   private final Map<NodeId, Probation> failed = new TreeMap<>();
 
   /** The request that began last; null after its end. */
@@ -81,9 +81,7 @@ public final class Routes {
    */
   NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
     return first(anchor,
-        node -> context.isLive(node) && !passedOver.contains(node)
-            && (node.equals(context.self()) || answers(node, context.now())),
-        context);
+        node -> !passedOver.contains(node) && (node.equals(context.self()) || isTrusted(node, context)), context);
   }
 
   private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {
@@ -133,11 +131,12 @@ public final class Routes {
         : Long.MIN_VALUE;
   }
 
-  private boolean answers(NodeId node, Moment now) {
-    if (silentMillis(node, now) >= SILENT_MILLIS) {
-      onFailed(node, now);
+  /** A node that was down does not know yet what it has missed, so it is on probation like a silent one. */
+  private boolean isTrusted(NodeId node, EventContext context) {
+    if (!context.isLive(node) || silentMillis(node, context.now()) >= SILENT_MILLIS) {
+      onFailed(node, context.now());
     }
-    return !(failed.get(node) instanceof Probation it && it.lasts(now));
+    return !(failed.get(node) instanceof Probation it && it.lasts(context.now()));
   }
 
   /** Whether a live owner of the anchor is fitter to execute than this node. */

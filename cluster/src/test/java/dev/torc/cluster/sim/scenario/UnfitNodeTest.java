@@ -45,6 +45,19 @@ class UnfitNodeTest {
   }
 
   @Test
+  void aNodeThatReturnsExecutesNothingBeforeItCanKnowWhatItHasMissed() {
+    schedule.part(nodes[0], nodes[1]);
+    schedule.part(nodes[0], nodes[2]);
+    schedule.pass(1_000);
+    assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
+    schedule.cluster.network().heal();
+    schedule.cluster.links().look(1);
+    var prepared = prepared(nodes[0]);
+    assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":2");
+    assertThat(prepared).isEmpty();
+  }
+
+  @Test
   void unfitNodesExecuteAndVoteIfAllAreUnfit() {
     IntStream.of(nodes).forEach(node -> report(node, Trouble.DISK_FAILING, nodes));
     assertThat(schedule.send(nodes[2], "INCR a").reply()).isEqualTo(":1");
