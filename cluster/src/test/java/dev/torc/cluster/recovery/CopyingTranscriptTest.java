@@ -143,14 +143,23 @@ class CopyingTranscriptTest extends RecoveryTranscript {
   /** The latency of the other replicas counts, too. Requests of their clients wait behind the work for this replica. */
   @Test
   void whenAnswersTakeLongerThanTheyDidItRestsTwiceAsLong() {
+    assertThatItRestsAfterALateAnswer(record("x".repeat(100_000), 9), 200);
+  }
+
+  @Test
+  void almostEmptySlotsKeepTheirShareOfABusyMachine() {
+    assertThatItRestsAfterALateAnswer(ON_C, 100);
+  }
+
+  private void assertThatItRestsAfterALateAnswer(StoredRecord copied, long millis) {
     start(THREE, LACKS_RECORDS);
     tick();
     answers(0, page(MIDDLE));
     says(tick(), asks(C, 1, records(MIDDLE)));
     pass(100);
-    answers(1, last(ON_C));
-    says(tickAfter(199));
-    says(tickAfter(1), store(2, merge(ON_C)));
+    answers(1, last(copied));
+    says(tickAfter(millis - 1));
+    says(tickAfter(1), store(2, merge(copied)));
   }
 
   @Test
