@@ -8,7 +8,6 @@ import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.migration.Migration;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.ExpiryWatch;
@@ -64,7 +63,7 @@ final class NodeTasks {
     node.engine().expired().want(node.notifications()::wantsExpired);
     return List.of(new AntiEntropy(config, node.engine().trees(), catchUp::isTakingIn, node.rounds()::note),
         new HintedHandoff(hintLimits(node), replicasOf(node), node.hints()::onTally),
-        new AwaitedHints(() -> signsOfMissedWrites(node), node.upkeep()::onAwaitedHints),
+        new AwaitedHints(() -> differences(node), node.engine()::fitness, node.upkeep()::onAwaitedHints),
         earlyExpiries(node),
         new NewSlots(node.engine().slots(), () -> node.view().replicaCounts()), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
@@ -80,9 +79,8 @@ final class NodeTasks {
         new Baselines(reaping(node), replicasOf(node), MOST_VERSION_ENTRIES, READ_BYTES_PER_SECOND));
   }
 
-  private static long signsOfMissedWrites(NodeState node) {
-    return 2 * (node.engine().ledger().figures().differences() + node.events().of(Effect.Event.BATCH_ABORTED_DIFFERING))
-        + (node.engine().fitness().isFitTo(Fitness.Duty.STORE) ? 0 : 1);
+  private static long differences(NodeState node) {
+    return node.engine().ledger().figures().differences() + node.events().of(Effect.Event.BATCH_ABORTED_DIFFERING);
   }
 
   /** What has expired already reads as absent, so caches are invalidated whatever becomes of its removal. */

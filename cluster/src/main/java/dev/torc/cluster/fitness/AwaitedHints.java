@@ -1,5 +1,6 @@
 package dev.torc.cluster.fitness;
 
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.storage.HintAnswer;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Finds out whether peers hold hints for this node. It asks each peer that comes up, and all peers after a sign that
@@ -48,19 +50,21 @@ public final class AwaitedHints implements BackgroundTask {
   }
 
   private final Map<NodeId, Holder> holders = new TreeMap<>();
-  private final LongSupplier signs;
+  private final LongSupplier differences;
+  private final Supplier<Fitness> disk;
   private final Consumer<State> listener;
-  private long knownSigns;
+  private long knownDifferences;
+  private boolean wasStoring = true;
   private long nextSurveyMillis = Long.MIN_VALUE;
   /** Until then, a peer that comes up shows that this node returns to a majority, and not that the peer does. */
   private long returnsUntilMillis = Long.MIN_VALUE;
 
   /**
-   * @param signs changes whenever a vote finds this node's copy of a key different from another one, and whenever its
-   *   disk begins or ceases to take writes
+   * @param differences grows whenever a vote finds this node's copy of a key different from another one
    */
-  public AwaitedHints(LongSupplier signs, Consumer<State> listener) {
-    this.signs = signs;
+  public AwaitedHints(LongSupplier differences, Supplier<Fitness> disk, Consumer<State> listener) {
+    this.differences = differences;
+    this.disk = disk;
     this.listener = listener;
   }
 
@@ -79,8 +83,7 @@ public final class AwaitedHints implements BackgroundTask {
   @Override
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    if (now >= nextSurveyMillis && signs.getAsLong() != knownSigns) {
-      knownSigns = signs.getAsLong();
+    if (now >= nextSurveyMillis && takeSign()) {
       nextSurveyMillis = now + LOOK_MILLIS * context.ring().members().size();
       context.ring().members().stream().map(RingMember::id).filter(node -> !node.equals(context.self()))
           .forEach(peer -> holders.putIfAbsent(peer, new Holder(FEW_HINTS, context.now())));
@@ -93,6 +96,16 @@ public final class AwaitedHints implements BackgroundTask {
       }
     });
     report();
+  }
+
+  /** Whether a copy has differed since the last call, or the disk has begun or ceased to take writes. */
+  private boolean takeSign() {
+    long found = differences.getAsLong();
+    boolean isStoring = disk.get().isFitTo(Fitness.Duty.STORE);
+    boolean isSign = found != knownDifferences || isStoring != wasStoring;
+    knownDifferences = found;
+    wasStoring = isStoring;
+    return isSign;
   }
 
   private static void onAnswer(Holder holder, StoreAnswer answer, TaskContext context) {

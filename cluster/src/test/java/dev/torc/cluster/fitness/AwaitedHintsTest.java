@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.fitness.AwaitedHints.State;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.time.HybridClock;
@@ -19,10 +20,11 @@ import org.junit.jupiter.api.Test;
 class AwaitedHintsTest {
 
   private State state;
-  private long signs;
+  private long differences;
+  private Fitness disk = Fitness.FIT;
   private Moment now = new Moment(0, 0);
   private final Upkeep upkeep = new Upkeep(Transcript.SELF, new HybridClock(0, 1), new SplittableRandom(1),
-      List.of(new AwaitedHints(() -> signs, reported -> state = reported)));
+      List.of(new AwaitedHints(() -> differences, () -> disk, reported -> state = reported)));
 
   @BeforeEach
   void aPeerComesUp() {
@@ -49,9 +51,18 @@ class AwaitedHintsTest {
   void itAsksAgainWhenAVoteFindsItsCopyDifferent() {
     aSecondLater(0);
     assertThat(aSecondLater(1_000)).isEqualTo(State.NONE);
-    signs++;
+    differences++;
     assertThat(aSecondLater(1_000)).isEqualTo(State.ARRIVING);
     assertThat(aSecondLater(AwaitedHints.FEW_HINTS)).isEqualTo(State.NONE);
+  }
+
+  @Test
+  void itAsksAgainWhenItsDiskRecovers() {
+    disk = Fitness.of(Fitness.Trouble.DISK_FULL);
+    aSecondLater(0);
+    assertThat(aSecondLater(1_000)).isEqualTo(State.NONE);
+    disk = Fitness.FIT;
+    assertThat(aSecondLater(1_000)).isEqualTo(State.ARRIVING);
   }
 
   @Test

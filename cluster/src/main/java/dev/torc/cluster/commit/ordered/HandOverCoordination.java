@@ -23,6 +23,10 @@ final class HandOverCoordination extends Coordination {
   /** The client's node sends the request again, and then it is not passed on. */
   static final Outcome FAILED = new Outcome.Uncertain("the command was passed on in vain, it may be applied");
 
+  /** As {@link #FAILED}, but the request may have ended the next node's process. */
+  static final Outcome LOST = new Outcome.Uncertain(
+      "the command was passed on over a link that broke, it may be applied");
+
   private final Request.Execute request;
   private final NodeId next;
   private final Routes routes;
@@ -72,12 +76,12 @@ final class HandOverCoordination extends Coordination {
         || (outcome instanceof Outcome.Refused it && it.reason().isOfOneNode() && it.reason() != Outcome.Reason.DISK);
     routes.onHandedOver(!hasFailed, context.now());
     context.end(this);
-    context.reply(this, hasFailed ? FAILED : outcome);
+    context.reply(this, hasFailed && !outcome.equals(LOST) ? FAILED : outcome);
   }
 
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    onTimeout(context);
+    onForwarded(failure == Failure.LOST ? LOST : FAILED, context);
   }
 
   @Override

@@ -368,9 +368,9 @@ public final class OrderedCoordination extends Coordination {
         it.versions().forEach(version -> context.onSeen(version.version().greatestHlc()));
         finish(it, context);
       }
-      case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) -> {
+      case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) || it.equals(HandOverCoordination.LOST) -> {
         takeSpareTime(context);
-        sendAgain(Request.Sending.AGAIN, context);
+        sendAgain(it.equals(HandOverCoordination.LOST) ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN, context);
       }
       case Outcome.Uncertain it when isOnlyDelayed(context) -> tryLonger(Request.Sending.AGAIN, context);
       case Outcome.Refused it when isOnlyDelayed(context) -> tryLonger(sending, context);

@@ -47,7 +47,8 @@ final class SimGossip {
   }
 
   BackgroundTask awaitedHints() {
-    return new AwaitedHints(() -> node.disk().ledger().figures().differences(), state -> hints = state);
+    return new AwaitedHints(() -> node.disk().ledger().figures().differences(), () -> node.disk().fitness(),
+        state -> hints = state);
   }
 
   void onTick(Moment machine) {

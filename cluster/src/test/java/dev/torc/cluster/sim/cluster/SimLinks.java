@@ -40,7 +40,7 @@ public final class SimLinks {
   }
 
   /** All connections to the node end, because it left the cluster or has started again. */
-  void drop(int leaving) {
+  public void drop(int leaving) {
     for (int node = 0; node < believedUp.length; node++) {
       if (believedUp[node].remove(leaving) && cluster.node(node).isUp()) {
         cluster.node(node).onPeerDown(leaving);

@@ -70,6 +70,23 @@ class RivalExecutorsTest {
   }
 
   @Test
+  void aRequestThatMayHaveEndedItsExecutorIsRepeatedWithCare() {
+    startClients();
+    schedule.part(nodes[0], nodes[2]);
+    schedule.pass(700);
+    var forwards = schedule.watch((node, effect) -> node.index() == nodes[2] && effect instanceof Effect.Send it
+        && it.message() instanceof PeerMessage.Forward forward
+        && ((Request.Execute) forward.request()).sending() == Request.Sending.AFTER_LOSS);
+    var answers = schedule.hold((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Answer it
+        && it.message() instanceof PeerMessage.Forwarded);
+    schedule.pass(50);
+    schedule.cluster.links().drop(nodes[0]);
+    schedule.pass(50);
+    answers.release();
+    assertThat(forwards).isNotEmpty();
+  }
+
+  @Test
   void aLateCopyFromADetourDoesNotDisplaceTheRequest() {
     var forwards = schedule.watch((node, effect) -> effect instanceof Effect.Send it
         && it.message() instanceof PeerMessage.Forward);
