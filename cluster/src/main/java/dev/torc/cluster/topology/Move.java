@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
@@ -30,7 +31,7 @@ public final class Move implements TopologyChange {
   public static final int MOST_SLOTS = 256;
 
   private Progress progress;
-  private final Target wanted = new Target();
+  private final Function<Topology, SlotTable> wanted;
   /** The wanted owners of the latest topology. */
   private SlotTable target = SlotTable.EMPTY;
   /** What is left to do in the epoch below. */
@@ -53,8 +54,10 @@ public final class Move implements TopologyChange {
     private boolean isNone() { return moving.length + reordered.length + apart.length == 0; }
   }
 
-  public Move(Progress progress) {
+  /** @param wanted the wanted owners, as {@link Target} computes them */
+  public Move(Progress progress, Function<Topology, SlotTable> wanted) {
     this.progress = progress;
+    this.wanted = wanted;
   }
 
   void onProgress(Progress newProgress) {
@@ -76,7 +79,7 @@ public final class Move implements TopologyChange {
       return Optional.of(present.withMembers(present.members().stream()
           .map(member -> hasReturned(member) ? member.as(Standing.OUT) : member).toList()));
     }
-    target = wanted.of(present);
+    target = wanted.apply(present);
     if (epoch != present.epoch() || !counts.equals(progress.counts())) {
       epoch = present.epoch();
       counts = progress.counts();

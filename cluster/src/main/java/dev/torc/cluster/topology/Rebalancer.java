@@ -3,9 +3,11 @@ package dev.torc.cluster.topology;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Seat;
+import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -21,19 +23,22 @@ public final class Rebalancer {
   private static final long GATHER_MILLIS = 1_000;
 
   private final NodeId self;
+  private final Function<Topology, SlotTable> wanted;
   private Move move;
   /** Since when a step is possible in this epoch. */
   private long possibleSinceMillis;
   private long epoch;
 
-  public Rebalancer(NodeId self) {
+  /** @param wanted the wanted owners, as {@link Target} computes them */
+  public Rebalancer(NodeId self, Function<Topology, SlotTable> wanted) {
     this.self = self;
+    this.wanted = wanted;
   }
 
   /** The change to propose now; empty if there is nothing to do, or if another member's turn comes first. */
   public Optional<TopologyChange> next(Topology topology, Progress progress, Moment now) {
     if (move == null) {
-      move = new Move(progress);
+      move = new Move(progress, wanted);
     }
     move.onProgress(progress);
     var next = topology.hasSeat(self) ? move.on(topology) : Optional.<Topology>empty();

@@ -65,7 +65,7 @@ class MoveTest extends TopologyExamples.Smooth {
   }
 
   private boolean step() {
-    var next = new Move(this).on(topology);
+    var next = new Move(this, new Target()::of).on(topology);
     next.ifPresent(it -> topology = it);
     return next.isPresent();
   }

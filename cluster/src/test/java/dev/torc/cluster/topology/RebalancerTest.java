@@ -46,12 +46,12 @@ class RebalancerTest {
 
   @Test
   void whenAllSlotsAreReadyTheFirstMemberOfTheCouncilProposesAtOnce() {
-    assertThat(proposes(new Rebalancer(JOINING.council().getFirst().node()), true, 0)).isTrue();
+    assertThat(proposes(new Rebalancer(JOINING.council().getFirst().node(), new Target()::of), true, 0)).isTrue();
   }
 
   @Test
   void slotsThatAreReadyWaitASecondForTheOthers() {
-    var rebalancer = new Rebalancer(JOINING.council().getFirst().node());
+    var rebalancer = new Rebalancer(JOINING.council().getFirst().node(), new Target()::of);
     assertThat(proposes(rebalancer, false, 0)).isFalse();
     assertThat(proposes(rebalancer, false, 999)).isFalse();
     assertThat(proposes(rebalancer, false, 1_000)).isTrue();
@@ -59,10 +59,10 @@ class RebalancerTest {
 
   @Test
   void theNextMemberProposesIfTheFirstHasNotForTwoSeconds() {
-    var rebalancer = new Rebalancer(JOINING.council().get(1).node());
+    var rebalancer = new Rebalancer(JOINING.council().get(1).node(), new Target()::of);
     assertThat(proposes(rebalancer, true, 0)).isFalse();
     assertThat(proposes(rebalancer, true, 1_999)).isFalse();
     assertThat(proposes(rebalancer, true, 2_000)).isTrue();
-    assertThat(proposes(new Rebalancer(node(4)), true, 0)).as("without a seat").isFalse();
+    assertThat(proposes(new Rebalancer(node(4), new Target()::of), true, 0)).as("without a seat").isFalse();
   }
 }

@@ -32,12 +32,12 @@ public final class TopologyExamples {
 
   /** The next step of a move on which nothing waits. */
   static Topology moved(Topology topology) {
-    return new Move(SMOOTH).on(topology).orElse(topology);
+    return new Move(SMOOTH, new Target()::of).on(topology).orElse(topology);
   }
 
   /** The topology after all slots have moved, and the members that leave have gone. */
   public static Topology settled(Topology topology) {
-    var move = new Move(SMOOTH);
+    var move = new Move(SMOOTH, new Target()::of);
     var latest = topology;
     for (var next = move.on(latest); next.isPresent(); next = move.on(latest)) {
       latest = next.get();

@@ -19,6 +19,7 @@ import dev.torc.cluster.topology.Precautions;
 import dev.torc.cluster.topology.Progress;
 import dev.torc.cluster.topology.Rebalancer;
 import dev.torc.cluster.topology.RollCall;
+import dev.torc.cluster.topology.Target;
 import dev.torc.cluster.topology.TopologyEffect;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.acl.UserTable;
@@ -162,7 +163,7 @@ public final class Topologies {
       return;
     }
     agreement = new Agreement(self, topology, votes, random);
-    rebalancer = new Rebalancer(self);
+    rebalancer = new Rebalancer(self, new Target()::of);
     rollCall = new RollCall(random.nextLong());
     log = new TopologyLog(this::name, topology, now);
     publication.onTopology(topology);

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,7 +45,7 @@ public final class SimCluster {
   private final Topology founded;
   private final boolean moves;
   private final BitSet slotsWithKeys = new BitSet();
-  private final TreeMap<String, SlotTable> targets = new TreeMap<>();
+  private final Map<List<?>, SlotTable> targets = new LinkedHashMap<>();
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
   private boolean compares;
 
@@ -129,9 +130,9 @@ public final class SimCluster {
     return slotsWithKeys.get(slot);
   }
 
-  /** The wanted owners, which are computed once for the same members. */
+  /** The wanted owners, which are computed once for the same members and copies. */
   SlotTable target(Topology topology) {
-    return targets.computeIfAbsent(topology.members().toString(),
+    return targets.computeIfAbsent(List.of(topology.places(), topology.terms().copies()),
         unknown -> topology.target(ring.table()).holders());
   }
 

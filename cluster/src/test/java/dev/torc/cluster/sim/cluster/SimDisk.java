@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -101,7 +100,11 @@ public final class SimDisk {
   }
 
   public int queued() {
-    return shards.stream().mapToInt(shard -> shard.queue.size()).sum();
+    int queued = 0;
+    for (var shard : shards) {
+      queued += shard.queue.size();
+    }
+    return queued;
   }
 
   /** A process starts with the data that is on the disk. */
@@ -332,14 +335,12 @@ public final class SimDisk {
           sync();
         }
         shard.busy = false;
+        var owed = new StoredAnswers();
         for (int i = 0; i < batch.size(); i++) {
           boolean lost = cluster.mutant().isSynced(batch.get(i).step()) && losses != lossesBefore;
-          answers.set(i, lost ? LOST : answers.get(i));
+          owed.add(batch.get(i).ticket(), lost ? LOST : answers.get(i));
         }
-        var owed = IntStream.range(0, batch.size()).filter(i -> batch.get(i).ticket() != Effect.Store.UNANSWERED)
-            .boxed().toList();
-        node.onStored(owed.stream().mapToLong(i -> batch.get(i).ticket()).toArray(),
-            owed.stream().map(answers::get).toList());
+        node.onStored(owed.tickets(), owed.answers());
         if (!shard.busy && !shard.queue.isEmpty()) {
           batch(shard);
         }

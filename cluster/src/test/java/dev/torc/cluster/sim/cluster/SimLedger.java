@@ -112,10 +112,10 @@ public final class SimLedger implements LedgerStore, LedgerState {
   }
 
   private void deliver(List<Ledger.Answered<Effect.Store>> all) {
-    var owed = all.stream().filter(it -> it.to().ticket() != Effect.Store.UNANSWERED).toList();
-    if (!owed.isEmpty()) {
-      later(0, () -> node.onStored(owed.stream().mapToLong(it -> it.to().ticket()).toArray(),
-          owed.stream().map(Ledger.Answered::answer).toList()));
+    var owed = new StoredAnswers();
+    all.forEach(it -> owed.add(it.to().ticket(), it.answer()));
+    if (!owed.answers().isEmpty()) {
+      later(0, () -> node.onStored(owed.tickets(), owed.answers()));
     }
   }
 

@@ -5,12 +5,12 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.HybridClock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -23,6 +23,7 @@ final class SimLoops {
   record Loop(int number, Coordinator coordinator, HybridClock clock) {}
 
   private final List<Loop> all;
+  private final List<Coordinator> coordinators;
   private final RandomGenerator random;
   /** By the ids of messages and steps. Those of the first loop are left out. */
   private final TreeMap<Long, Loop> askers = new TreeMap<>();
@@ -30,6 +31,7 @@ final class SimLoops {
 
   SimLoops(int count, IntFunction<Loop> loop, RandomGenerator random) {
     this.all = IntStream.range(0, count).mapToObj(loop).toList();
+    this.coordinators = all.stream().map(Loop::coordinator).toList();
     this.random = random;
     this.ofClient = first();
     all.forEach(it -> it.coordinator.executor().share(it.number, count, FETCHED_BYTES));
@@ -37,6 +39,10 @@ final class SimLoops {
 
   List<Loop> all() {
     return all;
+  }
+
+  List<Coordinator> coordinators() {
+    return coordinators;
   }
 
   Loop first() {
@@ -83,8 +89,11 @@ final class SimLoops {
   /** The parts of a peer's message, by the number of the loop that gets them. */
   Map<Integer, List<PeerMessage.Single>> receivers(List<PeerMessage.Single> parts) {
     var asked = any();
-    return parts.stream().collect(Collectors.groupingBy(
-        part -> (part instanceof PeerMessage.Ask ? asked : asker(part.id())).number, TreeMap::new,
-        Collectors.toList()));
+    var receivers = new TreeMap<Integer, List<PeerMessage.Single>>();
+    for (var part : parts) {
+      var loop = part instanceof PeerMessage.Ask ? asked : asker(part.id());
+      receivers.computeIfAbsent(loop.number, none -> new ArrayList<>()).add(part);
+    }
+    return receivers;
   }
 }

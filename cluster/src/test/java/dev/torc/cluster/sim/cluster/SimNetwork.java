@@ -116,7 +116,10 @@ public final class SimNetwork {
     var kernel = cluster.kernel();
     int to = cluster.indexOf(receiver);
     var envelope = new Envelope(from.index(), from.id(), receiver, transferred(message), from.moment().wallMillis());
-    boolean mayDouble = parts(message).stream().noneMatch(part -> part instanceof PeerMessage.Forward);
+    boolean mayDouble = true;
+    for (var part : parts(message)) {
+      mayDouble &= !(part instanceof PeerMessage.Forward);
+    }
     int copies = kernel.happens(loss) ? 0 : mayDouble && kernel.happens(cluster.config().doubled()) ? 2 : 1;
     for (int i = 0; i < copies; i++) {
       long moreMillis = hiddenMillis.applyAsLong(envelope);

@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -108,7 +107,7 @@ public final class SimNode {
   }
 
   public List<Coordinator> coordinators() {
-    return loops.all().stream().map(Loop::coordinator).toList();
+    return loops.coordinators();
   }
 
   public SimWaiters waiters() {
@@ -326,9 +325,13 @@ public final class SimNode {
   public void onStored(long[] tickets, List<StoreAnswer> answers) {
     whenAwake(() -> {
       for (var loop : loops.all()) {
-        var own = IntStream.range(0, tickets.length).filter(i -> loops.asker(tickets[i]) == loop).boxed().toList();
-        turn(loop, coordinator -> coordinator.onStored(own.stream().mapToLong(i -> tickets[i]).toArray(),
-            own.stream().map(answers::get).toList(), moment()));
+        var own = new StoredAnswers();
+        for (int i = 0; i < tickets.length; i++) {
+          if (loops.asker(tickets[i]) == loop) {
+            own.add(tickets[i], answers.get(i));
+          }
+        }
+        turn(loop, coordinator -> coordinator.onStored(own.tickets(), own.answers(), moment()));
       }
       turn(() -> upkeep.onStored(tickets, answers, moment()));
     });
@@ -410,7 +413,7 @@ public final class SimNode {
       return;
     }
     long age = moment().wallMillis() - envelope.sentWallMillis();
-    boolean late = age > Math.max(timeoutMillis(envelope.message()),
+    boolean late = age > SimConfig.SKEW_MILLIS && age > Math.max(timeoutMillis(envelope.message()),
         cluster.gossips() ? SimConfig.PROLONGING.maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
     var parts = new ArrayList<PeerMessage.Single>();
     for (var part : SimNetwork.parts(envelope.message())) {
@@ -423,8 +426,9 @@ public final class SimNode {
     cluster.kernel().trace(() -> index + " <- " + envelope.from() + " " + message);
     loops.receivers(parts).forEach((number, own) -> turn(loops.all().get(number), coordinator -> {
       var effects = coordinator.onPeerMessage(envelope.from(), together(own), moment());
-      boolean done = SimNetwork.isAsk(message) && effects.stream().anyMatch(e -> e instanceof Effect.Store);
-      cluster.violations().check(!done || !late, Invariant.LATE_IS_REFUSED, () -> "after " + age + " ms: " + message);
+      boolean isDoneLate = late && SimNetwork.isAsk(message)
+          && effects.stream().anyMatch(Effect.Store.class::isInstance);
+      cluster.violations().check(!isDoneLate, Invariant.LATE_IS_REFUSED, () -> "after " + age + " ms: " + message);
       return effects;
     }));
     turn(() -> upkeep.onPeerMessage(message, moment()));
@@ -585,7 +589,9 @@ public final class SimNode {
   private void checkClocks() {
     note();
     long bound = Math.max(Hlc.atMillis(greatestWallMillis + SimConfig.SKEW_MILLIS + 1), ceiling);
-    loops.all().forEach(loop -> violations(loop.clock(), bound));
+    for (var loop : loops.all()) {
+      violations(loop.clock(), bound);
+    }
     violations(storeClock, bound);
   }
 

@@ -55,7 +55,7 @@ public final class SimTopology {
   Topology start() {
     agreement = new Agreement(node.id(), topology, votes,
         cluster.kernel().stream("agreement", 100 * started++ + node.index()));
-    rebalancer = new Rebalancer(node.id());
+    rebalancer = new Rebalancer(node.id(), cluster::target);
     progress = null;
     return agreement.topology();
   }
