@@ -133,6 +133,29 @@ class LedgerTest {
   }
 
   @Test
+  void aLockKeepsItsAgeOverARestart() {
+    var header = voted(writing()).header();
+    ledger.nowMillis += header.patienceMillis() - 1;
+    ledger.losePower();
+    assertThat(overdue()).isEmpty();
+    ledger.nowMillis += 1;
+    assertThat(overdue()).containsExactly(header);
+  }
+
+  @Test
+  void aClockThatWentBackDuringARestartDoesNotProlongALock() {
+    var header = voted(writing()).header();
+    ledger.nowMillis -= 60_000;
+    ledger.losePower();
+    ledger.nowMillis += header.patienceMillis();
+    assertThat(overdue()).containsExactly(header);
+  }
+
+  private List<BatchHeader> overdue() {
+    return ((BatchAnswer.Reviewed) ledger.ask(new BatchStep.Review(false))).overdue();
+  }
+
+  @Test
   void aClaimKeepsOtherExecutorsFromWritingUntilItEnds() {
     ledger.ask(new BatchStep.Claim(7, ledger.nowMillis, OTHER_EXECUTOR, List.of(KEY), 300));
     assertThat(conflict(prepare(writing()))).isEqualTo(Conflict.Kind.BUSY);
