@@ -12,6 +12,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,13 +23,14 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
   /** Some clients connect to each Sentinel that they learn. */
   private static final int MOST_SENTINELS = 8;
 
-  public RespValue reply(ServerCommand.Sentinel command, Masters masters, Moment now) {
+  /** @param isUp whether a master is shown as healthy */
+  public RespValue reply(ServerCommand.Sentinel command, Masters masters, Predicate<NodeId> isUp, Moment now) {
     var name = command.name();
     return switch (command.question()) {
       case ADDRESS -> RespValue.array(bulks(address(masters.masterOf(name, now).node()).toArray()));
-      case MASTER -> master(name, masters.masterOf(name, now), true);
+      case MASTER -> master(name, masters.masterOf(name, now), isUp);
       case MASTERS ->
-        RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now), true)).toList());
+        RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now), isUp)).toList());
       case REPLICAS -> RespValue.EMPTY_ARRAY;
       case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
       case QUORUM -> quorum();
@@ -59,10 +61,11 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
     return List.of(NodeNames.host(member, view.self(), end), Integer.toString(port));
   }
 
-  public RespValue master(Bytes name, MasterChoice choice, boolean isUp) {
+  private RespValue master(Bytes name, MasterChoice choice, Predicate<NodeId> isUp) {
     var address = address(choice.node());
     return new RespValue.MapReply(bulks("name", name, "ip", address.getFirst(), "port", address.getLast(), "runid",
-        NodeNames.id(choice.node()), "flags", isUp ? "master" : "s_down,master", "role-reported", "master",
+        NodeNames.id(choice.node()), "flags", isUp.test(choice.node()) ? "master" : "s_down,master", "role-reported",
+        "master",
         "config-epoch", choice.version(),
         "num-slaves", 0, "num-other-sentinels", others().size(), "quorum", 1));
   }

@@ -11,6 +11,7 @@ import dev.torc.verticles.client.reply.SentinelReplies;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * The SENTINEL command. MASTER calls a node healthy only if that node has answered since the question. node-redis asks
@@ -21,16 +22,21 @@ record SentinelCommands(Vertx vertx, NodeState node) {
     if (command.question() == ServerCommand.Sentinel.Question.MASTER) {
       describeMaster(command, end, reply);
     } else {
-      var replies = new SentinelReplies(node.view(), end);
-      reply.accept(node.sentinel().ask(masters -> replies.reply(command, masters, SystemClock.now())));
+      var view = node.view();
+      reply.accept(answer(command, end, master -> master.equals(view.self().id()) || view.isAlive(master)));
     }
+  }
+
+  private RespValue answer(ServerCommand.Sentinel command, LocalEnd end, Predicate<NodeId> isUp) {
+    var replies = new SentinelReplies(node.view(), end);
+    return node.sentinel().ask(masters -> replies.reply(command, masters, isUp, SystemClock.now()));
   }
 
   private void describeMaster(ServerCommand.Sentinel command, LocalEnd end, Consumer<RespValue> reply) {
     var asked = node.sentinel().masterOf(command.name());
     askForPresence(asked.node(), isPresent -> {
       if (node.sentinel().masterOf(command.name()).node().equals(asked.node())) {
-        reply.accept(new SentinelReplies(node.view(), end).master(command.name(), asked, isPresent));
+        reply.accept(answer(command, end, master -> isPresent && master.equals(asked.node())));
       } else {
         describeMaster(command, end, reply);
       }
