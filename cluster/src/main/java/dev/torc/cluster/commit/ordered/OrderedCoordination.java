@@ -64,6 +64,11 @@ public final class OrderedCoordination extends Coordination {
    * it.
    */
   private long spareMillis;
+  /**
+   * The deadline is later by this time too, for a crowd that may follow. Replicas keep the reply until the deadline, so
+   * only a cold node allows for that.
+   */
+  private long reserveMillis;
   private CommitLevel level;
   private int anchor;
   private boolean isNearby;
@@ -191,15 +196,20 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void takeId(EventContext context) {
-    spareMillis = once == null && terms.timeoutMillis() == 0
-        ? Math.clamp(context.config().maxTimeoutMillis() - leftMillis(context), 0, context.config().timeoutMillis())
+    var config = context.config();
+    boolean mayTakeLonger = once == null && terms.timeoutMillis() == 0;
+    spareMillis = mayTakeLonger
+        ? Math.clamp(config.maxTimeoutMillis() - leftMillis(context), 0, config.timeoutMillis())
+        : 0;
+    reserveMillis = mayTakeLonger && routes.isCold()
+        ? Math.max(0, crowdMillis(context) - timeoutMillis(config) - spareMillis)
         : 0;
     requestId = once == null ? own.nextId() : once.id();
     deadlineMillis = deadlineMillis(context);
   }
 
   private long deadlineMillis(EventContext context) {
-    return once == null ? context.now().wallMillis() + leftMillis(context) + spareMillis : once.deadlineMillis();
+    return once == null ? context.now().wallMillis() + leftMillis(context) + spareMillis + reserveMillis : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
@@ -328,7 +338,7 @@ public final class OrderedCoordination extends Coordination {
    * a majority answers, the request waits for other batches, such as those of a slow executor.
    */
   private boolean isOnlyDelayed(EventContext context) {
-    return spareMillis > 0 && !hasTimeLeft(context) && (routes.open() >= CROWD || keys.stream()
+    return spareMillis + reserveMillis > 0 && !hasTimeLeft(context) && (routes.open() >= CROWD || keys.stream()
         .allMatch(key -> own.place(key, context).hasMajority(node -> answers(node, context))));
   }
 
@@ -347,6 +357,8 @@ public final class OrderedCoordination extends Coordination {
       allowUpTo(crowdMillis(context), context.config());
       takeId(context);
     } else {
+      spareMillis += reserveMillis;
+      reserveMillis = 0;
       takeSpareTime(context);
     }
     sendAgain(next, context);
@@ -408,6 +420,7 @@ public final class OrderedCoordination extends Coordination {
       allowUpTo(own.scriptRequestMillis(), context.config());
     }
     spareMillis = 0;
+    reserveMillis = 0;
     deadlineMillis = deadlineMillis(context);
     send(context);
   }

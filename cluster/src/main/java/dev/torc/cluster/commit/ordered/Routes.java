@@ -45,6 +45,9 @@ public final class Routes {
   /** After two requests have met, none counts as alone for this time. */
   private static final long COMPANY_MILLIS = 1_000;
 
+  /** Java has compiled the code of ordered requests after about so many of them. */
+  private static final long WARM_REQUESTS = 10_000;
+
   private record Note(int anchor, long untilMillis) {}
 
   private final SequencedMap<Key, Note> notes = new LinkedHashMap<>();
@@ -58,6 +61,7 @@ public final class Routes {
   /** The request that began last; null after its end. */
   private Coordination latest;
   private int open;
+  private long ended;
   private long aloneFromMillis = Long.MIN_VALUE;
   private long rivalUntilMillis = Long.MIN_VALUE;
 
@@ -155,6 +159,8 @@ public final class Routes {
     return open;
   }
 
+  boolean isCold() { return ended < WARM_REQUESTS; }
+
   void onBegun(Coordination request, Moment now) {
     open++;
     if (latest != null) {
@@ -165,6 +171,7 @@ public final class Routes {
 
   void onEnded(Coordination request) {
     open--;
+    ended++;
     latest = latest == request ? null : latest;
   }
 

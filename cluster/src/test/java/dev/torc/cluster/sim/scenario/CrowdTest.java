@@ -40,6 +40,18 @@ class CrowdTest {
   }
 
   @Test
+  void onAColdNodeTheyGetTheTimeOfTheCrowdAlsoIfABatchMayHaveThem() {
+    var votes = schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
+    var replies = increment(replicas[0], CLIENTS);
+    schedule.pass(2 * delayMillis);
+    votes.release();
+    schedule.passUntil(() -> replies.stream().noneMatch(List::isEmpty));
+
+    assertThat(replies.stream().map(List::getFirst))
+        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, CLIENTS).mapToObj(count -> ":" + count).toList());
+  }
+
+  @Test
   void theyAlsoOutlastAPauseOfTheirOwnNode() {
     SimNode own = schedule.cluster.node(replicas[0]);
     var votes = schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
