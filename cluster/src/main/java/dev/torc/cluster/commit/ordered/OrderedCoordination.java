@@ -209,7 +209,9 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private long deadlineMillis(EventContext context) {
-    return once == null ? context.now().wallMillis() + leftMillis(context) + spareMillis + reserveMillis : once.deadlineMillis();
+    return once == null
+        ? context.now().wallMillis() + leftMillis(context) + spareMillis + reserveMillis
+        : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
