@@ -30,6 +30,18 @@ class CatchingUpTranscriptTest extends Transcript {
   }
 
   @Test
+  void aReplicaThatLosesALargeValueAfterItHasSentTheVersionNoLongerCounts() {
+    var large = then(OLD, "longer than sixteen bytes", 9, 3);
+    ask(read(Level.QUORUM));
+    stores(1, held(OLD));
+    says(answers(2, heldVersion(large.version())), send(SECOND, 3, fetch()));
+    says(answers(3, catchingUp(OLD)), send(THIRD, 4, fetchIfSmall()));
+    says(answers(4, heldVersion(large.version())), send(THIRD, 5, fetch()));
+    answers(5, held(large));
+    says(stores(6, merged()), reply(found(large)), announce(Event.REPAIRED_BEHIND), send(SECOND, 8, merge(large)));
+  }
+
+  @Test
   void aQuorumOfReplicasThatCatchUpIsRefused() {
     ask(read(Level.QUORUM));
     stores(1, catchingUp(NEW));

@@ -314,7 +314,8 @@ public final class ReadCoordination extends Coordination {
     }
     merged = merged.merge(record);
     if (sources.get(place).isCatchingUp && !answers.isOnlyNext(place)) {
-      answers.onFailure(place);
+      // It may have lost writes since an earlier answer, which named only their version.
+      answers.onWithdrawal(place);
       replace(context);
     } else {
       answers.onSuccess(place);
