@@ -35,6 +35,7 @@ class LongScriptTest {
   @Test
   void aLaterDeadlineComesWithAnotherId() {
     int[] nodes = test.begin(3, false, "runs", "list").replicas("runs");
+    test.cluster.node(nodes[1]).coordinator().executor().allowForScripts(test.config().maxTimeoutMillis() + 1_000);
     var sent = new ArrayList<Request.Execute>();
     test.hold((node, effect) -> effect instanceof Effect.Send send && send.message() instanceof PeerMessage.Forward it
         && it.request() instanceof Request.Execute request && !sent.add(request));
