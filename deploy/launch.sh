@@ -205,12 +205,14 @@ node_memory() {
 
 # Sets sizes to Java's options for a node with so many MiB. The class MemoryPlan has the same formulas.
 size_java() {
-  local all=$(($1 < 512 ? 512 : $1)) heap
+  local all=$(($1 < 512 ? 512 : $1)) heap pages='' huge_pages=/sys/kernel/mm/transparent_hugepage/enabled
   heap=$(((all - 192) * 5 / 8))
   heap=$((heap < all / 2 ? heap : all / 2))
   heap=$((heap < 31744 ? heap : 31744))
   sizes=("-Xms$((heap < 256 ? heap : 256))m" "-Xmx${heap}m" "-Xmn$((heap / 4 < 128 ? heap / 4 : 128))m"
     "-XX:MaxDirectMemorySize=$((heap / 4))m" "-Dtorc.launch.memory=$1")
+  [[ ! -r $huge_pages ]] || read -r pages <"$huge_pages" || true
+  [[ $pages != *'[madvise]'* ]] || sizes+=(-XX:+UseTransparentHugePages)
 }
 
 # Prints the first word that is no option. It is the command.

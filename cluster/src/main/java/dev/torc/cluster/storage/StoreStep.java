@@ -61,11 +61,14 @@ public sealed interface StoreStep
 
   /** A store asks for the ids of each step several times, and most steps have none or one. */
   private static <E> List<Bytes> ids(List<E> elements, Function<E, Bytes> id) {
-    return switch (elements.size()) {
-      case 0 -> List.of();
-      case 1 -> List.of(id.apply(elements.getFirst()));
-      default -> elements.stream().map(id).toList();
-    };
+    if (elements.size() < 2) {
+      return elements.isEmpty() ? List.of() : List.of(id.apply(elements.getFirst()));
+    }
+    var ids = new ArrayList<Bytes>(elements.size());
+    for (var element : elements) {
+      ids.add(id.apply(element));
+    }
+    return ids;
   }
 
   /** A step on one key, and possibly on elements of its collection. */

@@ -2,6 +2,7 @@ package dev.torc.engine.files;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -14,12 +15,18 @@ public final class DiskSpace {
 
   private final Path directory;
 
+  /** To find it, Java reads the table of mounts. It asks the file system that has the directory at each call. */
+  private volatile FileStore store;
+
   public DiskSpace(Path directory) {
     this.directory = directory;
   }
 
   public long usableBytes() throws IOException {
-    return Files.getFileStore(directory).getUsableSpace();
+    if (store == null) {
+      store = Files.getFileStore(directory);
+    }
+    return store.getUsableSpace();
   }
 
   /** 0 if the disk does not report it. */

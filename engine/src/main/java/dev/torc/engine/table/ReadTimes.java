@@ -11,8 +11,10 @@ import org.rocksdb.RocksDBException;
  */
 public final class ReadTimes {
   static final int SAMPLES = 32;
-  /** A sample costs about as much as a read from the system's cache. */
+  /** A sample costs more than a read from the system's cache. */
   static final long SAMPLE_EVERY_NANOS = 4_000_000;
+  /** While no sample is slow. */
+  static final long CALM_SAMPLE_EVERY_NANOS = 32_000_000;
   /** The first read after a pause is slower than most, so chance chooses among the reads. */
   private static final int ONE_IN = 8;
   private static final int MANY = SAMPLES / 8;
@@ -34,6 +36,7 @@ public final class ReadTimes {
   private int samples;
   private int slow;
   private volatile long sampledNanos;
+  private volatile boolean isSuspect;
   private volatile boolean areSlow;
   private volatile long judgedNanos;
 
@@ -46,7 +49,7 @@ public final class ReadTimes {
   ReadTimes(LongSupplier nanos, LongSupplier withoutCoreNanos) {
     this.nanos = nanos;
     this.withoutCoreNanos = withoutCoreNanos;
-    this.sampledNanos = nanos.getAsLong() - SAMPLE_EVERY_NANOS;
+    this.sampledNanos = nanos.getAsLong() - CALM_SAMPLE_EVERY_NANOS;
   }
 
   /** As {@link Tables#record}, and takes the time of some reads. */
@@ -59,7 +62,7 @@ public final class ReadTimes {
   /** Takes the time of the read, unless there is a recent sample. */
   byte[] sample(Read read) throws RocksDBException {
     long now = nanos.getAsLong();
-    if (now - sampledNanos < SAMPLE_EVERY_NANOS) {
+    if (now - sampledNanos < (isSuspect ? SAMPLE_EVERY_NANOS : CALM_SAMPLE_EVERY_NANOS)) {
       return read.record();
     }
     sampledNanos = now;
@@ -81,6 +84,7 @@ public final class ReadTimes {
       samples = 0;
       slow = 0;
     }
+    isSuspect = areSlow || slow > 0;
   }
 
   public boolean areSlow() {

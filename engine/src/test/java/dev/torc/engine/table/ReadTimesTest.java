@@ -47,7 +47,7 @@ class ReadTimesTest {
   void quickReadsPayForFewSamples() throws RocksDBException {
     var samples = new AtomicInteger();
     var counted = new ReadTimes(() -> nanos, samples::incrementAndGet);
-    for (; nanos < 10 * ReadTimes.SAMPLE_EVERY_NANOS; nanos += QUICK) {
+    for (; nanos < 10 * ReadTimes.CALM_SAMPLE_EVERY_NANOS; nanos += QUICK) {
       counted.sample(() -> null);
     }
     assertThat(samples).hasValue(10);
@@ -66,7 +66,7 @@ class ReadTimesTest {
   private boolean areSlowAfter(int slow, long slowNanos, long queuedNanos, int bytes) throws RocksDBException {
     for (int i = 0; i < ReadTimes.SAMPLES; i++) {
       long readNanos = i < slow ? slowNanos : QUICK;
-      nanos += ReadTimes.SAMPLE_EVERY_NANOS;
+      nanos += ReadTimes.CALM_SAMPLE_EVERY_NANOS;
       times.sample(() -> {
         nanos += readNanos + queuedNanos;
         withoutCoreNanos += queuedNanos;

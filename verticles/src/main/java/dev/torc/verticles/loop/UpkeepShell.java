@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
@@ -25,6 +26,9 @@ public final class UpkeepShell {
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
   private Peers peers;
+  private LedgerState ledger;
+  private long tickedMillis = Long.MIN_VALUE / 2;
+  private long busyMillis = Long.MIN_VALUE / 2;
 
   /**
    * @param coordinator of the same loop, for effects that are ordinary operations
@@ -41,8 +45,9 @@ public final class UpkeepShell {
   }
 
   /** Must be called before the first step of a batch. */
-  public void connect(LedgerWorker ledger) {
-    stores.connect(ledger);
+  public void connect(LedgerWorker worker) {
+    ledger = worker;
+    stores.connect(worker);
   }
 
   public void connect(Peers affinity) {
@@ -54,7 +59,15 @@ public final class UpkeepShell {
     return upkeep.open();
   }
 
+  /** Requests of clients quicken the pulse of the loop. Background work follows it only while it has requests too. */
   public void onTick() {
+    long nowMillis = turn.clock().now().steadyMillis();
+    busyMillis = upkeep.open() > 0 || nowMillis >= ledger.overdueAtMillis() ? nowMillis : busyMillis;
+    if (nowMillis - busyMillis > Pulse.SLOW_MILLIS
+        && nowMillis - tickedMillis < Pulse.SLOW_MILLIS - Pulse.QUICK_MILLIS) {
+      return;
+    }
+    tickedMillis = nowMillis;
     upkeep.onFormat(coordinator.format());
     perform(upkeep.onTick(turn.clock().now()));
   }

@@ -39,10 +39,13 @@ public final class ClusterKey {
 
   private record Former(String key, long untilMillis) {}
 
+  private record Digested(String key, long digest) {}
+
   private final Optional<Secrets> secrets;
   private volatile KeyFile kept;
   private volatile Former former = new Former("", 0);
   private volatile long changedMillis = SystemClock.now().steadyMillis() - CHANGING_MILLIS;
+  private volatile Digested digested = new Digested("", 0);
   private volatile boolean isWanted;
   private Optional<Path> file = Optional.empty();
 
@@ -136,7 +139,17 @@ public final class ClusterKey {
 
   /** What gossip says about it. A secret has no digest, because a digest would allow guesses. */
   public KeyState state() {
-    return new KeyState(made().map(ClusterKey::digest).orElse(0L), hasSecret(), isDemanded());
+    return new KeyState(made().map(this::knownDigest).orElse(0L), hasSecret(), isDemanded());
+  }
+
+  /** Gossip asks at each tick. */
+  private long knownDigest(String key) {
+    var known = digested;
+    if (!known.key.equals(key)) {
+      known = new Digested(key, digest(key));
+      digested = known;
+    }
+    return known.digest;
   }
 
   /** Takes a key that the cluster has made. */

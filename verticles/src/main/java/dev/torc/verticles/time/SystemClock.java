@@ -2,6 +2,7 @@ package dev.torc.verticles.time;
 
 import dev.torc.cluster.time.Moment;
 import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Instant;
 
 /** The only class that reads the clocks of the machine. Decisions about data use the {@link NodeClock}. */
@@ -15,8 +16,17 @@ public final class SystemClock {
 
   /** The CPU time of the calling thread in nanoseconds; -1 if Java cannot measure it. */
   public static long threadCpuNanos() {
-    var threads = ManagementFactory.getThreadMXBean();
-    return threads.isCurrentThreadCpuTimeSupported() ? threads.getCurrentThreadCpuTime() : -1;
+    return Threads.ALL.isCurrentThreadCpuTimeSupported() ? Threads.ALL.getCurrentThreadCpuTime() : -1;
+  }
+
+  /** The same of another thread; also -1 if it does not run. */
+  public static long cpuNanos(Thread thread) {
+    return Threads.ALL.isThreadCpuTimeSupported() ? Threads.ALL.getThreadCpuTime(thread.threadId()) : -1;
+  }
+
+  /** Loaded at the first use. */
+  private static final class Threads {
+    private static final ThreadMXBean ALL = ManagementFactory.getThreadMXBean();
   }
 
   public static long wallMillis() {

@@ -5,8 +5,9 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -104,15 +105,21 @@ public final class ClockWatch {
    */
   public ConfirmedTime confirm(List<NodeId> monitors, Moment now) {
     long own = now.wallMillis() - now.steadyMillis();
-    var offsets = monitors.stream().map(offsetMillis::get).filter(Objects::nonNull).sorted().toList();
+    var offsets = new ArrayList<Long>(monitors.size());
+    for (var monitor : monitors) {
+      if (offsetMillis.get(monitor) instanceof Long offset) {
+        offsets.add(offset);
+      }
+    }
     int majority = (monitors.size() + 1) / 2 + 1;
     if (monitors.isEmpty()) {
       confirmed = ConfirmedTime.ALONE;
-    } else if (confirmed.equals(ConfirmedTime.ALONE)) {
+    } else if (ConfirmedTime.ALONE.equals(confirmed)) {
       confirmed = new ConfirmedTime.Agreed(own);
     } else if (1 + agreeing(own, offsets) >= majority) {
       confirmed = followsMachine(now) ? confirmed : new ConfirmedTime.Agreed(own);
     } else if (offsets.size() >= majority) {
+      Collections.sort(offsets);
       long median = offsets.get(offsets.size() / 2);
       boolean stands = confirmed instanceof ConfirmedTime.Agreed it
           && Math.abs(it.offsetMillis() - median) <= maxSkewMillis / 2;
@@ -122,7 +129,11 @@ public final class ClockWatch {
   }
 
   private long agreeing(long offset, List<Long> offsets) {
-    return offsets.stream().filter(other -> Math.abs(other - offset) <= maxSkewMillis).count();
+    long agreeing = 0;
+    for (long other : offsets) {
+      agreeing += Math.abs(other - offset) <= maxSkewMillis ? 1 : 0;
+    }
+    return agreeing;
   }
 
   private boolean followsMachine(Moment now) {

@@ -1,5 +1,9 @@
 package dev.torc.verticles.config.memory;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -54,7 +58,21 @@ public record MemoryPlan(long bytes) {
   /** The heap starts small. The young generation does not grow with it, because its pauses would. */
   public List<String> javaOptions() {
     long heap = heapBytes() / MIB;
-    return List.of("-Xms" + Math.min(256, heap) + "m", "-Xmx" + heap + "m", "-Xmn" + Math.min(128, heap / 4) + "m",
-        "-XX:MaxDirectMemorySize=" + directBytes() / MIB + "m", "-D" + MemorySettings.LAUNCHED + "=" + bytes / MIB);
+    var options = new ArrayList<>(List.of("-Xms" + Math.min(256, heap) + "m", "-Xmx" + heap + "m",
+        "-Xmn" + Math.min(128, heap / 4) + "m",
+        "-XX:MaxDirectMemorySize=" + directBytes() / MIB + "m", "-D" + MemorySettings.LAUNCHED + "=" + bytes / MIB));
+    if (givesHugePagesOnRequest()) {
+      options.add("-XX:+UseTransparentHugePages");
+    }
+    return options;
+  }
+
+  /** Huge pages for the heap and the compiled code save CPU time. Only Java on Linux knows the option. */
+  private static boolean givesHugePagesOnRequest() {
+    try {
+      return Files.readString(Path.of("/sys/kernel/mm/transparent_hugepage/enabled")).contains("[madvise]");
+    } catch (IOException otherSystem) {
+      return false;
+    }
   }
 }
