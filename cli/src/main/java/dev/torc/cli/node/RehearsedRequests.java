@@ -19,6 +19,14 @@ final class RehearsedRequests {
       if redis.call('zcard', KEYS[2]) < 100 then redis.call('zadd', KEYS[2], ARGV[1], id) end
       redis.call('pexpire', KEYS[2], 1000)
       for _, name in ipairs(redis.call('zrange', KEYS[2], 0, 1)) do redis.call('exists', KEYS[1] .. name) end
+      redis.call('xadd', KEYS[1] .. 'events', 'MAXLEN', '~', 1000, '*', 'event', 'added', 'id', id)
+      redis.call('lpush', KEYS[1] .. 'wait', id)
+      redis.call('rpoplpush', KEYS[1] .. 'wait', KEYS[1] .. 'active')
+      redis.call('set', job .. 'lock', cmsgpack.unpack(cmsgpack.pack({token = ARGV[1]})).token, 'PX', 30000)
+      redis.call('hincrby', job, 'attempts', #redis.call('hmget', job, 'data', 'parent'))
+      redis.call('lrem', KEYS[1] .. 'active', -1, id)
+      redis.call('zadd', KEYS[1] .. 'marker', 0, 0)
+      if redis.call('hexists', job, 'at') == 1 then redis.call('del', job .. 'lock') end
       local fields = redis.call('hgetall', job)
       redis.call('del', job)
       return {fields, id}""".replace('\n', ' ');
@@ -29,6 +37,7 @@ final class RehearsedRequests {
       SADD s# a
       LPUSH l# a b c
       EXEC
+      BZPOPMIN j#marker 1
       BRPOP l# 1
       BRPOPLPUSH l# m# 1
       LREM m# -1 b
@@ -43,12 +52,13 @@ final class RehearsedRequests {
       SET t@ 1 NX PX 60000
       HGET h@ a
       DEL t@
-      """.formatted(SCRIPT);
+      """;
 
   private RehearsedRequests() {}
 
   static String of(int connection) {
-    var ordered = ORDERED.replace("#", Integer.toString(connection % KEYS)).replace("@", Integer.toString(connection));
+    var ordered = ORDERED.replace("#", Integer.toString(connection % KEYS)).replace("@", Integer.toString(connection))
+        .replace("%s", SCRIPT);
     return (PLAIN + ordered + "QUIT\n").replace("\n", "\r\n");
   }
 }
