@@ -6,6 +6,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
@@ -20,6 +21,7 @@ final class Model {
   private static final CommandParser PARSER = new CommandParser();
 
   long nowMillis = 1_000_000;
+  Segmentation segmentation = Segmentation.NEVER;
   private final Keyspace keyspace;
   private final CommandInterpreter interpreter;
   private final Random random = new Random(1);
@@ -41,7 +43,7 @@ final class Model {
 
   RespValue execute(String line) {
     var command = PARSER.parse(Stream.of(line.split(" ")).map(Bytes::of).toList());
-    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false));
+    var executed = interpreter.execute(command, keyspace, new CommandInput(0, nowMillis, random, false, segmentation));
     events = executed.events();
     rest = executed.rest();
     return executed.reply();

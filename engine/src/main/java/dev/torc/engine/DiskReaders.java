@@ -63,6 +63,29 @@ final class DiskReaders {
     submit(batch, cached.build().toArray(), shard);
   }
 
+  /** Reads at least one key. A record that no reader takes is left to the step that needs it. */
+  void load(List<Key> keys, Shard shard, Runnable next) {
+    var left = new AtomicInteger(keys.size());
+    Runnable onRead = () -> {
+      if (left.decrementAndGet() == 0) {
+        next.run();
+      }
+    };
+    for (var key : keys) {
+      try {
+        threads.execute(() -> {
+          try {
+            shard.load(key);
+          } finally {
+            onRead.run();
+          }
+        });
+      } catch (RejectedExecutionException full) {
+        onRead.run();
+      }
+    }
+  }
+
   private void read(ReadBatch batch, int place, Shard shard) {
     try {
       threads.execute(() -> {

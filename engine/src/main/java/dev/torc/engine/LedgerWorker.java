@@ -4,7 +4,9 @@ import dev.torc.cluster.commit.batch.LedgerState;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerFigures;
+import dev.torc.cluster.commit.ledger.QuickCheck;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.engine.config.EngineHost;
@@ -14,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -22,22 +25,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The thread of a node's {@link Ledger}. It takes all waiting steps, borrows the shards for their records, writes the
- * rows once, and syncs once. It holds no lock during the sync, so plain requests and the executors go on meanwhile.
+ * The thread of a node's {@link Ledger}. It takes all waiting steps, and writes the rows once. The shards read and
+ * merge the records ({@link ShardTasks}), and another thread syncs ({@link LateAnswers}).
  *
  * <p>
- * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch without
- * waiting for the sync of other batches. A second thread does the same for the check of a read that arrives during a
- * sync.
+ * An executor performs the waiting steps itself before a round. So it reads the writes of its last batch. An event loop
+ * answers the check of a read itself, if the keys are free and cached.
  */
 public final class LedgerWorker implements LedgerState {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerWorker.class);
   private static final long MOST_RUN_BYTES = 16 << 20;
 
+  /** A larger check would hold up its event loop. */
+  private static final int MOST_CHECKED_AT_ONCE = 64;
   /** Steps that wait for locks end at their time, also if no other step comes. */
   private static final long WAITING_NANOS = 100_000_000;
   /** After a longer sync the ledger stays silent, so that its peers pass it over. */
   private static final long HEALTHY_SYNC_MILLIS = 50;
+  private static final StoreAnswer PASSED = new BatchAnswer.Yes();
   private static final StoreAnswer FULL = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
       "too many batches are waiting");
   private static final StoreAnswer UNREAD = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the ledger cannot be read");
@@ -55,9 +60,11 @@ public final class LedgerWorker implements LedgerState {
   private final Database database;
   private final EngineHost host;
   private final KeyLocks locks;
+  private final List<StorageShard> shards;
+  private final ShardTasks tasks;
+  private final LateAnswers late;
   private final RocksLedgerStore store;
   private final Thread worker = new Thread(this::run, "torc-ledger");
-  private final Thread checker = new Thread(this::checkBesideSyncs, "torc-checks");
   private final ConcurrentLinkedQueue<Ledger.Asked<Asker>> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
@@ -65,26 +72,31 @@ public final class LedgerWorker implements LedgerState {
   /** Held by the thread that uses the ledger. A thread takes it before the lock of a shard, and never after. */
   private final ReentrantLock inUse = new ReentrantLock(true);
   private Ledger<Asker> ledger;
-  private List<Ledger.Answered<Asker>> unsynced = new ArrayList<>();
+
+  /** Since when each group of answers waits for its sync, the oldest first. */
+  private final ConcurrentLinkedQueue<Long> unsyncedMillis = new ConcurrentLinkedQueue<>();
   private volatile long overdueAtMillis = Long.MAX_VALUE;
   private volatile LedgerFigures figures = LedgerFigures.NONE;
-  private volatile boolean hasChecks;
-  private volatile boolean isSyncing;
-  private volatile long syncBegunMillis;
+  private volatile boolean isAwaited;
+  private volatile boolean isMerging;
+  private volatile boolean hasTasks;
+  private volatile boolean isBroken;
   private volatile boolean stopping;
 
-  LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, EngineHost host) {
+  LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, LateAnswers late, EngineHost host) {
     this.database = database;
     this.host = host;
     this.locks = locks;
-    this.store = new RocksLedgerStore(database, shards);
+    this.late = late;
+    this.shards = shards;
+    this.tasks = new ShardTasks(database, shards, this::onTaskDone);
+    this.store = new RocksLedgerStore(database, tasks);
   }
 
   /** The locks of the last process are there when this returns. If they cannot be read, all keys count as locked. */
   void start() {
     load();
     worker.start();
-    checker.start();
   }
 
   @Override
@@ -102,37 +114,33 @@ public final class LedgerWorker implements LedgerState {
   }
 
   /**
-   * Adds a step. Called by any thread. The step may wait until {@link #wake} or {@link #performWaiting}. An outcome
-   * without writes is always taken, because it frees memory.
+   * Adds a step. Called by any thread. An outcome without writes is always taken, because it frees memory.
+   *
+   * @return whether the step may wait until {@link #wake} or {@link #performWaiting}
    */
-  public void add(BatchStep step, long ticket, Receiver receiver) {
+  public boolean add(BatchStep step, long ticket, Receiver receiver) {
     long bytes = step.valueBytes();
-    if (stopping || bytes > 0 && queuedBytes.get() > database.config().maxQueuedBytes()) {
-      deliver(List.of(new Ledger.Answered<>(new Asker(receiver, ticket, 0), FULL, false)), Optional.empty());
-      return;
+    boolean isRefused = stopping || (bytes > 0 && queuedBytes.get() > database.config().maxQueuedBytes());
+    if (isRefused || (step instanceof BatchStep.Check check && passesAtOnce(check))) {
+      deliver(List.of(new Ledger.Answered<>(new Asker(receiver, ticket, 0), isRefused ? FULL : PASSED, false)),
+          Optional.empty());
+      return false;
     }
     queuedBytes.addAndGet(bytes);
     queue.add(new Ledger.Asked<>(new Asker(receiver, ticket, bytes), step));
-    if (step instanceof BatchStep.Check) {
-      hasChecks = true;
-      wakeChecker();
-    }
+    return true;
   }
 
-  private void wakeChecker() {
-    if (hasChecks && isSyncing && host.time().get().steadyMillis() - syncBegunMillis < HEALTHY_SYNC_MILLIS) {
-      LockSupport.unpark(checker);
-    }
+  /** The locks count only while they are those of the database's present opening. */
+  private boolean passesAtOnce(BatchStep.Check check) {
+    int opening = store.opening();
+    return check.keys().size() <= MOST_CHECKED_AT_ONCE && !isSilent() && opening == database.opening()
+        && QuickCheck.passes(check, locks, store, tasks::cached) && opening == database.opening();
   }
 
-  private void checkBesideSyncs() {
-    while (!stopping) {
-      if (hasChecks && isSyncing) {
-        performWaiting();
-      } else {
-        LockSupport.park(this);
-      }
-    }
+  private boolean isSilent() {
+    var since = unsyncedMillis.peek();
+    return since != null && host.time().get().steadyMillis() - since >= HEALTHY_SYNC_MILLIS;
   }
 
   public void wake() {
@@ -141,30 +149,40 @@ public final class LedgerWorker implements LedgerState {
     }
   }
 
-  /** Returns when all steps that were added before are performed. Their syncs are left to the ledger's thread. */
+  private void onTaskDone() {
+    if (!inUse.isHeldByCurrentThread()) {
+      wake();
+    }
+  }
+
+  /**
+   * Returns when all steps that were added before have begun. {@link StorageShard#performNow} then finds the writes of
+   * the outcomes among them.
+   */
   public void performWaiting() {
     inUse.lock();
     try {
-      hasChecks = false;
-      for (boolean hasMore = !queue.isEmpty(); hasMore && !stopping;) {
+      for (boolean hasMore = !queue.isEmpty() || tasks.hasDone(); hasMore && !stopping;) {
         hasMore = performRun();
-      }
-      if (!unsynced.isEmpty() || ledger != null && ledger.isAwaited()) {
-        wake();
       }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
     } finally {
       inUse.unlock();
     }
+    if (isAwaited || tasks.hasDone()) {
+      wake();
+    }
   }
 
+  /** The shards and the thread of the syncs must still run. */
   void stop() throws InterruptedException {
     stopping = true;
     LockSupport.unpark(worker);
-    LockSupport.unpark(checker);
     worker.join();
-    checker.join();
+    var synced = new CountDownLatch(1);
+    late.whenOnDisk(store.opening(), isOnDisk -> synced.countDown());
+    synced.await();
     inUse.lock();
     store.close();
     inUse.unlock();
@@ -172,45 +190,48 @@ public final class LedgerWorker implements LedgerState {
 
   private void run() {
     try {
-      while (!stopping || !queue.isEmpty()) {
-        turn();
+      while (!isOver()) {
+        if (!isSilent()) {
+          turn();
+        }
+        parked.set(true);
+        if (isSilent() || !(hasWork() || isOver())) {
+          LockSupport.parkNanos(this, isAwaited || stopping ? WAITING_NANOS : 10 * WAITING_NANOS);
+        }
+        parked.set(false);
       }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
     }
   }
 
+  /** After a fault, a task may never finish. */
+  private boolean isOver() {
+    return stopping && queue.isEmpty() && (!hasTasks || isBroken || shards.stream().anyMatch(StorageShard::isBroken));
+  }
+
+  private boolean hasWork() {
+    return !queue.isEmpty() || tasks.hasDone() || isMerging;
+  }
+
   private void turn() {
-    List<Ledger.Answered<Asker>> owed;
-    int opening;
-    boolean isAwaited;
     inUse.lock();
     try {
-      hasChecks = false;
       performRun();
-      owed = unsynced;
-      unsynced = owed.isEmpty() ? owed : new ArrayList<>();
-      owed = owed.isEmpty() ? List.of() : owed;
-      opening = store.opening();
-      isAwaited = ledger != null && ledger.isAwaited();
-      parked.set(owed.isEmpty() && (ledger == null || !ledger.isMerging()));
     } finally {
       inUse.unlock();
     }
-    if (!owed.isEmpty()) {
-      deliver(owed, sync() && database.opening() == opening ? Optional.empty() : Optional.of(UNSYNCED));
-    } else if (queue.isEmpty() && !stopping && parked.get()) {
-      LockSupport.parkNanos(this, isAwaited ? WAITING_NANOS : 10 * WAITING_NANOS);
-    }
   }
 
-  private boolean sync() {
-    syncBegunMillis = host.time().get().steadyMillis();
-    isSyncing = true;
-    wakeChecker();
-    boolean isSynced = database.sync();
-    isSyncing = false;
-    return isSynced;
+  private void afterSync(List<Ledger.Answered<Asker>> owed) {
+    unsyncedMillis.add(host.time().get().steadyMillis());
+    late.whenOnDisk(store.opening(), isOnDisk -> {
+      unsyncedMillis.poll();
+      deliver(owed, isOnDisk ? Optional.empty() : Optional.of(UNSYNCED));
+      if (hasWork()) {
+        wake();
+      }
+    });
   }
 
   /** Returns whether it may have left steps that were waiting. */
@@ -227,11 +248,15 @@ public final class LedgerWorker implements LedgerState {
       return bytes >= MOST_RUN_BYTES;
     }
     var atOnce = new ArrayList<Ledger.Answered<Asker>>();
+    var unsynced = new ArrayList<Ledger.Answered<Asker>>();
     for (var answered : ledger.perform(steps, host.time().get())) {
       (answered.needsSync() ? unsynced : atOnce).add(answered);
     }
     publish();
     deliver(atOnce, Optional.empty());
+    if (!unsynced.isEmpty()) {
+      afterSync(unsynced);
+    }
     return bytes >= MOST_RUN_BYTES;
   }
 
@@ -239,9 +264,12 @@ public final class LedgerWorker implements LedgerState {
   private boolean load() {
     if (ledger != null) {
       deliver(ledger.close(), Optional.empty());
-      deliver(unsynced, Optional.of(UNSYNCED));
-      unsynced = new ArrayList<>();
     }
+    while (tasks.nextDone() != null) {
+      // It belongs to the former ledger.
+    }
+    hasTasks = false;
+    isMerging = false;
     locks.onLoaded(false);
     var next = new Ledger<Asker>(store, locks, database.config().maxClockSkewMillis());
     var now = host.time().get();
@@ -257,29 +285,36 @@ public final class LedgerWorker implements LedgerState {
   private void publish() {
     overdueAtMillis = ledger.overdueAtMillis();
     figures = ledger.figures();
+    isAwaited = ledger.isAwaited();
+    isMerging = ledger.isMerging();
+    hasTasks = ledger.hasTasks();
   }
 
   /** Each receiver gets its answers at once. */
   private static void deliver(List<Ledger.Answered<Asker>> all, Optional<StoreAnswer> instead) {
-    var left = new ArrayList<>(all);
-    left.removeIf(it -> it.to().ticket == Effect.Store.UNANSWERED);
-    while (!left.isEmpty()) {
+    for (var left = all; !left.isEmpty();) {
       var receiver = left.getFirst().to().receiver;
       var tickets = new long[left.size()];
       var answers = new ArrayList<StoreAnswer>(left.size());
+      var others = new ArrayList<Ledger.Answered<Asker>>(0);
       for (var it : left) {
-        if (it.to().receiver.equals(receiver)) {
+        if (!it.to().receiver.equals(receiver)) {
+          others.add(it);
+        } else if (it.to().ticket != Effect.Store.UNANSWERED) {
           tickets[answers.size()] = it.to().ticket;
           answers.add(instead.orElse(it.answer()));
         }
       }
-      left.removeIf(it -> it.to().receiver.equals(receiver));
-      receiver.accept(Arrays.copyOf(tickets, answers.size()), answers);
+      if (!answers.isEmpty()) {
+        receiver.accept(Arrays.copyOf(tickets, answers.size()), answers);
+      }
+      left = others;
     }
   }
 
   private void onBroken(Throwable cause) {
     LOG.error("the ledger failed, and the node stops", cause);
+    isBroken = true;
     stopping = true;
     host.onBroken().accept(cause);
   }

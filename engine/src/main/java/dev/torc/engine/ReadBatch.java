@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
@@ -18,10 +19,13 @@ import java.util.function.BiConsumer;
 public record ReadBatch(List<StoreStep> steps, Executor home, BiConsumer<int[], List<StoreAnswer>> onAnswers) {
 
   public static boolean admits(StoreStep step) {
-    return EpochStep.within(step) instanceof StoreStep.Fetch fetch && fetch.elements().isEmpty();
+    var within = EpochStep.within(step);
+    return (within instanceof StoreStep.Fetch fetch && fetch.elements().isEmpty())
+        || (within instanceof StoreStep.Look look && look.selected().equals(Selected.NONE));
   }
 
   Key key(int place) {
-    return ((StoreStep.Fetch) EpochStep.within(steps.get(place))).key();
+    var step = EpochStep.within(steps.get(place));
+    return step instanceof StoreStep.Look look ? look.key() : ((StoreStep.Fetch) step).key();
   }
 }

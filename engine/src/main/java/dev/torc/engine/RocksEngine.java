@@ -71,7 +71,7 @@ public final class RocksEngine implements AutoCloseable {
       opened.add(new StorageShard(number, store, locks, late, readers, expired, host, config));
     }
     this.shards = List.copyOf(opened);
-    this.ledger = new LedgerWorker(database, shards, locks, host);
+    this.ledger = new LedgerWorker(database, shards, locks, late, host);
     this.upkeep = new Thread(() -> keepUp(host), "torc-disk");
   }
 

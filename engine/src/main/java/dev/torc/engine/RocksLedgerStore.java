@@ -1,6 +1,7 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.LedgerStore;
+import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -12,15 +13,13 @@ import dev.torc.engine.database.WriteStall;
 import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/** The rows of the ledger in {@link Table#LEDGER}, and the records of all shards. One thread at a time uses it. */
+/** The rows of the ledger in {@link Table#LEDGER}, and the records of all shards. One thread at a time uses these. */
 final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   /** A larger batch is closed after its write, because it would keep its native memory. */
   private static final long KEPT_BYTES = 1 << 20;
@@ -31,15 +30,15 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
       "the database was opened again");
 
   private final Database database;
-  private final List<StorageShard> shards;
+  private final ShardTasks tasks;
 
   /** The opening of the database whose rows the ledger has. */
-  private int opening = -1;
+  private volatile int opening = -1;
   private WriteBatch batch;
 
-  RocksLedgerStore(Database database, List<StorageShard> shards) {
+  RocksLedgerStore(Database database, ShardTasks tasks) {
     this.database = database;
-    this.shards = shards;
+    this.tasks = tasks;
   }
 
   boolean isLoaded() { return opening == database.opening(); }
@@ -72,25 +71,17 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
 
   @Override
   public List<StoreAnswer> perform(List<StoreStep> steps) {
-    if (shards.size() == 1) {
-      return shards.getFirst().performNow(steps);
-    }
-    var answers = new StoreAnswer[steps.size()];
-    for (int shard = 0; shard < shards.size(); shard++) {
-      int number = shard;
-      var places = IntStream.range(0, steps.size()).filter(i -> slot(steps.get(i)) % shards.size() == number).toArray();
-      var own = places.length == 0
-          ? List.<StoreAnswer>of()
-          : shards.get(shard).performNow(IntStream.of(places).mapToObj(steps::get).toList());
-      for (int i = 0; i < places.length; i++) {
-        answers[places[i]] = own.get(i);
-      }
-    }
-    return Arrays.asList(answers);
+    return tasks.performNow(steps);
   }
 
-  private static int slot(StoreStep step) {
-    return (step instanceof StoreStep.Look look ? look.key() : ((StoreStep.OnKey) step).key()).slot();
+  @Override
+  public void begin(List<RecordTask> begun) {
+    tasks.begin(begun);
+  }
+
+  @Override
+  public RecordTask.Done nextDone() {
+    return tasks.nextDone();
   }
 
   @Override
@@ -108,7 +99,8 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
           tables.delete(batch, Table.LEDGER, row.name().array());
         }
       }
-      database.write(tables, batch, false);
+      tables.stopCounting();
+      database.writeUnsynced(tables, batch);
       return Optional.empty();
     } catch (WriteStall later) {
       return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the disk is too slow for the writes"));
@@ -149,7 +141,7 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
 
   @Override
   public long budgetBytes() {
-    return Math.max(LEAST_BUDGET_BYTES, database.config().maxQueuedBytes() * shards.size());
+    return Math.max(LEAST_BUDGET_BYTES, database.config().maxQueuedBytes() * database.config().shards());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -30,8 +31,9 @@ import org.slf4j.LoggerFactory;
  * values, and reads records again where counts or trees are missing.
  *
  * <p>
- * While the thread is idle, an event loop reads cached records itself. To wake a thread and to be woken by it costs
- * more than such reads. While the disk is slow, {@link DiskReaders} wait for it in place of this thread.
+ * The steps of the ledger come first ({@link LedgerQueue}). While the thread is idle, an event loop reads cached
+ * records itself. To wake a thread and to be woken by it costs more than such reads. While the disk is slow,
+ * {@link DiskReaders} wait for it in place of this thread.
  *
  * <p>
  * Background batches have their own queue. The thread takes one of them when there are no requests. So a request waits
@@ -69,6 +71,7 @@ public final class StorageShard {
   private final ConcurrentLinkedQueue<StepBatch> background = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<ReadBatch> unsorted = new ConcurrentLinkedQueue<>();
   private final ConcurrentLinkedQueue<LoadedRecord> loaded = new ConcurrentLinkedQueue<>();
+  private final LedgerQueue ofLedger = new LedgerQueue();
   private final AtomicInteger queuedSteps = new AtomicInteger();
   private final AtomicLong queuedBytes = new AtomicLong();
   private final AtomicBoolean parked = new AtomicBoolean();
@@ -168,7 +171,7 @@ public final class StorageShard {
     }
   }
 
-  private void wake() {
+  void wake() {
     if (parked.get() && parked.compareAndSet(true, false)) {
       LockSupport.unpark(worker);
     }
@@ -194,24 +197,76 @@ public final class StorageShard {
 
   /**
    * Performs steps on the calling thread, which waits until the store is free. For the ledger and the executors. The
-   * steps have no epoch, and the answers name no locks.
+   * steps have no epoch, and the answers name no locks. They follow all that the ledger has queued.
    */
   public List<StoreAnswer> performNow(List<StoreStep> steps) {
     if (!inUse.tryLock()) {
       inUse.lock();
     }
     try {
-      if (stopping) {
-        return Collections.nCopies(steps.size(),
-            new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "the store has stopped"));
-      }
-      var now = host.time().get();
-      sweep.onRequests(steps.size(), now);
-      countWrites(steps);
-      return store.performInAnyEpoch(steps, now);
+      performOfLedger();
+      return steps.isEmpty() ? List.of() : performInAnyEpoch(RecordTask.Kind.MERGE, steps);
     } finally {
       inUse.unlock();
     }
+  }
+
+  /** The share waits for {@link #wake} or {@link #performNow}. */
+  void add(LedgerQueue.Share share) {
+    ofLedger.add(share);
+    if (stopping) {
+      ofLedger.refuse();
+    }
+  }
+
+  private boolean performOfLedger() {
+    boolean hasShares = !ofLedger.isEmpty();
+    if (hasShares) {
+      cacheLoaded();
+      ofLedger.perform(this::performInAnyEpoch);
+    }
+    return hasShares;
+  }
+
+  private List<StoreAnswer> performInAnyEpoch(RecordTask.Kind kind, List<StoreStep> steps) {
+    if (stopping) {
+      return LedgerQueue.refusals(steps);
+    }
+    var now = host.time().get();
+    sweep.onRequests(steps.size(), now);
+    countWrites(steps);
+    return kind == RecordTask.Kind.MERGE_VOTED ? store.mergeVoted(steps, now) : store.performInAnyEpoch(steps, now);
+  }
+
+  /** The answer without its locks; null if it needs the disk, or if another thread has the store. */
+  StoreAnswer lookCached(StoreStep.Look look, long epoch) {
+    if (stopping || !inUse.tryLock()) {
+      return null;
+    }
+    try {
+      var answers = store.performCached(List.of(EpochStep.of(epoch, look)), host.time().get());
+      return answers.isEmpty() ? null : answers.getFirst();
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  /** Whether a read of the key would probably wait for a slow disk. */
+  public boolean isCold(Key key) {
+    if (!readsSlowly()) {
+      return false;
+    }
+    inUse.lock();
+    try {
+      return !store.isCached(key);
+    } finally {
+      inUse.unlock();
+    }
+  }
+
+  /** Has the readers bring these records into the cache. The last of them runs the next step. */
+  void load(List<Key> keys, Runnable next) {
+    readers.load(keys, forReaders, next);
   }
 
   /** Each written record may have to be swept and reaped one day. So background work gets a share that follows them. */
@@ -294,11 +349,13 @@ public final class StorageShard {
     try {
       while (!stopping || queuedSteps.get() > 0) {
         spreadReads(store::isCached);
-        boolean busy = takeBatches();
+        boolean busy = performOfLedger();
+        boolean hasTaken = takeBatches();
         cacheLoaded();
-        if (busy) {
+        if (hasTaken) {
           performTaken();
         }
+        busy |= hasTaken;
         boolean more = performBackground(busy);
         long restMillis = sweep.onTurn();
         if (!reading.onTurn(busy) && !busy && !more && restMillis > 0) {
@@ -312,6 +369,7 @@ public final class StorageShard {
       onBroken(cause);
     } finally {
       spreadReads(key -> true);
+      ofLedger.refuse();
       inUse.unlock();
     }
   }
@@ -363,7 +421,8 @@ public final class StorageShard {
     var answers = store.performBackground(batch.steps(), host.time().get());
     taken.clear();
     if (store.awaitsSync()) {
-      late.whenOnDisk(isOnDisk -> end(batch, isOnDisk ? answers : failed(batch, "the write is not on the disk")));
+      late.whenOnDisk(store.opening(),
+          isOnDisk -> end(batch, isOnDisk ? answers : failed(batch, "the write is not on the disk")));
     } else {
       end(batch, answers);
     }
@@ -439,7 +498,7 @@ public final class StorageShard {
   private void park(long restMillis) {
     parked.set(true);
     long from = host.time().get().steadyMillis();
-    if (queue.isEmpty() && unsorted.isEmpty() && background.isEmpty() && !stopping) {
+    if (queue.isEmpty() && unsorted.isEmpty() && ofLedger.isEmpty() && background.isEmpty() && !stopping) {
       long millis = held.isEmpty() ? restMillis : Math.min(restMillis, HeldWrites.RETRY_MILLIS);
       inUse.unlock();
       LockSupport.parkNanos(this, millis * 1_000_000);

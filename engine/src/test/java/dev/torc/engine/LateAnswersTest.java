@@ -37,7 +37,7 @@ class LateAnswersTest {
       assertThat(store.awaitsSync()).isTrue();
       assertThat(isAllOnDisk(database)).isFalse();
       var told = new CompletableFuture<Boolean>();
-      late.whenOnDisk(isOnDisk -> told.complete(isOnDisk && isAllOnDisk(database)));
+      late.whenOnDisk(database.opening(), isOnDisk -> told.complete(isOnDisk && isAllOnDisk(database)));
       assertThat(told.get(60, TimeUnit.SECONDS)).isTrue();
       late.close();
     }

@@ -6,9 +6,11 @@ import static dev.torc.engine.LedgerSteps.creating;
 import static dev.torc.engine.LedgerSteps.end;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.LedgerStore;
+import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
@@ -16,9 +18,13 @@ import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineHost;
+import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.store.RocksReplicaStore;
@@ -35,12 +41,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Until a test starts the ledger's thread, steps stay in the queue and votes stay unsynced. */
+/** Until a test starts the ledger's thread, steps stay in the queue. */
 class LedgerWorkerTest {
   /** These two are in different shards. */
   private static final Key KEY = Batches.key("a");
@@ -48,8 +55,10 @@ class LedgerWorkerTest {
 
   @TempDir
   private Path directory;
+  private volatile boolean isDiskSlow;
   private volatile Moment now = Scratch.NOW;
   private final CompletableFuture<Throwable> broken = new CompletableFuture<>();
+  private final CompletableFuture<Boolean> syncs = new CompletableFuture<>();
   private Database database;
   private LateAnswers late;
   private DiskReaders readers;
@@ -59,24 +68,33 @@ class LedgerWorkerTest {
 
   @BeforeEach
   void open() {
-    var config = Scratch.config(directory).withShards(2).withMaxQueuedBytes(100);
+    open(Scratch.config(directory));
+  }
+
+  private void open(EngineConfig usual) {
+    var config = usual.withShards(2).withMaxQueuedBytes(100);
     var host = new EngineHost(() -> now, new SplittableRandom(1), Scratch.boot(Scratch.BOOT), broken::complete);
     database = Database.open(config, host);
     database.onRing(Scratch.ALONE, Scratch.SELF);
     database.onFormat(Format.CURRENT);
     late = new LateAnswers(database);
-    readers = new DiskReaders(() -> false, 1);
+    readers = new DiskReaders(() -> isDiskSlow, 1);
     locks = new KeyLocks(new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     shards = IntStream.range(0, 2).mapToObj(number -> new StorageShard(number,
         new RocksReplicaStore(database, number, host.actorIds(), new StoreMeters()), locks, late, readers,
         new ExpiredKeys(), host, config)).toList();
-    ledger = new LedgerWorker(database, shards, locks, host);
+    ledger = new LedgerWorker(database, shards, locks, late, host);
+    shards.forEach(StorageShard::start);
   }
 
   @AfterEach
   void close() throws InterruptedException {
+    syncs.complete(true);
     ledger.stop();
     readers.close();
+    for (var shard : shards) {
+      shard.stop();
+    }
     late.close();
     database.close();
   }
@@ -104,8 +122,7 @@ class LedgerWorkerTest {
 
   @Test
   void anExecutorFindsTheWritesOfItsBatchInAllShardsWithoutASync() {
-    var vote = add(creating(1, KEY, OTHER));
-    ledger.performWaiting();
+    var vote = unsynced(creating(1, KEY, OTHER));
     assertThat(record(KEY).isEmpty()).isTrue();
     add(end(1, Verdict.COMMITTED));
     ledger.performWaiting();
@@ -133,7 +150,7 @@ class LedgerWorkerTest {
 
   @Test
   void allKeysCountAsLockedIfTheRowsCannotBeRead() {
-    try (var store = new RocksLedgerStore(database, shards)) {
+    try (var store = new RocksLedgerStore(database, new ShardTasks(database, shards, () -> {}))) {
       store.load((name, value) -> {});
       store.write(List.of(new LedgerStore.Row(Bytes.of("b-damaged"), Optional.of(Bytes.of("?")))));
     }
@@ -170,25 +187,79 @@ class LedgerWorkerTest {
 
   @Test
   void aVoteFailsIfTheDatabaseIsOpenedAgainBeforeItsSync() {
-    var vote = add(creating(1, KEY));
-    ledger.performWaiting();
+    var vote = unsynced(creating(1, KEY));
     database.fail(new IOException("the test's fault"));
     now = Scratch.NOW.plus(60_000);
     database.onSecond();
-    add(new BatchStep.Review(false));
-    ledger.performWaiting();
+    syncs.complete(true);
+    vote.join();
     assertFailed(vote, StoreAnswer.Cause.COMMIT);
   }
 
-  /** The review is answered between the write of the vote and its sync. */
   @Test
   void aVoteFailsIfTheDiskFailsBeforeItsSync() {
-    var vote = add(creating(1, KEY));
-    ledger.add(new BatchStep.Review(false), 2,
-        (tickets, answers) -> database.fail(new IOException("the test's fault")));
-    ledger.start();
+    var vote = unsynced(creating(1, KEY));
+    database.fail(new IOException("the test's fault"));
+    syncs.complete(true);
     vote.join();
     assertFailed(vote, StoreAnswer.Cause.COMMIT);
+  }
+
+  @Test
+  void theCheckOfACachedKeyNeedsNoOtherThreadUnlessASyncHangs() {
+    unsynced(creating(1, KEY));
+    var read = new KeyPart(OTHER, Summary.NONE.fingerprint(OTHER, StoredRecord.EMPTY), 0, StoredRecord.EMPTY);
+    var check = new BatchStep.Check(1, List.of(read), false);
+    // Within this answer the key is cached, and no other thread has the store.
+    var answer = new CompletableFuture<StoreAnswer>();
+    var shard = shards.get(OTHER.slot() % 2);
+    shard.add(new LedgerQueue.Share(RecordTask.Kind.LOOK, List.of(new StoreStep.Look(OTHER, Selected.NONE)),
+        seen -> answer.complete(add(check).getNow(null))));
+    shard.performNow(List.of());
+    assertThat(answer).isCompletedWithValue(YES);
+    now = Scratch.NOW.plus(50);
+    assertThat(add(check)).isNotDone();
+  }
+
+  /** The shard of the first key is busy with the answer to another step. */
+  @Test
+  void aBatchDoesNotWaitForTheShardOfAnotherBatch() {
+    var isHeld = new CompletableFuture<Boolean>();
+    shards.get(KEY.slot() % 2).submit(new StepBatch(List.of(Scratch.put("a", "v")), answers -> {
+      isHeld.complete(true);
+      syncs.join();
+    }));
+    isHeld.join();
+    ledger.start();
+    var held = add(creating(1, KEY));
+    assertThat(ask(ledger, creating(2, OTHER))).isEqualTo(YES);
+    assertThat(ask(ledger, end(2, Verdict.COMMITTED))).isEqualTo(new StoreAnswer.Confirmed(true));
+    assertThat(held).isNotDone();
+  }
+
+  @Test
+  void onASlowDiskTheReadersLoadTheKeysOfAVote() {
+    isDiskSlow = true;
+    ledger.start();
+    assertThat(ask(ledger, creating(1, KEY, OTHER))).isEqualTo(YES);
+    ask(ledger, end(1, Verdict.COMMITTED));
+    assertThat(ask(ledger, creating(2, KEY))).isInstanceOf(BatchAnswer.Conflicting.class);
+  }
+
+  /** The first batch also raises the lease of the clock, with a sync. */
+  @Test
+  void aBatchSyncsOnceAlsoIfEachWriteIsSynced() throws InterruptedException {
+    close();
+    open(Scratch.config(directory).withWriteSync(WriteSync.ALWAYS));
+    ledger.start();
+    var both = Stream.of("a", "c", "d", "e", "f").map(Batches::key).filter(it -> it.slot() % 2 == KEY.slot() % 2)
+        .toList();
+    ask(ledger, creating(1, both.get(0)));
+    ask(ledger, end(1, Verdict.COMMITTED));
+    long before = database.syncs().count();
+    assertThat(ask(ledger, creating(2, both.get(1)))).isEqualTo(YES);
+    ask(ledger, end(2, Verdict.COMMITTED));
+    assertThat(database.syncs().count() - before).isEqualTo(1);
   }
 
   @Test
@@ -220,6 +291,21 @@ class LedgerWorkerTest {
     ledger.start();
     assertThat(broken).succeedsWithin(1, TimeUnit.MINUTES).isSameAs(fault);
     assertFailed(add(creating(1, KEY)), StoreAnswer.Cause.BUSY);
+  }
+
+  /** The vote is written, and waits for its sync until {@link #syncs} is complete. */
+  private CompletableFuture<StoreAnswer> unsynced(BatchStep prepare) {
+    var isHeld = new CompletableFuture<Boolean>();
+    late.whenOnDisk(database.opening(), isOnDisk -> {
+      isHeld.complete(true);
+      syncs.join();
+    });
+    isHeld.join();
+    var vote = add(prepare);
+    ledger.performWaiting();
+    shards.forEach(shard -> shard.performNow(List.of()));
+    ledger.performWaiting();
+    return vote;
   }
 
   private CompletableFuture<StoreAnswer> add(BatchStep step) {

@@ -270,6 +270,7 @@ final class LoopVerticle extends VerticleBase {
       node.notifications().arrivals().onSecond();
     }
     clients.onTick();
+    shell.onSecond();
     links.hangUp();
     if (!tasks.isEmpty()) {
       node.shared().onUnconnected(links.unconnected());

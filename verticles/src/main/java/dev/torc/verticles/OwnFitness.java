@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Fitness.Trouble;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.time.Moment;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.loop.ExecutorLoad;
 import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -21,13 +22,15 @@ final class OwnFitness implements AutoCloseable {
 
   private final NodeState node;
   private final FitnessJudge judge;
+  private final ExecutorLoad load;
   private final Thread sleeper;
   private volatile boolean isPausing;
   private boolean hasAskedForHints;
   private Optional<String> logged = Optional.empty();
 
-  OwnFitness(NodeState node, boolean isFounder) {
+  OwnFitness(NodeState node, boolean isFounder, ExecutorLoad load) {
     this.node = node;
+    this.load = load;
     this.judge = new FitnessJudge(isFounder);
     this.sleeper = Thread.ofPlatform().daemon().name("torc-pauses").start(this::measurePauses);
   }
@@ -51,7 +54,7 @@ final class OwnFitness implements AutoCloseable {
       logged = fitness.complaint();
       LOG.info("this node {}", logged.orElse("is fit"));
     }
-    return fitness;
+    return load.limit(fitness);
   }
 
   private void measurePauses() {

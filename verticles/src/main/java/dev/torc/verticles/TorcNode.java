@@ -242,7 +242,7 @@ public final class TorcNode {
     state.backups().start();
     var loopFigures = new LoopFigures();
     metrics.watch(loopFigures);
-    fitness = new OwnFitness(state, opened.isFounding);
+    fitness = new OwnFitness(state, opened.isFounding, relay.load());
     var current = Promise.<Void>promise();
     var gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,

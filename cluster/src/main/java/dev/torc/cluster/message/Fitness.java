@@ -11,7 +11,8 @@ import java.util.stream.Stream;
  * unfit node still does what no other node can do, and safety never depends on it.
  *
  * @param bits one for each {@link Trouble}, by its ordinal
- * @param quarters of its anchors that the node executes. A node that becomes fit takes them back one by one
+ * @param quarters of its anchors that the node executes. A node that becomes fit takes them back one by one, and a
+ *   saturated one gives some away
  */
 public record Fitness(int bits, int quarters) {
 
@@ -111,9 +112,13 @@ public record Fitness(int bits, int quarters) {
   /** Of the owners of an anchor, one with the least number executes. */
   public int reluctance(int anchor) {
     if (bits == 0) {
-      return anchor * ALL_QUARTERS / Slot.COUNT < quarters ? 0 : 1;
+      return quarterOf(anchor) < quarters ? 0 : 1;
     }
     return isFitTo(Duty.STORE) && isFitTo(Duty.SERVE) ? 2 : 3;
+  }
+
+  public static int quarterOf(int anchor) {
+    return anchor * ALL_QUARTERS / Slot.COUNT;
   }
 
   /** For operators; empty without troubles. */
@@ -123,9 +128,12 @@ public record Fitness(int bits, int quarters) {
 
   /** Such as "is unfit to vote, execute: it is catching up"; empty without troubles. */
   public Optional<String> complaint() {
+    if (bits == 0) {
+      return Optional.empty();
+    }
     var duties = Stream.of(Duty.values()).filter(duty -> !isFitTo(duty))
         .map(duty -> duty.name().toLowerCase(Locale.ROOT)).toList();
-    return bits == 0 ? Optional.empty() : Optional.of("is unfit to " + String.join(", ", duties) + ": " + reasons());
+    return Optional.of("is unfit to " + String.join(", ", duties) + ": " + reasons());
   }
 
   private static int bit(Enum<?> constant) {

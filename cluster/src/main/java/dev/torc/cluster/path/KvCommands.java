@@ -37,9 +37,11 @@ public final class KvCommands {
       .error("ERR CONTEXT is not allowed at level strong, use KV.CAS");
 
   private final KeyRequests requests;
+  private final WholeStrings strings;
 
   public KvCommands(KeyRequests requests) {
     this.requests = requests;
+    this.strings = new WholeStrings(requests);
   }
 
   public void get(KvCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply) {
@@ -49,7 +51,8 @@ public final class KvCommands {
     }
     withContext(by.key(get.key()), get.terms().after().orElse(Bytes.EMPTY), reply, after -> {
       var read = read(get.key(), get.terms(), after, by);
-      requests.send(read, by, reply, outcome -> found(read, outcome));
+      strings.read(read, true, by, outcome -> reply
+          .accept(OutcomeReplies.isError(outcome) ? OutcomeReplies.error(outcome) : found(read, outcome)));
     });
   }
 
@@ -62,7 +65,7 @@ public final class KvCommands {
 
   public void readAll(KvCommand.MGet get, ConnectionTerms by, Consumer<RespValue> reply) {
     var reads = get.keys().stream().map(key -> read(key, get.terms(), Context.NOTHING, by)).toList();
-    requests.gather(reads, by, outcomes -> reply.accept(each(outcomes, i -> found(reads.get(i), outcomes[i]))));
+    strings.gather(reads, true, by, outcomes -> reply.accept(each(outcomes, i -> found(reads.get(i), outcomes[i]))));
   }
 
   public void set(KvCommand.Set set, ConnectionTerms by, Consumer<RespValue> reply) {

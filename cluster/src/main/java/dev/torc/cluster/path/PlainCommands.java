@@ -25,9 +25,11 @@ import java.util.function.Consumer;
 /** GET, SET, MGET, MSET, EXISTS, and increments of counters that merge. Each key is one request to the coordinator. */
 final class PlainCommands {
   private final KeyRequests requests;
+  private final WholeStrings strings;
 
   PlainCommands(KeyRequests requests) {
     this.requests = requests;
+    this.strings = new WholeStrings(requests);
   }
 
   /**
@@ -38,8 +40,8 @@ final class PlainCommands {
     switch (command) {
       case DataCommand.Get get -> get(get, by, reply, onHash);
       case DataCommand.Set set -> set(set, by, reply);
-      case DataCommand.MGet get -> requests.sendAll(get.keys().stream().map(key -> requests.read(key, by)).toList(), by,
-          reply, this::values);
+      case DataCommand.MGet get -> strings.gather(get.keys().stream().map(key -> requests.read(key, by)).toList(),
+          false, by, outcomes -> reply.accept(OutcomeReplies.error(outcomes, false).orElseGet(() -> values(outcomes))));
       case DataCommand.MSet set -> setAll(set, by, reply);
       case DataCommand.Exists exists -> exists(exists, by, reply, onHash);
       case StrongCommand.Add add ->
@@ -49,7 +51,7 @@ final class PlainCommands {
   }
 
   private void get(DataCommand.Get get, ConnectionTerms by, Consumer<RespValue> reply, Action onHash) {
-    requests.ask(requests.read(get.key(), by), by, read -> {
+    strings.read(requests.read(get.key(), by), false, by, read -> {
       var outcome = ValueReplies.certain(read, Selected.NONE);
       if (!(outcome instanceof Outcome.Found found)) {
         reply.accept(OutcomeReplies.error(outcome));

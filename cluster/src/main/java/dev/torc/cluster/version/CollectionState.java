@@ -69,11 +69,16 @@ public record CollectionState(ValueType type, VersionVector deleted, VersionVect
     return type == ValueType.STRING && strong.size() > 0;
   }
 
+  /** Whether the elements of this type depend on each other. Such a collection has an origin from its beginning. */
+  public static boolean isIndivisible(ValueType type) {
+    return type == ValueType.STREAM || type == ValueType.SEGMENTS;
+  }
+
   /**
-   * Whether a deletion has removed the beginning of a stream beside a batch that wrote it. The elements of a stream
-   * depend on each other, so those of that batch are no stream, and the deletion follows it.
+   * Whether a deletion has removed the beginning of an indivisible collection beside a batch that wrote it. The
+   * elements of that batch alone are no value, so the deletion follows it.
    */
-  boolean isBrokenStream() { return type == ValueType.STREAM && origin.equals(NO_ORIGIN); }
+  boolean isBroken() { return isIndivisible(type) && origin.equals(NO_ORIGIN); }
 
   /** Whether the later deletions differ from the earlier ones only by trimmed entries of a stream. */
   public static boolean isTrimming(VersionVector earlier, VersionVector later) {

@@ -79,6 +79,11 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
     return collection.type() != ValueType.STRING;
   }
 
+  /** Whether this is a string whose bytes are in the elements of its key. */
+  public boolean hasSegments() {
+    return collection.type() == ValueType.SEGMENTS && !isTombstone;
+  }
+
   /** Whether the value is a number to which replicas add at the same time. */
   public boolean isCount() {
     return counter.isCount();

@@ -130,8 +130,9 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   }
 
   /**
-   * The sibling that decides what clients see. For strings it is the latest. A collection stays beside a concurrent
-   * deletion, because that deletion has not seen its last element. Concurrent collections are one, and so are counts.
+   * The sibling that decides what clients see. For strings it is the latest, also with segments. A collection stays
+   * beside a concurrent deletion, because that deletion has not seen its last element. Concurrent collections are one,
+   * and so are counts.
    */
   private Optional<Sibling> visible(long wallMillis) {
     if (siblings.size() < 2) {
@@ -144,15 +145,20 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     var string = hasCounts
         ? Optional.of(counted(wallMillis).value())
         : siblings.stream().filter(it -> !it.content().isCollection()).max(Sibling::byRank);
-    if (string.isPresent() && !string.get().content().isTombstone()) {
-      return string;
-    }
+    var collection = joinedCollection();
+    boolean showsString = string.isPresent() && (collection.content().hasSegments()
+        ? Sibling.byRank(string.get(), collection) > 0
+        : !string.get().content().isTombstone());
+    return showsString ? string : Optional.of(collection);
+  }
+
+  private Sibling joinedCollection() {
     var first = ranked().stream().filter(it -> it.content().isCollection()).reduce(StoredRecord::first).get();
     var content = first.content();
     for (var sibling : siblings) {
       content = content.join(sibling.content());
     }
-    return Optional.of(first.with(content.collection().isBrokenStream() ? Content.TOMBSTONE : content));
+    return first.with(content.collection().isBroken() ? Content.TOMBSTONE : content);
   }
 
   /**

@@ -23,12 +23,7 @@ public final class BitFields {
    * @param value the same bytes if no step writes
    * @param numbers one for each step; empty if its number overflowed and was not written
    */
-  public record Result(Bytes value, List<OptionalLong> numbers) {
-    public RespValue reply() {
-      return RespValue.array(
-          numbers.stream().map(it -> it.isPresent() ? RespValue.integer(it.getAsLong()) : RespValue.NIL).toList());
-    }
-  }
+  public record Result(Bytes value, List<OptionalLong> numbers) {}
 
   /**
    * The number to store in a field.
@@ -52,6 +47,12 @@ public final class BitFields {
       }
     }
     return size;
+  }
+
+  /** @param numbers as in a {@link Result} */
+  public static RespValue reply(List<OptionalLong> numbers) {
+    return RespValue
+        .array(numbers.stream().map(it -> it.isPresent() ? RespValue.integer(it.getAsLong()) : RespValue.NIL).toList());
   }
 
   /** Performs the steps in order. Each step sees the writes of the earlier ones. */

@@ -1,5 +1,6 @@
 package dev.torc.commands.program;
 
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.PubSubCommand;
@@ -25,6 +26,11 @@ public interface ProgramHost {
    */
   default long reserveLargeBatch() {
     return 0;
+  }
+
+  /** Segments need a cluster whose members all know them. */
+  default Segmentation segmentation() {
+    return Segmentation.NEVER;
   }
 
   /** A script has reached a limit. Many clients do not show this error. */

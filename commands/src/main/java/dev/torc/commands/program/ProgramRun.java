@@ -212,7 +212,8 @@ final class ProgramRun {
   }
 
   private CommandInput input(boolean isInScript) {
-    return new CommandInput(database, setting.nowMillis, random, isInScript);
+    long room = writtenLimit(program.work() instanceof Program.Words) - (keyspace.writtenBytes() - firstBytes);
+    return new CommandInput(database, setting.nowMillis, random, isInScript, setting.host.segmentation().within(room));
   }
 
   /** The message is sent after the commit. */

@@ -8,4 +8,11 @@ import java.util.random.RandomGenerator;
  * @param database the selected one
  * @param isInScript whether a script gets the reply
  */
-public record CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript) {}
+public record CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript,
+    Segmentation segmentation) {
+
+  /** For a command that gives no string segments. */
+  public CommandInput(int database, long nowMillis, RandomGenerator random, boolean isInScript) {
+    this(database, nowMillis, random, isInScript, Segmentation.NEVER);
+  }
+}

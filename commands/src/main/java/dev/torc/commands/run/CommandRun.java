@@ -94,11 +94,24 @@ public final class CommandRun {
   }
 
   public Optional<Root> findString(Bytes name) {
-    return ofType(find(key(name)), ValueType.STRING);
+    return ofType(whole(key(name), find(key(name))), ValueType.STRING);
   }
 
   public Optional<Root> readString(Bytes name) {
-    return ofType(read(key(name)), ValueType.STRING);
+    return ofType(whole(key(name), read(key(name))), ValueType.STRING);
+  }
+
+  /** A string in segments as a whole one. Any other key stays as {@link #find} has returned it. */
+  public Optional<Root> whole(KeyName key, Optional<Root> root) {
+    return root.isPresent() && root.get().type() == ValueType.SEGMENTS
+        ? Optional.of(Root.string(OpenString.join(keyspace, key), root.get().expiresAtMillis()))
+        : root;
+  }
+
+  /** A string for a command that uses a part of it. The root is what {@link #find} or {@link #read} has returned. */
+  public OpenString string(Bytes name, Optional<Root> root) {
+    CommandError.unless(root.isEmpty() || root.get().type().isString(), Errors.WRONG_TYPE);
+    return new OpenString(this, key(name), root);
   }
 
   /** A collection for a command that may change it. */

@@ -26,7 +26,7 @@ public record KeyspaceEvent(char letter, String name, KeyName key) {
 
   static char letterOf(ValueType type) {
     return switch (type) {
-      case STRING -> '$';
+      case STRING, SEGMENTS -> '$';
       case HASH -> 'h';
       case SET -> 's';
       case SORTED_SET -> 'z';

@@ -37,13 +37,16 @@ public record AnyKeys(CommandRun run) {
   }
 
   public RespValue byType(CollectionCommand.ByType query) {
-    return query.reply(query.keys().stream().map(key -> run.find(run.key(key)).map(Root::type)).toList());
+    return query.reply(query.keys().stream()
+        .map(key -> run.find(run.key(key)).map(root -> root.type().isString() ? ValueType.STRING : root.type()))
+        .toList());
   }
 
   /** A collection has the name of Redis's encoding for large ones. */
   public RespValue encoding(Bytes key) {
     return run.read(run.key(key)).map(root -> RespValue.bulk(switch (root.type()) {
       case STRING -> DataCommand.ObjectEncoding.of(root.value());
+      case SEGMENTS -> "raw";
       case HASH, SET -> "hashtable";
       case SORTED_SET -> "skiplist";
       case LIST -> "quicklist";
@@ -147,8 +150,8 @@ public record AnyKeys(CommandRun run) {
   }
 
   private void duplicate(KeyName from, Root root, KeyName to) {
-    if (root.type() == ValueType.STRING) {
-      createAnew(to, root, List.of());
+    if (root.type().isString()) {
+      createAnew(to, run.whole(from, Optional.of(root)).orElseThrow(), List.of());
     } else {
       var source = run.collection(from, Optional.of(root), root.type());
       run.checkElements(source.count());

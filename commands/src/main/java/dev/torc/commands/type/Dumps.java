@@ -19,7 +19,7 @@ import java.util.List;
 /** DUMP and RESTORE. */
 public record Dumps(CommandRun run) {
   public RespValue dump(Bytes name) {
-    var root = run.read(run.key(name));
+    var root = run.whole(run.key(name), run.read(run.key(name)));
     if (root.isEmpty()) {
       return RespValue.NIL;
     }

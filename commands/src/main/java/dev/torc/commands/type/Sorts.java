@@ -18,7 +18,7 @@ public record Sorts(CommandRun run) {
     var key = run.key(sort.key());
     var root = run.read(key);
     var type = root.map(Root::type).orElse(ValueType.LIST);
-    CommandError.unless(type != ValueType.STRING && type != ValueType.HASH, Errors.WRONG_TYPE);
+    CommandError.unless(!type.isString() && type != ValueType.HASH, Errors.WRONG_TYPE);
     var elements = run.collection(key, root, type).all().stream()
         .map(element -> type == ValueType.LIST ? element.value() : element.name()).toList();
     var sorting = sort.sorting(type, run.input().isInScript());
@@ -37,7 +37,7 @@ public record Sorts(CommandRun run) {
   private Optional<Bytes> value(Sorter.Reference reference) {
     var key = run.key(run.counted(reference.key()));
     var type = reference.field().isPresent() ? ValueType.HASH : ValueType.STRING;
-    var root = run.read(key).filter(it -> it.type() == type);
+    var root = run.whole(key, run.read(key)).filter(it -> it.type() == type);
     var value = type == ValueType.STRING
         ? root.map(Root::value)
         : run.collection(key, root, type).find(reference.field().get()).map(KeyElement::value);

@@ -7,18 +7,21 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandError;
 import dev.torc.commands.run.CommandRun;
+import dev.torc.commands.run.OpenString;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.Xxh3;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.BitField;
 import dev.torc.protocol.command.option.Condition;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.resp.RespValue;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 
 /** Commands on strings and their bits. It passes those on keys of any type to {@link AnyKeys}. */
@@ -30,8 +33,8 @@ public record Strings(CommandRun run) {
     var keys = new AnyKeys(run);
     return switch (command) {
       case DataCommand.Get get -> read(get.key(), RespValue::bulk, RespValue.NIL);
-      case DataCommand.StrLen it -> read(it.key(), value -> RespValue.integer(value.size()), RespValue.ZERO);
-      case DataCommand.GetRange it -> read(it.key(), value -> RespValue.bulk(it.of(value)), RespValue.bulk(""));
+      case DataCommand.StrLen it -> RespValue.integer(view(it.key()).length());
+      case DataCommand.GetRange it -> range(it);
       case DataCommand.Digest it -> read(it.key(), value -> RespValue.bulk(Xxh3.hex(value)), RespValue.NIL);
       case DataCommand.MGet get -> readAll(get.keys());
       case DataCommand.Set set -> set(set.key(), set.value(), set.expiry());
@@ -50,11 +53,12 @@ public record Strings(CommandRun run) {
       case DataCommand.ByExistence query ->
         run.read(run.key(query.key())).isPresent() ? query.present() : query.absent();
       case DataCommand.Dump dump -> new Dumps(run).dump(dump.key());
-      case DataCommand.GetBit it -> RespValue.integer(Bits.at(valueOf(run.readString(it.key())), it.offset()));
+      case DataCommand.GetBit it ->
+        RespValue.integer(Bits.at(view(it.key()).slice(it.offset() >>> 3, (it.offset() >>> 3) + 1), it.offset() & 7));
       case DataCommand.BitCount it -> RespValue.integer(Bits.count(valueOf(run.readString(it.key())), it.range()));
       case DataCommand.BitPos it -> RespValue.integer(run.readString(it.key())
           .map(root -> Bits.position(root.value(), it.bit(), it.range(), it.isEndGiven())).orElse(-(long) it.bit()));
-      case DataCommand.GetBitFields it -> BitFields.apply(valueOf(run.readString(it.key())), it.steps()).reply();
+      case DataCommand.GetBitFields it -> BitFields.reply(inPlace(view(it.key()), it.steps()).numbers);
     };
   }
 
@@ -87,15 +91,32 @@ public record Strings(CommandRun run) {
     return run.readString(key).map(Root::value).map(present).orElse(absent);
   }
 
+  private Optional<Root> readWhole(Bytes key) {
+    return run.whole(run.key(key), run.read(run.key(key)));
+  }
+
+  private OpenString view(Bytes key) {
+    return run.string(key, run.read(run.key(key)));
+  }
+
+  private OpenString open(Bytes key) {
+    return run.string(key, run.find(run.key(key)));
+  }
+
+  private RespValue range(DataCommand.GetRange range) {
+    var string = view(range.key());
+    return RespValue.bulk(string.slice(range.from(string.length()), range.to(string.length())));
+  }
+
   /** A key of another type reads as nil. */
   private RespValue readAll(List<Bytes> keys) {
-    return RespValue.array(keys.stream().map(key -> run.read(run.key(key))
+    return RespValue.array(keys.stream().map(key -> readWhole(key)
         .filter(root -> root.type() == ValueType.STRING).map(root -> RespValue.bulk(run.counted(root.value())))
         .orElse(RespValue.NIL)).toList());
   }
 
   private RespValue commonSubsequence(DataCommand.Lcs lcs) {
-    var roots = lcs.keys().stream().map(key -> run.read(run.key(key))).toList();
+    var roots = lcs.keys().stream().map(this::readWhole).toList();
     CommandError.unless(roots.stream().flatMap(Optional::stream).allMatch(it -> it.type() == ValueType.STRING),
         LCS_TYPE);
     return CommonSubsequence.reply(lcs, valueOf(roots.getFirst()), valueOf(roots.getLast()),
@@ -175,7 +196,7 @@ public record Strings(CommandRun run) {
   private RespValue remove(StrongCommand.Remove remove) {
     boolean returnsOld = remove.form() == StrongCommand.Remove.Form.GETDEL;
     boolean reads = returnsOld || remove.condition().kind() != Condition.Kind.ALWAYS;
-    var root = reads ? run.read(run.key(remove.key())) : run.find(run.key(remove.key()));
+    var root = reads ? readWhole(remove.key()) : run.find(run.key(remove.key()));
     CommandError.unless(!reads || root.isEmpty() || root.get().type() == ValueType.STRING,
         remove.form() == StrongCommand.Remove.Form.DELEX ? DELEX_TYPE : Errors.WRONG_TYPE);
     var old = root.map(Root::value);
@@ -184,13 +205,15 @@ public record Strings(CommandRun run) {
   }
 
   private RespValue readAndExpire(StrongCommand.GetEx get) {
-    var root = run.readString(get.key());
+    var string = view(get.key());
+    var root = string.root();
     if (root.isEmpty()) {
       return RespValue.NIL;
     }
+    var value = string.whole();
     get.expiry().ifPresent(
         expiry -> new AnyKeys(run).setExpiry(run.key(get.key()), root.get(), run.expiresAtMillis(expiry, Root.NEVER)));
-    return RespValue.bulk(root.get().value());
+    return RespValue.bulk(value);
   }
 
   private RespValue combine(DataCommand.BitOp operation) {
@@ -221,23 +244,22 @@ public record Strings(CommandRun run) {
   }
 
   private RespValue append(StrongCommand.Append append) {
-    var old = run.findString(append.key());
-    return overwrite(append.key(), old, valueOf(old).size(), append.value(), "append");
+    var string = open(append.key());
+    return overwrite(append.key(), string, string.length(), append.value(), "append");
   }
 
   private RespValue setRange(StrongCommand.SetRange range) {
-    var old = run.findString(range.key());
+    var string = open(range.key());
     return range.value().size() == 0
-        ? RespValue.integer(valueOf(old).size())
-        : overwrite(range.key(), old, range.offset(), range.value(), "setrange");
+        ? RespValue.integer(string.length())
+        : overwrite(range.key(), string, range.offset(), range.value(), "setrange");
   }
 
-  private RespValue overwrite(Bytes key, Optional<Root> old, long offset, Bytes part, String event) {
+  private RespValue overwrite(Bytes key, OpenString string, long offset, Bytes part, String event) {
     CommandError.unless(offset <= (long) run.limits().maxValueBytes() - part.size(), Errors.STRING_TOO_LONG);
-    var value = Arrays.copyOf(valueOf(old).array(), Math.max(valueOf(old).size(), (int) offset + part.size()));
-    System.arraycopy(part.array(), 0, value, (int) offset, part.size());
-    change(key, old, Bytes.of(value), event);
-    return RespValue.integer(value.length);
+    string.write((int) offset, part);
+    run.emit(ValueType.STRING, event, run.key(key));
+    return RespValue.integer(string.length());
   }
 
   private RespValue setBits(StrongCommand.SetBitFields fields) {
@@ -245,14 +267,47 @@ public record Strings(CommandRun run) {
     CommandError.unless(fields.steps().stream().allMatch(step -> step.field().offset() >>> 3 < maxBytes),
         Errors.BIT_OFFSET);
     CommandError.unless(BitFields.sizeAfter(fields.steps()) <= maxBytes, Errors.STRING_TOO_LONG);
-    var old = run.findString(fields.key());
-    var result = BitFields.apply(valueOf(old), fields.steps());
-    if (!result.value().equals(valueOf(old))) {
-      change(fields.key(), old, result.value(), "setbit");
+    var string = open(fields.key());
+    var done = string.hasSegments() ? inPlace(string, fields.steps()) : onCopy(string, fields.steps());
+    if (done.hasChanged) {
+      run.emit(ValueType.STRING, "setbit", run.key(fields.key()));
     }
-    return fields.isSetBit()
-        ? RespValue.integer(result.numbers().getFirst().getAsLong())
-        : result.reply();
+    return fields.isSetBit() ? RespValue.integer(done.numbers.getFirst().getAsLong()) : BitFields.reply(done.numbers);
+  }
+
+  private record Fields(List<OptionalLong> numbers, boolean hasChanged) {}
+
+  /** A whole string is copied once for all steps. */
+  private static Fields onCopy(OpenString string, List<BitField.Step> steps) {
+    var result = BitFields.apply(string.whole(), steps);
+    boolean hasChanged = !result.value().equals(string.whole());
+    if (hasChanged) {
+      string.replace(result.value());
+    }
+    return new Fields(result.numbers(), hasChanged);
+  }
+
+  /** Each step uses only the bytes of its field. The string grows first, in one write. */
+  private static Fields inPlace(OpenString string, List<BitField.Step> steps) {
+    int size = (int) BitFields.sizeAfter(steps);
+    boolean hasChanged = size > string.length();
+    if (hasChanged) {
+      string.write(size - 1, Bytes.of(new byte[1]));
+    }
+    var numbers = new ArrayList<OptionalLong>(steps.size());
+    for (var step : steps) {
+      var field = step.field();
+      long first = field.offset() >>> 3;
+      var bytes = string.slice(first, ((field.offset() + field.bits() - 1) >>> 3) + 1);
+      var result = BitFields.apply(bytes, List.of(new BitField.Step(step.kind(),
+          new BitField(field.isSigned(), field.bits(), field.offset() & 7), step.number(), step.overflow())));
+      if (!result.value().equals(bytes)) {
+        string.write((int) first, result.value());
+        hasChanged = true;
+      }
+      numbers.addAll(result.numbers());
+    }
+    return new Fields(numbers, hasChanged);
   }
 
   void change(Bytes key, Optional<Root> old, Bytes value, String event) {

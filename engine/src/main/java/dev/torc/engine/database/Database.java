@@ -109,6 +109,11 @@ public final class Database implements AutoCloseable {
     format = ofCluster;
   }
 
+  /** The lowest format of all members; 0 until it is known. */
+  public int format() {
+    return format;
+  }
+
   /** Whether every member has format 3 or a later one, so that the database may get what an earlier one cannot read. */
   public boolean mayUpgrade() {
     return format >= Format.THIRD && refusalOfAll() == null;
@@ -220,14 +225,23 @@ public final class Database implements AutoCloseable {
    *   says
    */
   public void write(Tables into, WriteBatch batch, boolean synced) throws RocksDBException {
+    writeAs(synced || config.writeSync() == WriteSync.ALWAYS, into, batch);
+  }
+
+  /** The same without a sync, whatever the configuration says. No answer may depend on it before {@link #sync}. */
+  public void writeUnsynced(Tables into, WriteBatch batch) throws RocksDBException {
+    writeAs(false, into, batch);
+  }
+
+  private void writeAs(boolean synced, Tables into, WriteBatch batch) throws RocksDBException {
     if (refusalOfAll() != null) {
       throw new RocksDBException(refusalOfAll());
     }
     try {
-      if (synced || config.writeSync() == WriteSync.ALWAYS) {
+      if (synced) {
         timed(into, tables -> tables.write(batch, true));
       } else {
-        into.write(batch, false);
+        into.writeUnsynced(batch);
       }
       if (refusal.onWritten(batch.getDataSize())) {
         look(into);
@@ -284,7 +298,7 @@ public final class Database implements AutoCloseable {
     if (attendance().isBack()) {
       comeBack();
     }
-    if (config.writeSync() == WriteSync.EVERYSEC) {
+    if (config.writeSync() != WriteSync.NO) {
       write(this::sync);
     }
     write(attendance()::note);

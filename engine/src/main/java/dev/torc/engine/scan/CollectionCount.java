@@ -12,6 +12,7 @@ import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.collection.StreamEntry;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,7 @@ final class CollectionCount {
   private static final int INDEXED = 1;
   private static final int HAS_BOUNDS = 2;
   private static final int HAS_ORDERS = 4;
+  private static final int HAS_NAMES = 8;
 
   private final Key collection;
   private final ValueType type;
@@ -77,6 +79,8 @@ final class CollectionCount {
   /** Of the live elements, ascending; null if they are not known. */
   private List<Bytes> orders = new ArrayList<>();
   private long orderBytes;
+  private NameBounds names = NameBounds.NONE;
+
   /** Null until a read skips many elements. */
   private Segments segments;
   /** How many deleted entries of the index reads have passed, beyond one time for each. */
@@ -98,11 +102,14 @@ final class CollectionCount {
     this.isIndexed = !isEmpty;
   }
 
-  byte[] encode() {
+  /** @param withNames whether the cluster has format 4. An earlier release would count such a row again */
+  byte[] encode(boolean withNames) {
+    boolean hasNames = withNames && (type == ValueType.LIST || type == ValueType.STREAM);
     boolean hasOrders = orders != null && (!isIndexed || isSmall(count, orderBytes));
     boolean hasBounds = first != null && !hasOrders;
     var out = new ByteWriter(160 + (hasOrders ? (int) (orderBytes + count) : 0))
-        .u8((isIndexed ? INDEXED : 0) | (hasBounds ? HAS_BOUNDS : 0) | (hasOrders ? HAS_ORDERS : 0));
+        .u8((isIndexed ? INDEXED : 0) | (hasBounds ? HAS_BOUNDS : 0) | (hasOrders ? HAS_ORDERS : 0)
+            | (hasNames ? HAS_NAMES : 0));
     RecordCodec.writeVersion(deleted, out);
     RecordCodec.writeVersion(seen, out);
     out.varint(Key.LAST_PLACE - countedTo).varint(records).varint(values).varint(count).i64(checksum).i64(sum)
@@ -112,6 +119,9 @@ final class CollectionCount {
     }
     if (hasOrders) {
       orders.forEach(out::bytes);
+    }
+    if (hasNames) {
+      names.write(out);
     }
     return out.toArray();
   }
@@ -142,6 +152,7 @@ final class CollectionCount {
       read.orders.add(in.bytes());
       read.reach(read.orders.getLast());
     }
+    read.names = (flags & HAS_NAMES) != 0 ? NameBounds.read(in) : NameBounds.UNKNOWN;
     in.end();
     return read;
   }
@@ -178,6 +189,23 @@ final class CollectionCount {
 
   /** Whether the store has no record of such an element. */
   boolean isEmpty() { return isComplete() && records == 0; }
+
+  /** Whether the store is known to have no record of this element. */
+  boolean lacks(Bytes id) {
+    if (!isComplete() || records == 0) {
+      return isComplete();
+    }
+    if (hasNameAtEnd(id)) {
+      return names.excludes(id);
+    }
+    return records == count && orders != null && (type == ValueType.HASH || type == ValueType.SET)
+        && Collections.binarySearch(orders, OrderIndex.orderByPlace(id)) < 0;
+  }
+
+  private boolean hasNameAtEnd(Bytes id) {
+    return type == ValueType.LIST
+        || (type == ValueType.STREAM && Element.name(id).compareTo(StreamEntry.NAMES_END) < 0);
+  }
 
   /** Whether every record is a tombstone. */
   boolean hasNoValue() {
@@ -349,6 +377,11 @@ final class CollectionCount {
   /** The record of an element has changed, or is counted for the first time. */
   void change(Key element, Bytes id, StoredRecord before, StoredRecord now) {
     records += (now.isEmpty() ? 0 : 1) - (before.isEmpty() ? 0 : 1);
+    if (records == 0 && isComplete()) {
+      names = NameBounds.NONE;
+    } else if (!now.isEmpty() && hasNameAtEnd(id)) {
+      names = names.with(id);
+    }
     values += values(now) - values(before);
     sum ^= Survey.hash(element, before, deleted) ^ Survey.hash(element, now, deleted);
     seen = seen.merge(now.version());

@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.element.RecentElements;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -41,7 +43,18 @@ public final class CollectionCounts {
   private static final long LEAST_BYTES = 1 << 20;
   private static final ValueType[] TYPES = ValueType.values();
 
-  private record Id(Key collection, ValueType type) {}
+  private record Id(Key collection, ValueType type) {
+    // The compiler's own methods are slow until Java has optimised their callers.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Id that && type == that.type && collection.equals(that.collection);
+    }
+
+    @Override
+    public int hashCode() {
+      return collection.hashCode() + type.ordinal();
+    }
+  }
 
   private final Database database;
   private final RecordCache cache;
@@ -106,19 +119,22 @@ public final class CollectionCounts {
     return id.size() == 0 || id.at(0) < 0 || id.at(0) >= TYPES.length ? ValueType.STRING : TYPES[id.at(0)];
   }
 
-  /** Whether the store is known to have no record of these elements. False if that cannot be read. */
-  public boolean hasNone(Key collection, List<Bytes> ids, Tables tables) {
+  /** Tells for each of these sorted ids whether the store is known to have no record of it. */
+  public Predicate<Bytes> lacking(Key collection, List<Bytes> ids, Tables tables) {
     try {
-      return hasNone(collection, ids, new RecordReader(cache, tables));
+      return lacking(collection, ids, new RecordReader(cache, tables));
     } catch (RocksDBException unreadable) {
-      return false;
+      return id -> false;
     }
   }
 
-  boolean hasNone(Key collection, List<Bytes> ids, RecordReader reader) throws RocksDBException {
+  Predicate<Bytes> lacking(Key collection, List<Bytes> ids, RecordReader reader) throws RocksDBException {
     var type = typeOf(ids.getFirst());
-    return isStored && type != ValueType.STRING && type == typeOf(ids.getLast())
-        && find(new Id(collection, type), reader).isEmpty();
+    if (!isStored || type == ValueType.STRING || type != typeOf(ids.getLast())) {
+      return id -> false;
+    }
+    var count = find(new Id(collection, type), reader);
+    return id -> typeOf(id) == type && count.lacks(id);
   }
 
   /**
@@ -317,12 +333,12 @@ public final class CollectionCounts {
     }
   }
 
-  private static void write(CollectionCount count, Tables tables, WriteBatch batch) throws RocksDBException {
+  private void write(CollectionCount count, Tables tables, WriteBatch batch) throws RocksDBException {
     var row = OrderKey.ofCollection(count.collection(), count.type());
     if (count.isEmpty()) {
       tables.delete(batch, Table.SUMMARIES, row);
     } else {
-      tables.put(batch, Table.SUMMARIES, row, count.encode());
+      tables.put(batch, Table.SUMMARIES, row, count.encode(database.format() > Format.THIRD));
     }
   }
 

@@ -162,11 +162,11 @@ final class CollectionReads {
     if (ids.isEmpty()) {
       return List.of();
     }
-    boolean hasNone = counts.hasNone(key, ids, reader);
+    var lacking = counts.lacking(key, ids, reader);
     var elements = new ArrayList<Element>(ids.size());
     long bytes = 0;
     for (int i = 0; i < ids.size() && bytes <= mostBytes; i++) {
-      var record = hasNone ? StoredRecord.EMPTY : reader.record(key.element(ids.get(i)), ids.size());
+      var record = lacking.test(ids.get(i)) ? StoredRecord.EMPTY : reader.record(key.element(ids.get(i)), ids.size());
       bytes += record.valueBytes();
       elements.add(new Element(ids.get(i), record));
     }

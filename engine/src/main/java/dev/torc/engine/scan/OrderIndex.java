@@ -47,9 +47,11 @@ final class OrderIndex {
 
   /** Where an element with this value is in the index. */
   static Bytes order(ValueType type, Bytes id, Content value) {
-    if (Selected.Range.isOrdered(type)) {
-      return Element.order(type, Element.name(id), value.value());
-    }
+    return Selected.Range.isOrdered(type) ? Element.order(type, Element.name(id), value.value()) : orderByPlace(id);
+  }
+
+  /** The same for a field or a member of a set. */
+  static Bytes orderByPlace(Bytes id) {
     var order = Arrays.copyOf(at(Key.place(id)).array(), PLACE_BYTES + id.size() - 1);
     System.arraycopy(id.array(), 1, order, PLACE_BYTES, id.size() - 1);
     return Bytes.of(order);

@@ -7,6 +7,15 @@ package dev.torc.engine.store;
 public final class OwedSync {
   private boolean isDeferred;
   private boolean isOwed;
+  private boolean isInLog;
+
+  /** Sets whether the next runs only merge writes that the log has already, in synced votes. */
+  void onlyMergesVoted(boolean newIsInLog) {
+    isInLog = newIsInLog;
+  }
+
+  /** Whether a commit needs no sync under any setting. */
+  boolean isInLog() { return isInLog; }
 
   /** Starts or ends the deferral. */
   void defer(boolean newIsDeferred) {

@@ -36,6 +36,7 @@ import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Summarizing;
+import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
@@ -115,6 +116,16 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
    */
   public List<StoreAnswer> performInAnyEpoch(List<StoreStep> steps, Moment at) {
     return withStalled(steps, performUntilStalled(steps, false, at));
+  }
+
+  /**
+   * As {@link #performInAnyEpoch}, for the writes of batches whose votes are synced here. They need no further sync.
+   */
+  public List<StoreAnswer> mergeVoted(List<StoreStep> commits, Moment at) {
+    sync.onlyMergesVoted(true);
+    var answers = performInAnyEpoch(commits, at);
+    sync.onlyMergesVoted(false);
+    return answers;
   }
 
   private static List<StoreAnswer> withStalled(List<StoreStep> steps, List<StoreAnswer> answers) {
@@ -204,7 +215,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
       if (onDisk == null) {
         return null;
       }
-      RecordCodec.decode(onDisk);
+      var type = RecordCodec.decode(onDisk).collectionType();
+      if (type.isPresent() && tables.has(Table.SUMMARIES)) {
+        // Only for the block cache.
+        tables.summary(OrderKey.ofCollection(key, type.get()));
+      }
       return new LoadedRecord(key, onDisk, changes);
     } catch (RocksDBException | MalformedException unread) {
       return null;
@@ -218,6 +233,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     if (hot.offer(loaded)) {
       meters.hotMisses.increment();
     }
+  }
+
+  /** The opening of the database that the last steps have used. */
+  public int opening() {
+    return opening;
   }
 
   /** Whether the caller must sync before it sends the answers of the last {@link #performBackground}. */

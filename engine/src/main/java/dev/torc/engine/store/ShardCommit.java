@@ -61,8 +61,10 @@ final class ShardCommit {
   /**
    * @param synced whether the batch and all earlier writes are on disk when this returns, whatever the configuration
    *   says
+   * @param isInLog whether a recovery can repeat the changes from synced votes
    */
-  void write(Tables tables, WorkingSets values, List<ExpiryIndex.Due> done, boolean synced) throws RocksDBException {
+  void write(Tables tables, WorkingSets values, List<ExpiryIndex.Due> done, boolean synced, boolean isInLog)
+      throws RocksDBException {
     if (batch == null) {
       batch = new WriteBatch();
     }
@@ -77,7 +79,12 @@ final class ShardCommit {
       expiry.writePlanned(tables, batch);
       actors.write(tables, batch, database.incarnation().era());
       lease.write(tables, batch);
-      database.write(tables, batch, synced);
+      // A loan relies on the lease without a write of its own.
+      if (isInLog && !synced && !lease.isExceeded()) {
+        database.writeUnsynced(tables, batch);
+      } else {
+        database.write(tables, batch, synced);
+      }
       records.onWritten();
     } catch (WriteStall later) {
       throw later;

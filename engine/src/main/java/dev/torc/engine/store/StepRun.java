@@ -164,7 +164,7 @@ public final class StepRun {
   /** False if the write failed. Then no value of the run is left in memory. */
   boolean commit(Tables tables, List<ExpiryIndex.Due> done) {
     try {
-      commit.write(tables, values, done, synced);
+      commit.write(tables, values, done, synced, owed.isInLog());
     } catch (RocksDBException | MalformedException refused) {
       isStalled = refused instanceof WriteStall;
       failure = "a collection cannot be read: " + EngineException.line(refused);
@@ -236,9 +236,9 @@ public final class StepRun {
       return List.of();
     }
     var elements = new ArrayList<Entry<Key, StoredRecord>>(ids.size());
-    boolean isNew = collections.hasNone(key, ids, tables);
+    var lacking = collections.lacking(key, ids, tables);
     for (var id : ids) {
-      var element = isNew
+      var element = lacking.test(id)
           ? values.records.gatherKnown(key.element(id), StoredRecord.EMPTY)
           : values.records.gather(key.element(id));
       if (ids.size() > RecordCache.MOST_ELEMENTS) {

@@ -220,6 +220,11 @@ public final class Tables implements AutoCloseable {
     return db.newIterator(handle(table), options);
   }
 
+  /** By default RocksDB counts each comparison of keys, in a variable of the thread. This ends that for the caller. */
+  public void stopCounting() {
+    db.setPerfLevel(PerfLevel.DISABLE);
+  }
+
   /** Counts the deleted entries that the iterators of the calling thread pass, until the result is asked for, once. */
   public LongSupplier countPassedDeletions() {
     var level = db.getPerfLevel();
@@ -315,10 +320,15 @@ public final class Tables implements AutoCloseable {
     if (synced || isAlwaysSynced) {
       writeSynced(batch, syncedWrites);
     } else {
-      db.write(writes, batch);
-      unsyncedWrites.incrementAndGet();
-      reach.onWritten(sequence());
+      writeUnsynced(batch);
     }
+  }
+
+  /** Without a sync, whatever the configuration says. */
+  public void writeUnsynced(WriteBatch batch) throws RocksDBException {
+    db.write(writes, batch);
+    unsyncedWrites.incrementAndGet();
+    reach.onWritten(sequence());
   }
 
   /** A synced write that waits while RocksDB delays writes. */

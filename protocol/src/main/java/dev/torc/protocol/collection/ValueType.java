@@ -7,13 +7,18 @@ public enum ValueType {
   SET("set"),
   SORTED_SET("zset"),
   LIST("list"),
-  STREAM("stream");
+  STREAM("stream"),
+  /** A large string that is changed in place. It is stored as a collection of segments, from format 4 on. */
+  SEGMENTS("string");
 
   private final String word;
 
   ValueType(String word) {
     this.word = word;
   }
+
+  /** Whether commands see a string. */
+  public boolean isString() { return this == STRING || this == SEGMENTS; }
 
   /** As TYPE returns it, and SCAN expects it. */
   public String word() {

@@ -72,15 +72,16 @@ public sealed interface DataCommand extends Command {
    * @param end the last byte, included; a negative number counts from the end
    */
   record GetRange(Bytes key, long start, long end) implements OfOneKey {
-    /** The requested part of the value. */
-    public Bytes of(Bytes value) {
-      long size = value.size();
-      if (start < 0 && end < 0 && start > end) {
-        return Bytes.EMPTY;
-      }
-      long from = Math.max(0, start < 0 ? size + start : start);
-      long to = Math.min(size - 1, Math.max(0, end < 0 ? size + end : end));
-      return size == 0 || from > to ? Bytes.EMPTY : value.slice((int) from, (int) to + 1);
+    /** The first requested byte of a value of this size. */
+    public int from(int size) {
+      return Math.clamp(start < 0 ? size + start : start, 0, size);
+    }
+
+    /** The byte behind the last one. It is not after {@link #from} if nothing is requested. */
+    public int to(int size) {
+      return size == 0 || (start < 0 && end < 0 && start > end)
+          ? 0
+          : Math.clamp(end < 0 ? size + end : end, 0, size - 1) + 1;
     }
   }
 

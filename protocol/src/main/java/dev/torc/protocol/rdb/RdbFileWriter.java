@@ -79,7 +79,7 @@ public final class RdbFileWriter {
     }
     hasFieldExpiries |= firstExpiry != 0;
     write(switch (last.type()) {
-      case STRING -> out.u8(0).string(head.name());
+      case STRING, SEGMENTS -> out.u8(0).string(head.name());
       case STREAM -> out.u8(DumpedStream.WRITTEN_FORM).string(head.name()).size(nodes);
       default -> DumpedCollection.writeCount(count, firstExpiry,
           out.u8(DumpedCollection.form(last.type(), firstExpiry)).string(head.name()));

@@ -14,7 +14,10 @@ class DataCommandTest {
       "Hello,3,1,''",
       "Hello,-100,100,Hello", "Hello,0,0,H", "Hello,0,-100,H", "'',0,-1,''", "Hello,-9223372036854775808,0,H"})
   void aRangeIsCutAsRedisCutsIt(String value, long start, long end, String part) {
-    assertThat(new DataCommand.GetRange(Bytes.EMPTY, start, end).of(Bytes.of(value)).text()).isEqualTo(part);
+    var range = new DataCommand.GetRange(Bytes.EMPTY, start, end);
+    var whole = Bytes.of(value);
+    int from = range.from(whole.size());
+    assertThat(whole.slice(from, Math.max(from, range.to(whole.size()))).text()).isEqualTo(part);
   }
 
   @ParameterizedTest

@@ -46,6 +46,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final Context context;
   private ExecutorThread executor;
   private LoopRelay relay;
+  private ExecutorLoad.Meter load;
   private NodeId self;
   private int number;
   private boolean isRoundDue;
@@ -85,6 +86,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     self = node;
     relay = loops;
     number = loops.join(this);
+    load = loops.load().new Meter();
     executor = new ExecutorThread(number, engine, interpreter);
     stores.connect(engine.ledger());
     coordinator.executor().share(number, loops.size(), fetchedBytes);
@@ -197,6 +199,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   public void onTick() {
     perform(() -> coordinator.onTick(clock.now()));
     peers.sendHeld();
+  }
+
+  public void onSecond() {
+    load.onSecond(executor.cpuNanos(), coordinator.executor().routes().takeArrived());
   }
 
   public int open() {

@@ -24,11 +24,16 @@ final class ExecutorThread implements AutoCloseable {
   /** The executor limits the number of its long scripts. */
   private final ExecutorService aside;
 
+  /** Null before the first round. */
+  private volatile Thread started;
+
   ExecutorThread(int number, RocksEngine engine, Interpreter interpreter) {
     this.engine = engine;
     this.interpreter = interpreter;
-    this.thread = Executors
-        .newSingleThreadExecutor(Thread.ofPlatform().daemon().name("torc-executor-" + number).factory());
+    this.thread = Executors.newSingleThreadExecutor(work -> {
+      started = Thread.ofPlatform().daemon().name("torc-executor-" + number).unstarted(work);
+      return started;
+    });
     this.aside = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("torc-aside-" + number).factory());
   }
 
@@ -46,11 +51,17 @@ final class ExecutorThread implements AutoCloseable {
     }
   }
 
+  /** The CPU time of the short rounds. */
+  long cpuNanos() {
+    return started == null ? 0 : SystemClock.cpuNanos(started);
+  }
+
   private Optional<String> run(Round<?> round) {
     try {
       engine.ledger().performWaiting();
       long endNanos = SystemClock.nanos() + TimeUnit.MILLISECONDS.toNanos(round.lane().mostMillis());
       round.run(interpreter, look -> engine.shardOf(look.key().slot()).performNow(List.of(look)).getFirst(),
+          key -> engine.shardOf(key.slot()).isCold(key),
           () -> SystemClock.nanos() - endNanos > 0 || thread.isShutdown());
       return Optional.empty();
     } catch (RuntimeException | StackOverflowError fault) {

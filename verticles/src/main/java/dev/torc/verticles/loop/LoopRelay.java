@@ -13,9 +13,15 @@ import java.util.function.LongConsumer;
 public final class LoopRelay {
   private final AtomicReferenceArray<CoordinatorShell> loops;
   private final AtomicInteger joined = new AtomicInteger();
+  private final ExecutorLoad load;
 
   public LoopRelay(int loops) {
     this.loops = new AtomicReferenceArray<>(loops);
+    this.load = new ExecutorLoad(loops);
+  }
+
+  public ExecutorLoad load() {
+    return load;
   }
 
   int size() {

@@ -82,8 +82,7 @@ final class StoreLinks {
 
   /** The ledger is woken at the end of the turn, so that the steps of a turn share its sync. */
   private void addForLedger(BatchStep step, long ticket) {
-    ledger.add(step, ticket, fromLedger);
-    if (!isLedgerDue) {
+    if (ledger.add(step, ticket, fromLedger) && !isLedgerDue) {
       isLedgerDue = true;
       turn.atEnd(() -> {
         isLedgerDue = false;

@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.protocol.Bytes;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLongArray;
 
 /**
  * The approximate sizes of the values of keys. With them, a read of a large value can wait for memory before it starts.
@@ -13,9 +14,12 @@ import java.util.Arrays;
  */
 public final class ValueSizes {
   private static final int PLACES = 1 << 16;
+  private static final int REACHED_PLACES = 1 << 12;
 
   /** A size that is only assumed is negative. */
   private final int[] largeBytes = new int[PLACES];
+  /** The hash of a key, and an offset. */
+  private final AtomicLongArray reached = new AtomicLongArray(REACHED_PLACES);
   /** Most nodes never have a large value. Their reads need not wait for the table to come from memory. */
   private volatile boolean hadLarge;
 
@@ -41,6 +45,17 @@ public final class ValueSizes {
       largeBytes[place(key)] = large;
       hadLarge = true;
     }
+  }
+
+  /** The greatest offset at which a command of this node has changed the string in place; 0 if none is known. */
+  public long reached(Bytes key) {
+    long entry = reached.get(place(key) % REACHED_PLACES);
+    return (int) (entry >>> Integer.SIZE) == key.hashCode() ? (int) entry : 0;
+  }
+
+  public void onReached(Bytes key, long offset) {
+    reached.set(place(key) % REACHED_PLACES,
+        (long) key.hashCode() << Integer.SIZE | Math.clamp(offset, (int) reached(key), Integer.MAX_VALUE));
   }
 
   private static int place(Bytes key) {

@@ -6,9 +6,11 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -26,11 +28,21 @@ public final class Fetched {
   private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
   private final Map<Cursor, Outcome.Listed> pages = new LinkedHashMap<>();
   private final Map<Integer, Long> sizes = new TreeMap<>();
+  private final Set<Key> loaded = new LinkedHashSet<>(0);
   private long bytes;
 
   public void onSeen(Key key, Selected selected, StoreAnswer.Seen seen) {
     arrived.add(new Part(key, selected, seen));
     bytes += KeyCopy.bytes(seen);
+  }
+
+  /** The own store has read the key. The next run asks it again, whether the cache has kept the key or not. */
+  public void onLoaded(Key key) {
+    loaded.add(key);
+  }
+
+  boolean isLoaded(Key key) {
+    return loaded.contains(key);
   }
 
   public void onListed(int database, long cursor, Outcome.Listed page) {

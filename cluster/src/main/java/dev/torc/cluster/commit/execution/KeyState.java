@@ -232,7 +232,9 @@ final class KeyState {
       if (head.record.collectionType().isPresent()) {
         replace(Content.TOMBSTONE);
       }
-      var origin = root.type() == ValueType.STREAM ? new Dot(Dot.BATCHES, tick()) : CollectionState.NO_ORIGIN;
+      var origin = CollectionState.isIndivisible(root.type())
+          ? new Dot(Dot.BATCHES, tick())
+          : CollectionState.NO_ORIGIN;
       var created = Content.of(new CollectionState(root.type(), head.deleted, VersionVector.EMPTY, 0, origin));
       replace(root.expiresAtMillis() == Root.NEVER ? created : created.withExpiry(root.expiresAtMillis(), nowMillis));
     }

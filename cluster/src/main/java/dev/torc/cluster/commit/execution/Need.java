@@ -37,6 +37,9 @@ public sealed interface Need {
     }
   }
 
+  /** A key of the own store that is not in its cache, while the disk is slow. */
+  record Load(Key key) implements Need {}
+
   /** Pages of the keys of a database, from a cursor on. */
   record Keys(int database, long cursor, int pagesAhead) implements Need {}
 

@@ -3,13 +3,18 @@ package dev.torc.cluster.commit.execution;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.RecordCodec;
+import dev.torc.commands.keyspace.KeyName;
+import dev.torc.commands.run.CommandError;
+import dev.torc.commands.run.OpenString;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The reply to {@link Work.OnRecord} and {@link Work.Publish}.
@@ -29,18 +34,33 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
   static Bytes of(Work.OnRecord work, Key key, BatchKeyspace keyspace, long nowMillis) {
     var state = keyspace.state(key);
     var held = state.record().latestLive(nowMillis).map(Sibling::content);
-    boolean isExpected = work.expected().isEmpty() || held.filter(Content::isCollection).isEmpty()
-        && state.record().siblings().stream().allMatch(sibling -> work.expected().get().isNothing()
-            ? !sibling.content().isLive(nowMillis)
-            : work.expected().get().covers(sibling.dot()));
+    boolean isExpected = work.expected().isEmpty()
+        || held.filter(it -> it.isCollection() && !it.hasSegments()).isEmpty()
+            && state.record().siblings().stream().allMatch(sibling -> work.expected().get().isNothing()
+                ? !sibling.content().isLive(nowMillis)
+                : work.expected().get().covers(sibling.dot()));
     if (work.content().isEmpty() || !isExpected) {
-      return new RecordReply(false, held.isPresent(), keyspace.record(state)).encoded();
+      return new RecordReply(false, held.isPresent(), whole(key, keyspace.record(state), keyspace, nowMillis))
+          .encoded();
     }
     var content = work.content().get();
     state.replace(work.keepsExpiry()
         ? Content.of(content.value(), held.map(Content::expiresAtMillis).orElse(Content.NEVER))
         : content);
     return new RecordReply(true, held.isPresent(), new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  private static StoredRecord whole(Key key, StoredRecord record, BatchKeyspace keyspace, long nowMillis) {
+    if (!SegmentedValues.areShown(record, nowMillis)) {
+      return record;
+    }
+    try {
+      return SegmentedValues.joined(record,
+          Optional.of(OpenString.join(keyspace, new KeyName(key.database(), key.bytes()))));
+    } catch (CommandError torn) {
+      // This replica is behind, so the votes refuse the run.
+      return record;
+    }
   }
 
   /** If the key has no value and is not written, a source has changed. */

@@ -40,6 +40,8 @@ public final class Round<J> {
   /** A run that lacks more ends, because a wrong guess could cause an endless loop. */
   private static final int MOST_NEEDS = 20_000;
   private static final int MOST_NEEDS_ASIDE = 400_000;
+  /** So many of the declared keys are loaded beside the round. */
+  private static final int MOST_LOADED = 256;
 
   /** A larger value of the own store is not kept while the round runs. */
   private static final int LARGE_BYTES = 64 << 10;
@@ -112,11 +114,18 @@ public final class Round<J> {
     this.joined = new int[jobs.size()];
   }
 
+  /** As the next method, with a store that has no cold key. */
+  public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
+    run(interpreter, store, key -> false, isOver);
+  }
+
   /**
    * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it
+   * @param isCold whether a look at the key would wait for a slow disk. A request that declares it leaves the round
    * @param isOver whether the time of the lane has passed
    */
-  public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
+  public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, Predicate<Key> isCold,
+      BooleanSupplier isOver) {
     cache.apply(changes);
     var reads = new StoreReads(store, isOver);
     var keyspace = new BatchKeyspace(reads, setting.nowMillis, setting.leastHlc, 0);
@@ -127,7 +136,7 @@ public final class Round<J> {
       joined[number] = number;
       keyspace.begin(number, earlier -> join(number, earlier));
       reads.begin(job.fetched);
-      var reply = run(job, interpreter, keyspace, reads);
+      var reply = awaitsDisk(job, isCold, reads) ? Bytes.EMPTY : run(job, interpreter, keyspace, reads);
       var keys = new ArrayList<Key>(keyspace.touched().size());
       keyspace.touched().forEach(state -> keys.add(state.copy.key));
       done.add(new Done<>(job.id, reply, keyspace.hasWritten(), keys));
@@ -136,6 +145,16 @@ public final class Round<J> {
     groups = lane.pieces().isPresent() && keyspace.isLarge()
         ? List.of(packed(keyspace, lane.pieces().get()))
         : groups(keyspace);
+  }
+
+  private boolean awaitsDisk(Job<J> job, Predicate<Key> isCold, StoreReads reads) {
+    for (int i = 0; i < Math.min(job.keys.size(), MOST_LOADED) && !lane.isAside(); i++) {
+      var key = job.keys.get(i);
+      if (isCold.test(key) && !job.fetched.isLoaded(key) && setting.isLocal.test(key)) {
+        reads.note(new Need.Load(key));
+      }
+    }
+    return needs.containsKey(done.size());
   }
 
   private Bytes run(Job<J> job, Interpreter interpreter, BatchKeyspace keyspace, StoreReads reads) {

@@ -169,6 +169,10 @@ final class Entries {
     return byId.values();
   }
 
+  long bytes() {
+    return bytes;
+  }
+
   boolean isEmpty() { return byId.size() == 0; }
 
   LedgerFigures figures(long differences) {

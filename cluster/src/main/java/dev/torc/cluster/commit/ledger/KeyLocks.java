@@ -156,6 +156,10 @@ public final class KeyLocks {
     return !contended.isEmpty() && contended.getOrDefault(key, Long.MIN_VALUE) > now.steadyMillis();
   }
 
+  boolean isLocked(Key key) {
+    return !batches(key).isEmpty();
+  }
+
   /** Whether no lock is in the way of a batch that uses the key like this. */
   boolean isFreeFor(KeyPart part) {
     var lock = locks.get(part.key());

@@ -18,6 +18,12 @@ public interface LedgerStore {
   /** Performs {@link StoreStep.Look} and {@link StoreStep.Commit} steps, each atomically and in this order. */
   List<StoreAnswer> perform(List<StoreStep> steps);
 
+  /** Passes the tasks to the shards of their keys. They may finish in any order, also within this call. */
+  void begin(List<RecordTask> tasks);
+
+  /** Takes a task that has finished; null if there is none. */
+  RecordTask.Done nextDone();
+
   /** Writes all rows or none, without a sync. Returns why it has written none. */
   Optional<StoreAnswer.Failed> write(List<Row> rows);
 

@@ -202,6 +202,7 @@ public final class Executor {
     }
     byId.put(execution.request.id(), execution);
     context.announce(Effect.Event.STRONG);
+    routes.onArrived(execution.request);
     waiting.add(execution);
     hasNews = true;
     hasNewReads |= execution.request.onlyReads();

@@ -7,6 +7,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -72,6 +73,7 @@ final class FetchCoordination extends CompositeCoordination {
       var target = new ReplyTarget.Part(this, asked.size() - 1);
       switch (asked.getLast()) {
         case Need.Look look -> context.open(new Look(look));
+        case Need.Load load -> context.open(new Load(load.key()));
         case Need.Keys keys -> context.open(
             new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE),
             target);
@@ -129,6 +131,39 @@ final class FetchCoordination extends CompositeCoordination {
   @Override
   public void onTimeout(EventContext context) {
     finish(Optional.of(unanswered()), context);
+  }
+
+  /** Has the own store read a key into its cache. The next run meets any error again. */
+  private final class Load extends Coordination {
+    private final Key key;
+
+    private Load(Key key) {
+      super(new ReplyTarget.None());
+      this.key = key;
+    }
+
+    @Override
+    public void start(EventContext context) {
+      context.ask(this, context.self(), new StoreStep.Look(key, Selected.NONE));
+    }
+
+    @Override
+    public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+      onTimeout(context);
+    }
+
+    @Override
+    public void onFailure(NodeId replica, Failure failure, EventContext context) {
+      onTimeout(context);
+    }
+
+    @Override
+    public void onTimeout(EventContext context) {
+      context.end(this);
+      open--;
+      into.onLoaded(key);
+      FetchCoordination.this.start(context);
+    }
   }
 
   /** Asks one replica after the other for a part of a key. */

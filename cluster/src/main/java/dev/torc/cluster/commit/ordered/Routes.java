@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.ordered;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -11,6 +12,7 @@ import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.time.Probation;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -60,6 +62,7 @@ public final class Routes {
 
   /** The request that began last; null after its end. */
   private Coordination latest;
+  private final long[] arrived = new long[Fitness.ALL_QUARTERS];
   private int open;
   private long ended;
   private long aloneFromMillis = Long.MIN_VALUE;
@@ -152,6 +155,18 @@ public final class Routes {
 
   void onFailed(NodeId executor, Moment now) {
     failed.computeIfAbsent(executor, first -> new Probation(PROBATION_MILLIS)).onFault(now);
+  }
+
+  /** A request runs here. */
+  void onArrived(Request.Execute request) {
+    arrived[Fitness.quarterOf(request.anchor())] += request.sending() == Request.Sending.NEARBY ? 0 : 1;
+  }
+
+  /** How many requests have come here for their anchors since the last call, by quarter. */
+  public List<Long> takeArrived() {
+    var taken = Arrays.stream(arrived).boxed().toList();
+    Arrays.fill(arrived, 0);
+    return taken;
   }
 
   /** How many requests of this event loop are in flight. */

@@ -1,5 +1,8 @@
 package dev.torc.cluster.path.port;
 
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.protocol.Bytes;
 
 /** What a node knows about the sizes of values. It bounds the reads that one command has open. */
@@ -7,6 +10,13 @@ public interface ReadSizes {
   long expectedBytes(Bytes key);
 
   void onRead(Bytes key, long bytes);
+
+  /** The record of a string in segments does not show its size. */
+  default void onFound(Request.Read read, Outcome.Found found) {
+    if (!SegmentedValues.areIn(found.record(), 0)) {
+      onRead(read.key().bytes(), found.record().valueBytes());
+    }
+  }
 
   long mostOpenBytes();
 }

@@ -70,7 +70,7 @@ public final class InParts {
 
   private void onOutcome(Outcome outcome, int place) {
     if (outcome instanceof Outcome.Found found && requests.get(place) instanceof Request.Read read) {
-      sizes.onRead(read.key().bytes(), found.record().valueBytes());
+      sizes.onFound(read, found);
     }
     each.accept(outcome, place);
     if (--open == 0 && !isSending) {

@@ -354,7 +354,7 @@ public final class KeyRequests {
 
   private void learn(Request request, Outcome outcome, RecentWrites writes) {
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
-      sizes.onRead(read.key().bytes(), found.record().valueBytes());
+      sizes.onFound(read, found);
       return;
     }
     if (events.isOn()) {

@@ -17,6 +17,7 @@ import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
 import dev.torc.commands.run.CommandLimits;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.protocol.command.spec.CommandSpec;
@@ -225,6 +226,7 @@ class StorageReadsTest {
           new Class<?>[] {ProgramHost.class}, (proxy, method, arguments) -> switch (method.getName()) {
             case "script" -> Optional.of(LOOP);
             case "isKilled" -> false;
+            case "segmentation" -> Segmentation.USUAL;
             default -> 0L;
           });
     }

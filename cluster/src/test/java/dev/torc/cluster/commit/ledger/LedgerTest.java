@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class LedgerTest {
@@ -46,6 +47,98 @@ class LedgerTest {
 
   private final MemoryLedger ledger = new MemoryLedger();
   private long ids;
+
+  // ---- Shards that answer later.
+
+  @Test
+  void aPlainStepWaitsForABatchWhoseFingerprintsAreBeingRead() {
+    ledger.holdsTasks = true;
+    var batch = batch(writing());
+    assertThat(ledger.answers(new BatchStep.Prepare(batch, false))).isEmpty();
+    assertThat(ledger.locks.isLocked(KEY)).isTrue();
+    assertThat(ledger.answers(new BatchStep.Await(List.of(batch.header().id()), 100))).isEmpty();
+    setPlainly();
+    assertThat(ledger.finishTasks()).hasExactlyElementsOfTypes(BatchAnswer.Conflicting.class,
+        StoreAnswer.Confirmed.class);
+    assertThat(ledger.locks.isLocked(KEY)).isFalse();
+  }
+
+  @Test
+  void aPromiseDuringTheLookPreventsTheVote() {
+    ledger.holdsTasks = true;
+    var batch = batch(writing());
+    ledger.answers(new BatchStep.Prepare(batch, false));
+    assertThat(ledger.ask(recover(batch, 5))).isEqualTo(new BatchAnswer.Promised(false, Optional.empty()));
+    assertThat(ledger.finishTasks()).singleElement().isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.locks.isLocked(KEY)).isFalse();
+  }
+
+  @Test
+  void aFenceDuringTheLookPreventsTheVote() {
+    ledger.holdsTasks = true;
+    ledger.answers(new BatchStep.Prepare(batch(writing()), false));
+    assertThat(ledger.ask(fence(ledger.nowMillis))).isInstanceOf(BatchAnswer.Ended.class);
+    assertThat(ledger.finishTasks()).singleElement().isInstanceOf(BatchAnswer.Fenced.class);
+  }
+
+  @Test
+  void aDoubledPrepareGetsTheVoteOfTheFirst() {
+    ledger.holdsTasks = true;
+    var prepare = new BatchStep.Prepare(batch(writing()), false);
+    ledger.answers(prepare);
+    assertThat(ledger.answers(prepare)).isEmpty();
+    assertThat(ledger.finishTasks()).containsExactly(YES, YES);
+  }
+
+  @Test
+  void theLockStaysUntilTheLedgerKnowsThatTheWritesAreMerged() {
+    var first = voted(writing());
+    ledger.holdsTasks = true;
+    assertThat(end(first, Verdict.COMMITTED)).isEmpty();
+    ledger.performTasks();
+    var next = batch(reading());
+    assertThat(ledger.locks.isLocked(KEY)).isTrue();
+    assertThat(ledger.answers(new BatchStep.Prepare(next, false))).containsExactly(new StoreAnswer.Confirmed(true));
+    assertThat(ledger.finishTasks()).containsExactly(YES);
+  }
+
+  @Test
+  void aCheckWaitsForTheMergeOfItsKeyAndMeetsNoLock() {
+    var check = new BatchStep.Check(1, List.of(reading()), false);
+    var first = voted(writing());
+    ledger.holdsTasks = true;
+    end(first, Verdict.COMMITTED);
+    assertThat(ledger.answers(check)).isEmpty();
+    ledger.finishTasks();
+    assertThat(conflict(ledger.finishTasks().getFirst())).isEqualTo(Conflict.Kind.DIFFERS);
+  }
+
+  @Test
+  void theTasksOfSlowShardsCountAgainstTheBudget() {
+    ledger.holdsTasks = true;
+    ledger.budgetBytes = 100;
+    var check = new BatchStep.Check(1, List.of(reading()), false);
+    assertThat(ledger.answers(check)).isEmpty();
+    assertThat(ledger.ask(check)).isInstanceOf(StoreAnswer.Failed.class);
+    assertThat(ledger.finishTasks()).containsExactly(YES);
+    assertThat(ledger.answers(check)).isEmpty();
+  }
+
+  @Test
+  void aQuickCheckPassesOnlyAFreeAndEqualKeyOfAWholeSlot() {
+    var check = new BatchStep.Check(1, List.of(reading()), false);
+    BooleanSupplier passes = () -> QuickCheck.passes(check, ledger.locks, ledger,
+        look -> ledger.perform(List.of(look)).getFirst());
+    assertThat(passes.getAsBoolean()).isTrue();
+    var batch = voted(writing());
+    assertThat(passes.getAsBoolean()).as("locked").isFalse();
+    end(batch, Verdict.ABORTED);
+    ledger.wholeness = Wholeness.WHOLE.forget(2, true);
+    assertThat(passes.getAsBoolean()).as("catching up").isFalse();
+    ledger.wholeness = Wholeness.WHOLE;
+    setPlainly();
+    assertThat(passes.getAsBoolean()).as("changed").isFalse();
+  }
 
   // ---- Batches in pieces.
 

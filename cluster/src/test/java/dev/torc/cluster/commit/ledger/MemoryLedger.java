@@ -11,10 +11,13 @@ import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -37,11 +40,18 @@ final class MemoryLedger implements LedgerStore {
   boolean isConfirmed = true;
   boolean isStalled;
   boolean isNearlyFull;
+  boolean holdsTasks;
+  private final List<RecordTask> begun = new ArrayList<>();
+  private final Queue<RecordTask.Done> done = new ArrayDeque<>();
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
 
   /** All answers that the step causes, also those to steps that have waited. */
   List<StoreAnswer> answers(BatchStep step) {
-    var answered = ledger.perform(List.of(new Ledger.Asked<>(step, step)), now());
+    return answers(List.of(new Ledger.Asked<>(step, step)));
+  }
+
+  private List<StoreAnswer> answers(List<Ledger.Asked<BatchStep>> steps) {
+    var answered = ledger.perform(steps, now());
     if (answered.stream().anyMatch(Ledger.Answered::needsSync)) {
       synced = new TreeMap<>(rows);
     }
@@ -73,6 +83,31 @@ final class MemoryLedger implements LedgerStore {
     return isStalled
         ? Collections.nCopies(steps.size(), new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "stalled"))
         : records.perform(steps, now());
+  }
+
+  @Override
+  public void begin(List<RecordTask> tasks) {
+    begun.addAll(tasks);
+    if (!holdsTasks) {
+      performTasks();
+    }
+  }
+
+  /** The ledger learns the answers in its next call. */
+  void performTasks() {
+    begun.forEach(task -> done.add(new RecordTask.Done(task, perform(task.steps()))));
+    begun.clear();
+  }
+
+  /** The answers that follow when the shards finish all tasks that they hold. */
+  List<StoreAnswer> finishTasks() {
+    performTasks();
+    return answers(List.of());
+  }
+
+  @Override
+  public RecordTask.Done nextDone() {
+    return done.poll();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
+import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.Copies;
@@ -52,6 +53,8 @@ public final class SimCluster {
   private boolean gossips;
   private boolean isWell;
   private boolean delaysOutcomes;
+  private boolean delaysShards;
+  private Interpreter interpreter = SimPrograms::run;
   private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
 
   public SimCluster(SimKernel kernel, SimConfig config, Mutant mutant) {
@@ -262,6 +265,24 @@ public final class SimCluster {
   public void delayOutcomes() {
     delaysOutcomes = true;
   }
+
+  /** From now on, the ledgers and executors do not always get the answers of their stores at once. */
+  public void delayShards() {
+    delaysShards = true;
+  }
+
+  /** From now on, strings of a few bytes get segments if they are changed in place. */
+  public void useSegments() {
+    interpreter = SimPrograms::runWithSegments;
+  }
+
+  Interpreter interpreter() {
+    return interpreter;
+  }
+
+  boolean isShardBusy() { return delaysShards && kernel.happens(0.7); }
+
+  boolean isKeyCold() { return delaysShards && kernel.happens(0.05); }
 
   boolean isOutcomeLate() { return delaysOutcomes && kernel.now() < config.activeMillis() && kernel.happens(0.5); }
 

@@ -5,19 +5,26 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.LedgerStore;
+import dev.torc.cluster.commit.ledger.QuickCheck;
+import dev.torc.cluster.commit.ledger.RecordTask;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.protocol.Bytes;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * The real {@link Ledger} of a node, as its thread runs it. Its rows are in the same log as the records. It performs
@@ -25,6 +32,7 @@ import java.util.TreeMap;
  */
 public final class SimLedger implements LedgerStore, LedgerState {
   private static final long LATEST_OUTCOME_MILLIS = 80;
+  private static final long SLOWEST_STEP_MILLIS = 40;
   private static final StoreAnswer.Failed UNSYNCED = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT,
       "the disk failed");
 
@@ -33,6 +41,11 @@ public final class SimLedger implements LedgerStore, LedgerState {
   private final SimDisk disk;
   private final KeyLocks locks = new KeyLocks(new TreeMap<>(), new TreeMap<>());
   private List<Ledger.Asked<Effect.Store>> waiting = new ArrayList<>();
+  // The steps of tasks that wait for their shards.
+  private final List<Runnable> merges = new ArrayList<>();
+  private final List<Runnable> looks = new ArrayList<>();
+  private final Queue<RecordTask.Done> done = new ArrayDeque<>();
+
   /** Null while no process runs. */
   private Ledger<Effect.Store> ledger;
   /** Changes when the process ends. */
@@ -68,6 +81,9 @@ public final class SimLedger implements LedgerStore, LedgerState {
   void close() {
     life++;
     ledger = null;
+    merges.clear();
+    looks.clear();
+    done.clear();
     waiting = new ArrayList<>();
   }
 
@@ -80,14 +96,20 @@ public final class SimLedger implements LedgerStore, LedgerState {
   }
 
   private void queue(Effect.Store asked, BatchStep step) {
-    waiting.add(new Ledger.Asked<>(asked, cluster.mutant().toLedger(node, step)));
+    var changed = cluster.mutant().toLedger(node, step);
+    if (step instanceof BatchStep.Check && changed instanceof BatchStep.Check check && cluster.isShardBusy()
+        && QuickCheck.passes(check, locks, this, disk::performNow)) {
+      deliver(List.of(new Ledger.Answered<>(asked, new BatchAnswer.Yes(), false)));
+      return;
+    }
+    waiting.add(new Ledger.Asked<>(asked, changed));
     if (waiting.size() == 1) {
       later(cluster.kernel().between(0, 1), this::performWaiting);
     }
   }
 
   void performWaiting() {
-    if (waiting.isEmpty() && !ledger.isAwaited()) {
+    if (waiting.isEmpty() && done.isEmpty() && !ledger.isAwaited()) {
       return;
     }
     var steps = waiting;
@@ -141,6 +163,50 @@ public final class SimLedger implements LedgerStore, LedgerState {
   @Override
   public List<StoreAnswer> perform(List<StoreStep> steps) {
     return steps.stream().map(disk::performNow).toList();
+  }
+
+  /** Each key of a task may be at another shard, so each step may come at its own time. */
+  @Override
+  public void begin(List<RecordTask> tasks) {
+    for (var task : tasks) {
+      if (cluster.isShardBusy()) {
+        var answers = new ArrayList<>(Collections.<StoreAnswer>nCopies(task.parts().size(), null));
+        IntStream.range(0, answers.size()).forEach(part -> queue(task, part, answers));
+      } else {
+        done.add(new RecordTask.Done(task, perform(task.steps())));
+      }
+    }
+  }
+
+  private void queue(RecordTask task, int part, List<StoreAnswer> answers) {
+    var step = task.steps().get(part);
+    var queued = step instanceof StoreStep.Commit ? merges : looks;
+    Runnable perform = () -> {
+      answers.set(part, disk.performNow(step));
+      if (!answers.contains(null)) {
+        done.add(new RecordTask.Done(task, answers));
+        later(cluster.kernel().between(0, 1), this::performWaiting);
+      }
+    };
+    queued.add(perform);
+    later(cluster.kernel().between(0, cluster.kernel().happens(0.05) ? SLOWEST_STEP_MILLIS : 2), () -> {
+      if (queued.remove(perform)) {
+        perform.run();
+      }
+    });
+  }
+
+  /** An executor performs the merges that wait at a shard before it reads there. */
+  void beforeRound() {
+    performWaiting();
+    while (!merges.isEmpty()) {
+      merges.removeFirst().run();
+    }
+  }
+
+  @Override
+  public RecordTask.Done nextDone() {
+    return done.poll();
   }
 
   @Override

@@ -544,10 +544,11 @@ public final class SimNode {
   }
 
   private void run(Loop loop, Round<?> round) {
-    disk.ledger().performWaiting();
+    disk.ledger().beforeRound();
     String fault = null;
     try {
-      round.run(SimPrograms::run, disk::performNow, () -> !round.lane().isAside() && cluster.kernel().happens(0.05));
+      round.run(cluster.interpreter(), disk::performNow, key -> cluster.isKeyCold(),
+          () -> !round.lane().isAside() && cluster.kernel().happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
       onThrown(thrown);

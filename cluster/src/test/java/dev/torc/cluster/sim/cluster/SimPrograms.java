@@ -13,6 +13,7 @@ import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
 import dev.torc.commands.run.CommandLimits;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
@@ -80,7 +81,8 @@ public final class SimPrograms {
       "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
   private static final ProgramRunner RUNNER = new ProgramRunner(
       new ProgramLimits(1 << 10, LIMITS, 64 << 20, 1_000, 1_000));
-  private static final ProgramHost HOST = new Host();
+  private static final ProgramHost HOST = new Host(Segmentation.NEVER);
+  private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE));
 
   /**
    * One run of a request.
@@ -170,8 +172,17 @@ public final class SimPrograms {
 
   /** The {@link Interpreter} of a simulated node. Its reply is a {@link Run}. */
   public static Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
+    return run(program, keyspace, nowMillis, mostBytes, HOST);
+  }
+
+  /** The same where a few bytes make a large string. The models keep all strings whole. */
+  public static Bytes runWithSegments(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
+    return run(program, keyspace, nowMillis, mostBytes, WITH_SEGMENTS);
+  }
+
+  private static Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes, ProgramHost host) {
     var request = ProgramRequest.decode(program);
-    var results = ProgramResult.encode(RUNNER.run(request, keyspace, nowMillis, mostBytes, HOST));
+    var results = ProgramResult.encode(RUNNER.run(request, keyspace, nowMillis, mostBytes, host));
     var reply = new byte[HEAD_BYTES + results.size()];
     reply[0] = MARK;
     BigEndian.put(request.seed(), reply, 1);
@@ -217,7 +228,7 @@ public final class SimPrograms {
   }
 
   /** Time stands still, so no limit depends on the machine. */
-  private static final class Host implements ProgramHost {
+  private record Host(Segmentation segmentation) implements ProgramHost {
     @Override
     public long nanos() {
       return 0;

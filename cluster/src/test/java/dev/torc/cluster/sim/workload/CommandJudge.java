@@ -13,6 +13,7 @@ import dev.torc.cluster.sim.cluster.SimRequests;
 import dev.torc.cluster.sim.history.BatchOracle;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -124,7 +125,9 @@ final class CommandJudge {
     }
 
     private void onRead(Request.Read read, Outcome outcome, long invoked) {
-      if (outcome instanceof Outcome.Found found && (found.staleMillis() == 0 || !mayBeStale)) {
+      // A further read brings the bytes of a string in segments.
+      if (outcome instanceof Outcome.Found found && (found.staleMillis() == 0 || !mayBeStale)
+          && !SegmentedValues.areShown(found.record(), 0)) {
         var value = found.record().latestLive(0).map(Sibling::content).filter(it -> !it.isCollection());
         plain.add(Call.known(client, new RedisModel.Get(read.key().bytes().text()),
             value.map(it -> it.value().text()).orElse(RedisModel.NO_STRING), invoked, cluster.kernel().now()));

@@ -51,6 +51,12 @@ public final class CommandWorkload implements JudgedWorkload {
     if (!cluster.config().isCalm() && random.nextBoolean()) {
       cluster.delayOutcomes();
     }
+    if (!cluster.config().isCalm() && cluster.kernel().stream("shards", 0).nextBoolean()) {
+      cluster.delayShards();
+    }
+    if (kinds.contains(RandomCommands.IN_PLACE) || cluster.kernel().stream("segments", 0).nextBoolean()) {
+      cluster.useSegments();
+    }
   }
 
   @Override

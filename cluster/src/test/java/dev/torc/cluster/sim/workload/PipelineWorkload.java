@@ -130,6 +130,9 @@ public final class PipelineWorkload implements JudgedWorkload {
     this.cluster = cluster;
     this.random = cluster.kernel().stream("pipelines", 0);
     cluster.oracle().leaveOut(keys());
+    if (cluster.kernel().stream("segments", 0).nextBoolean()) {
+      cluster.useSegments();
+    }
   }
 
   /** One key of each slot that the clients use. */

@@ -37,8 +37,10 @@ public final class RandomCommands {
       EXISTS $k $k; TYPE $k; PTTL $k; PERSIST $k; EVAL expire 1 $k $t; EVAL fail 2 $k $k; EVAL show 2 $k $k; \
       EVAL showUndeclared 1 $k $k $k"""
       .transform(all -> List.of(all.split("; ")));
-  /** The keys of streams and of HyperLogLogs. Only those workloads have them that name these kinds. */
-  static final String FURTHER_KINDS = "xp";
+  /** The kind of strings that are changed in place. */
+  static final String IN_PLACE = "b";
+  /** These, and the keys of streams and of HyperLogLogs. Only those workloads have them that name these kinds. */
+  static final String FURTHER_KINDS = "xp" + IN_PLACE;
   /** Small times make ids that commands can name. {@code *} leaves them behind until the stream is deleted. */
   private static final List<String> FURTHER_FORMS = """
       XADD $x 1-* $f $v; XADD $x 1-* $f $v; XADD $x 1-* $f $v; XADD $x 1-* $f $v $f $v; XADD $x MAXLEN $u 1-* $f $v; \
@@ -50,6 +52,9 @@ public final class RandomCommands {
       XREADGROUP GROUP g $f STREAMS $x 0; XACK $x g 1-$w 1-$w 1-$w; XPENDING $x g; XPENDING $x g - + 9; \
       XCLAIM $x g $f 0 1-$w 1-$w; XAUTOCLAIM $x g $f $t 0 COUNT $u; XINFO STREAM $x FULL; XINFO GROUPS $x; \
       RENAME $x $x; COPY $x $x REPLACE; PFADD $p $v; PFADD $p $f $v; PFCOUNT $p $p; PFMERGE $p $p; \
+      APPEND $b $v; APPEND $b $f; SETRANGE $b $w $v; SETRANGE $b $u $f; SETBIT $b 7 1; SETBIT $b 47 0; GETBIT $b 23; \
+      GETRANGE $b $u $w; GETRANGE $b $i -1; STRLEN $b; BITCOUNT $b; BITFIELD $b INCRBY u3 13 $u GET u12 $w; GET $b; \
+      MGET $b $b; RENAME $b $b; GETSET $b $v; \
       GEOADD $z $u $u $f; GEOSEARCH $z FROMLONLAT 3 3 BYRADIUS 250 km WITHDIST; GEORADIUS $z 2 2 300 km STORE $z"""
       .transform(all -> List.of(all.split("; ")));
   private static final Pattern PLACE = Pattern.compile("\\$(.)");

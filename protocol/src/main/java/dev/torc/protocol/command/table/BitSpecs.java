@@ -14,9 +14,8 @@ final class BitSpecs {
 
   static List<CommandSpec> rows() {
     var group = new CommandGroup("bitmap");
-    group.row("SETBIT key offset value", 4, "write denyoom", KeyRange.ONE, "2.2.0",
-        "O(N) where N is the length of the value.", "Sets or clears a bit of a string value and returns the old bit.",
-        BitParsing::setBit);
+    group.row("SETBIT key offset value", 4, "write denyoom", KeyRange.ONE, "2.2.0", "O(1)",
+        "Sets or clears a bit of a string value and returns the old bit.", BitParsing::setBit);
     group.row("GETBIT key offset", 3, "readonly merges fast", KeyRange.ONE, "2.2.0", "O(1)",
         "Returns a bit of a string value.", BitParsing::getbit);
     group.row("BITCOUNT key [start end [BYTE | BIT]]", -2, "readonly merges", KeyRange.ONE, "2.6.0",

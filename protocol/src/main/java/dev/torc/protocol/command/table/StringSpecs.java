@@ -112,10 +112,11 @@ final class StringSpecs {
     group.row("INCRBYFLOAT key double", 3, CHANGE, KeyRange.ONE, "2.6.0", "O(1)",
         "Adds a number to the decimal value of a key.", StrongParsing::incrByFloat);
     group.row("APPEND key value", 3, CHANGE + " key:RW+insert", KeyRange.ONE, "2.0.0",
-        "O(N) where N is the length of the result.",
+        "O(N) where N is the number of written bytes.",
         "Appends a string to the value of a key.", words -> new Append(words.get(1), words.get(2)));
     group.row("SETRANGE key offset value", 4, "write denyoom key:RW+update", KeyRange.ONE, "2.2.0",
-        "O(N) where N is the length of the result.", "Overwrites a part of a string value.", StrongParsing::setRange);
+        "O(N) where N is the number of written bytes.", "Overwrites a part of a string value.",
+        StrongParsing::setRange);
   }
 
   /** A HyperLogLog is a string. */

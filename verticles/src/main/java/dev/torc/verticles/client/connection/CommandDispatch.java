@@ -334,7 +334,9 @@ final class CommandDispatch {
     @Override
     public void start(boolean asOrdered) {
       path = asOrdered ? path.inRun() : path;
-      long read = command instanceof DataCommand.Set ? 0 : replies.expected(command);
+      long read = command instanceof DataCommand.Set
+          ? 0
+          : path instanceof CommandPath.Ordered ? replies.expectedOfOrdered(command) : replies.expected(command);
       if (read == 0 && !(asOrdered && replies.waits())) {
         resume(this::run);
         return;
@@ -447,6 +449,9 @@ final class CommandDispatch {
       }
       if (tracker.isOn() && command instanceof TransactionCommand.Exec exec) {
         tracker.onExecuted(exec);
+      }
+      if (readBytes > 0) {
+        replies.onReply(command, reply);
       }
       var wanted = mode == ReplyMode.ON ? reply : confirmations(reply);
       var given = reply;

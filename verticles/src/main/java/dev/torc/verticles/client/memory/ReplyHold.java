@@ -66,17 +66,67 @@ public final class ReplyHold {
         || command instanceof DataCommand.BitOp)) {
       return 0;
     }
-    long made = switch (command) {
-      case StrongCommand.SetRange range -> range.offset();
-      case StrongCommand.SetBitFields bits ->
-        bits.steps().stream().mapToLong(step -> step.field().offset() >>> 3).max().orElse(0);
-      default -> 0;
-    };
-    long bytes = made < LEAST_MADE_BYTES ? 0 : Math.min(made, budget.limitBytes());
+    return withKnown(madeBytes(offsetOf(command)), command);
+  }
+
+  private long withKnown(long madeBytes, Command command) {
+    long bytes = madeBytes;
     for (var key : command.keys()) {
       bytes += sizes.known(key);
     }
     return Math.min(COPIES * bytes, budget.limitBytes());
+  }
+
+  /**
+   * The same for an ordered command. If it uses a part of a string, only its executor holds the rest, within its own
+   * limits. So just the growth counts.
+   */
+  public long expectedOfOrdered(Command command) {
+    if (!usesPart(command)) {
+      // No ordered read replaces an assumed size. So only one that returns a string may follow it.
+      return command.access() == Access.WRITE || returnsString(command) ? expected(command) : withKnown(0, command);
+    }
+    long offset = offsetOf(command);
+    return offset == 0
+        ? 0
+        : Math.min(COPIES * madeBytes(offset - sizes.reached(command.keys().getFirst())), budget.limitBytes());
+  }
+
+  /** Called with each reply of a command for which memory was reserved. */
+  public void onReply(Command command, RespValue reply) {
+    long offset = offsetOf(command);
+    if (offset > 0 && !(reply instanceof RespValue.Error)) {
+      sizes.onReached(command.keys().getFirst(), offset);
+    }
+  }
+
+  private static boolean returnsString(Command command) {
+    return command instanceof DataCommand.Get || command instanceof DataCommand.MGet
+        || command instanceof DataCommand.GetRange || command instanceof DataCommand.Dump;
+  }
+
+  private static boolean usesPart(Command command) {
+    return command instanceof StrongCommand.SetBitFields || command instanceof StrongCommand.SetRange
+        || command instanceof StrongCommand.Append || command instanceof StrongCommand.Expire
+        || command instanceof DataCommand.GetBit || command instanceof DataCommand.GetBitFields
+        || command instanceof DataCommand.StrLen || command instanceof DataCommand.Ttl
+        || (command instanceof DataCommand.GetRange range && (range.start() < 0) == (range.end() < 0)
+            && range.end() - range.start() < LEAST_MADE_BYTES);
+  }
+
+  /** Up to where the command lets its string grow, apart from its arguments. */
+  private static long offsetOf(Command command) {
+    long offset = command instanceof StrongCommand.SetRange range ? range.offset() : 0;
+    if (command instanceof StrongCommand.SetBitFields bits) {
+      for (var step : bits.steps()) {
+        offset = Math.max(offset, step.field().offset() >>> 3);
+      }
+    }
+    return offset;
+  }
+
+  private long madeBytes(long growth) {
+    return growth < LEAST_MADE_BYTES ? 0 : Math.min(growth, budget.limitBytes());
   }
 
   public static long bytesOf(RespValue reply) {

@@ -12,6 +12,7 @@ import dev.torc.commands.program.ProgramLimits;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
 import dev.torc.commands.program.ProgramRunner;
+import dev.torc.commands.run.Segmentation;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.PubSubCommand;
@@ -174,6 +175,11 @@ public final class NodeInterpreter implements Interpreter {
         batchBytes = largeBatchBytes();
       }
       return batchBytes;
+    }
+
+    @Override
+    public Segmentation segmentation() {
+      return node.view().format() > Format.THIRD ? Segmentation.USUAL : Segmentation.NEVER;
     }
 
     @Override

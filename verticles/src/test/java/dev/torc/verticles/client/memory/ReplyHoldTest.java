@@ -3,12 +3,14 @@ package dev.torc.verticles.client.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.ValueSizes;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -33,6 +35,28 @@ class ReplyHoldTest {
     assertThat(Stream.of("SETRANGE k 1000000 x", "SETBIT k 8000000 1", "SETRANGE k 10 x", "SET k v")
         .map(line -> roomy.expected(parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList()))))
         .containsExactly(2_000_000L, 2_000_000L, 0L, 0L);
+  }
+
+  @Test
+  void anOrderedCommandOnAPartOfAStringReservesOnlyItsGrowth() {
+    var parser = new CommandParser();
+    Function<String, Command> parsed = line -> parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList());
+    var sizes = new ValueSizes(0);
+    var roomy = new ReplyHold(new ByteBudget(1 << 30), sizes, () -> {});
+    sizes.saw(Bytes.of("k"), 3_000_000);
+    roomy.onReply(parsed.apply("SETRANGE k 1000000 x"), RespValue.integer(1_000_001));
+    assertThat(Stream.of("SETBIT k 7000000 1", "GETBIT k 9", "GETRANGE k 5 9", "SETRANGE k 1500000 x",
+        "SETRANGE other 1000000 x", "GETRANGE k 0 -1").map(parsed).map(roomy::expectedOfOrdered))
+        .containsExactly(0L, 0L, 0L, 1_000_000L, 2_000_000L, 6_000_000L);
+  }
+
+  @Test
+  void afterARestartOnlyAnOrderedReadOfAStringExpectsALargeValue() {
+    var parser = new CommandParser();
+    var restarted = new ReplyHold(new ByteBudget(1 << 30), new ValueSizes(1_000_000), () -> {});
+    assertThat(Stream.of("HGET k f", "ZRANGE k 0 9", "TYPE k", "DUMP k")
+        .map(line -> restarted.expectedOfOrdered(parser.parse(Stream.of(line.split(" ")).map(Bytes::of).toList()))))
+        .containsExactly(0L, 0L, 0L, 2_000_000L);
   }
 
   @Test

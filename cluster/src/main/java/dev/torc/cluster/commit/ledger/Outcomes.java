@@ -1,0 +1,127 @@
+package dev.torc.cluster.commit.ledger;
+
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.CONFIRMED;
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
+
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Ends the batches of a {@link Ledger}. A batch keeps its locks until the shards have merged all its writes. */
+final class Outcomes {
+  private static final StoreAnswer MERGING = busy("the pieces of the batch are being merged");
+
+  private final Entries entries;
+  private final StagedPieces staged;
+  private final RecordTasks tasks;
+  private final DiskRoom room;
+
+  /** The outcomes of locking batches that have met a write stall, or have further pieces. */
+  private final Map<Long, BatchStep.End> stalled = new LinkedHashMap<>();
+
+  /** Those whose rows are not written yet. */
+  private final List<BatchStep.End> unwritten = new ArrayList<>();
+
+  Outcomes(LedgerStore store, Entries entries, StagedPieces staged, RecordTasks tasks) {
+    this.entries = entries;
+    this.staged = staged;
+    this.tasks = tasks;
+    this.room = new DiskRoom(store);
+  }
+
+  boolean hasStalled() {
+    return !stalled.isEmpty();
+  }
+
+  /** Whether the next piece of a batch can be merged. */
+  boolean hasPieces() {
+    return !stalled.isEmpty() && stalled.keySet().stream().anyMatch(staged::isMerging);
+  }
+
+  void retryStalled(Moment now) {
+    if (!stalled.isEmpty()) {
+      var ends = List.copyOf(stalled.values());
+      stalled.clear();
+      ends.forEach(end -> begin(end, unasked -> {}, now));
+    }
+  }
+
+  /** The writes go to the shards with the next run of the tasks. */
+  void begin(BatchStep.End end, Consumer<StoreAnswer> reply, Moment now) {
+    if (end.verdict() != Verdict.COMMITTED) {
+      reply.accept(end(end, now));
+      return;
+    }
+    boolean hasVoted = entries.isLocking(end.id());
+    var keys = hasVoted ? entries.find(end.id()).open.batch().keys() : end.batch().map(Batch::keys).orElse(List.of());
+    // A full disk takes the writes only if it has voted for them, or would.
+    var unfinished = hasVoted
+        ? mergePiece(end.id())
+        : keys.isEmpty() ? Optional.<StoreAnswer>empty() : room.refusal(keys);
+    if (unfinished.isPresent()) {
+      reply.accept(onFailed(end, unfinished.get()));
+      return;
+    }
+    var written = new ArrayList<KeyPart>(keys.size());
+    for (var part : keys) {
+      if (part.isWritten()) {
+        written.add(part);
+      }
+    }
+    tasks.add(new RecordTask(hasVoted ? RecordTask.Kind.MERGE_VOTED : RecordTask.Kind.MERGE, written,
+        (answers, later) -> onMerged(end, answers, later), reply), now);
+  }
+
+  /** Empty if no piece is left. */
+  private Optional<StoreAnswer> mergePiece(long id) {
+    return staged.hasUnmerged(id)
+        ? staged.mergeNext(id).or(() -> Optional.of(MERGING).filter(it -> staged.hasUnmerged(id)))
+        : Optional.empty();
+  }
+
+  private StoreAnswer onMerged(BatchStep.End end, List<StoreAnswer> answers, Moment now) {
+    for (var answer : answers) {
+      if (answer instanceof StoreAnswer.Failed) {
+        return onFailed(end, answer);
+      }
+    }
+    // The replica may have voted since the merge began. The outcome has brought no pieces then.
+    return entries.isLocking(end.id()) && staged.hasUnmerged(end.id()) ? onFailed(end, MERGING) : end(end, now);
+  }
+
+  private StoreAnswer onFailed(BatchStep.End end, StoreAnswer failure) {
+    if (failure instanceof StoreAnswer.Failed it && it.cause() == StoreAnswer.Cause.BUSY
+        && entries.isLocking(end.id())) {
+      stalled.put(end.id(), end);
+    }
+    return failure;
+  }
+
+  private StoreAnswer end(BatchStep.End end, Moment now) {
+    var known = entries.find(end.id());
+    if (known != null && known.isLocking()) {
+      entries.put(known.open.ended(end.verdict()), now);
+      unwritten.add(end);
+    } else if (end.batch().isPresent() && (known == null || known.verdict.isEmpty())) {
+      entries.put(Entry.of(end.batch().get()).ended(end.verdict()), now);
+    }
+    return CONFIRMED;
+  }
+
+  /** @param failure why the rows were not written. Their batches hold their locks again */
+  void onWritten(Optional<StoreAnswer.Failed> failure) {
+    if (failure.isPresent()) {
+      unwritten.forEach(end -> onFailed(end, failure.get()));
+    }
+    unwritten.clear();
+  }
+}

@@ -1,0 +1,69 @@
+package dev.torc.cluster.commit.ledger;
+
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * One step on each key of a batch. The shards of these keys perform the steps, while the ledger handles other
+ * batches.
+ */
+public final class RecordTask {
+
+  public enum Kind {
+    /** Reads the fingerprints. */
+    LOOK,
+    /** Merges writes that the replica has synced with its vote. They need no further sync under any setting. */
+    MERGE_VOTED,
+    /** Merges the writes of a batch for which the replica has not voted. */
+    MERGE
+  }
+
+  /** @param answers one for each of the task's parts */
+  public record Done(RecordTask task, List<StoreAnswer> answers) {}
+
+  /** Turns the answers of the shards into the answer of the ledger. */
+  interface Conclusion {
+    StoreAnswer of(List<StoreAnswer> answers, Moment now);
+  }
+
+  final Conclusion conclusion;
+  final Consumer<StoreAnswer> reply;
+  private final Kind kind;
+  private final List<KeyPart> parts;
+
+  RecordTask(Kind kind, List<KeyPart> parts, Conclusion conclusion, Consumer<StoreAnswer> reply) {
+    this.kind = kind;
+    this.parts = parts;
+    this.conclusion = conclusion;
+    this.reply = reply;
+  }
+
+  public Kind kind() {
+    return kind;
+  }
+
+  /** At least one. */
+  public List<KeyPart> parts() {
+    return parts;
+  }
+
+  public List<StoreStep> steps() {
+    return steps(kind, parts);
+  }
+
+  static List<StoreStep> steps(Kind kind, List<KeyPart> parts) {
+    var steps = new ArrayList<StoreStep>(parts.size());
+    for (var part : parts) {
+      steps.add(kind == Kind.LOOK
+          ? new StoreStep.Look(part.key(), Selected.NONE)
+          : new StoreStep.Commit(part.key(), part.writes()));
+    }
+    return steps;
+  }
+}

@@ -1,0 +1,296 @@
+package dev.torc.cluster.commit.ledger;
+
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.CONFIRMED;
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.INCOMPLETE;
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.LATE;
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.UNREADABLE;
+import static dev.torc.cluster.commit.ledger.LedgerAnswers.busy;
+
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.BatchHeader;
+import dev.torc.cluster.commit.batch.Conflict;
+import dev.torc.cluster.commit.batch.KeptReply;
+import dev.torc.cluster.commit.batch.KeyPart;
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.BatchCodec;
+import dev.torc.protocol.binary.MalformedException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * The votes of a {@link Ledger}. It locks the keys of a batch, and their shards then read the fingerprints. Other steps
+ * pass meanwhile. So the ledger looks for objections again before it votes yes.
+ */
+final class Voting {
+  private static final int MOST_CONFLICTS = 64;
+  private static final long NO_BATCH = 0;
+  private static final StoreAnswer YES = new BatchAnswer.Yes();
+  private static final StoreAnswer DECIDING = busy("the batch, or another one with its request, is being decided");
+  private static final StoreAnswer UNSTAGED = busy("the replica lacks pieces of the batch, or takes no more");
+  private static final StoreAnswer HELD_BACK = busy("a backup is being taken");
+
+  private final LedgerStore store;
+  private final KeyLocks locks;
+  private final long maxSkewMillis;
+  private final Entries entries;
+  private final StagedPieces staged;
+  private final RecordTasks tasks;
+  private final Forgetting forgetting;
+  private final DiskRoom room;
+  private final KeyAnchors anchors = new KeyAnchors();
+  private final Claims claims = new Claims();
+  private final Claims longClaims = new Claims();
+
+  /** The batches that lock keys while the shards read their fingerprints. */
+  private final Set<Long> tested = new LinkedHashSet<>();
+  private long differences;
+
+  Voting(LedgerStore store, KeyLocks locks, long maxSkewMillis, Entries entries, StagedPieces staged, RecordTasks tasks,
+      Forgetting forgetting) {
+    this.store = store;
+    this.locks = locks;
+    this.maxSkewMillis = maxSkewMillis;
+    this.entries = entries;
+    this.staged = staged;
+    this.tasks = tasks;
+    this.forgetting = forgetting;
+    this.room = new DiskRoom(store);
+  }
+
+  Set<Long> tested() {
+    return tested;
+  }
+
+  /** How many keys had another fingerprint than their batches. */
+  long differences() {
+    return differences;
+  }
+
+  void claim(BatchStep.Claim claim, Moment now) {
+    claims.put(claim, now);
+  }
+
+  void claimForLong(BatchStep.Claim claim, Moment now) {
+    longClaims.put(claim, now);
+    claim.keys().forEach(key -> locks.onContended(key, now));
+  }
+
+  void vote(BatchStep.Prepare prepare, int pieces, Consumer<StoreAnswer> reply, Moment now) {
+    var batch = prepare.batch();
+    long id = batch.header().id();
+    var objection = objection(batch, now);
+    objection = objection.isPresent() ? objection : lockedByOthers(batch.keys(), id, now);
+    if (objection.isPresent()) {
+      reply.accept(objection.get());
+      return;
+    }
+    locks.lock(id, batch.keys());
+    tested.add(id);
+    tasks
+        .add(new RecordTask(RecordTask.Kind.LOOK, batch.keys(), (seen, later) -> conclude(prepare, pieces, seen, later),
+            reply), now);
+    tasks.run(now);
+  }
+
+  private StoreAnswer conclude(BatchStep.Prepare prepare, int pieces, List<StoreAnswer> seen, Moment now) {
+    var batch = prepare.batch();
+    long id = batch.header().id();
+    tested.remove(id);
+    var objection = objection(batch, now);
+    if (objection.isEmpty()) {
+      objection = staged.count(id, now) == pieces
+          ? difference(batch.keys(), seen, prepare.isRepeated(), now)
+          : Optional.of(UNSTAGED);
+    }
+    if (objection.isPresent()) {
+      locks.unlock(id, batch.keys());
+      return objection.get();
+    }
+    entries.put(Entry.voted(batch), now);
+    for (var part : batch.keys()) {
+      anchors.note(part, now);
+    }
+    return forgetting.yes();
+  }
+
+  /** The answer, if it depends neither on the locks nor on the records of the batch's keys. */
+  private Optional<StoreAnswer> objection(Batch batch, Moment now) {
+    var known = entries.find(batch.header().id());
+    if (known != null) {
+      return Optional.of(known.isLocking()
+          ? forgetting.yes()
+          : known.verdict.<StoreAnswer>map(BatchAnswer.Decided::new).orElse(DECIDING));
+    }
+    var refusal = refusal(batch, now);
+    return refusal.isPresent() ? refusal : duplicate(batch);
+  }
+
+  /** The vote repeats the tests of the slots, and its sync covers the piece. */
+  StoreAnswer stage(BatchStep.Stage piece, Moment now) {
+    List<KeyPart> parts;
+    try {
+      parts = BatchCodec.readPiece(piece.parts());
+    } catch (MalformedException damaged) {
+      return UNSTAGED;
+    }
+    if (!staged.admits(piece.batch(), now)) {
+      return UNSTAGED;
+    }
+    var objection = unfit(parts, piece.epoch(), store).or(() -> room.refusal(parts))
+        .or(() -> lockedByOthers(parts, piece.batch(), now));
+    if (objection.isPresent() || parts.isEmpty()) {
+      return objection.orElse(CONFIRMED);
+    }
+    staged.lock(piece.batch(), parts);
+    var seen = store.perform(RecordTask.steps(RecordTask.Kind.LOOK, parts));
+    return difference(parts, seen, piece.isRepeated(), now).or(() -> staged.write(piece)).orElse(CONFIRMED);
+  }
+
+  /**
+   * A batch that was committed before the check has its lock or its writes here when the locks are tested. So it is
+   * enough that the fingerprints are equal at a later moment.
+   */
+  void check(BatchStep.Check check, Consumer<StoreAnswer> reply, Moment now) {
+    var objection = unfit(check.keys(), check.epoch(), store).or(() -> lockedByOthers(check.keys(), NO_BATCH, now));
+    if (objection.isPresent()) {
+      reply.accept(objection.get());
+      return;
+    }
+    tasks.add(new RecordTask(RecordTask.Kind.LOOK, check.keys(),
+        (seen, later) -> unfit(check.keys(), check.epoch(), store)
+            .or(() -> difference(check.keys(), seen, check.isRepeated(), later)).orElse(YES),
+        reply), now);
+    tasks.run(now);
+  }
+
+  /**
+   * A stamp that is further ahead than clocks may differ is refused. So a replica that has lost its rows knows a bound
+   * for the stamps of its former votes.
+   */
+  private Optional<StoreAnswer> refusal(Batch batch, Moment now) {
+    var header = batch.header();
+    if (now.wallMillis() > header.deadlineMillis() + maxSkewMillis
+        || header.stampMillis() > now.wallMillis() + maxSkewMillis) {
+      return Optional.of(LATE);
+    }
+    long fence = entries.fenceMillis();
+    int[] slots = staged.has(header.id())
+        ? IntStream.concat(IntStream.of(slots(batch.keys())), staged.slots(header.id())).toArray()
+        : slots(batch.keys());
+    for (int slot : slots) {
+      fence = Math.max(fence, entries.copiedUpToMillis(slot));
+    }
+    if (header.stampMillis() <= fence) {
+      return Optional.of(new BatchAnswer.Fenced(fence));
+    }
+    if (store.keepsAll()) {
+      return Optional.of(HELD_BACK);
+    }
+    if (entries.bytes() > store.budgetBytes()) {
+      return Optional.of(overBudget(store));
+    }
+    var unfit = unfit(slots, header.epoch(), store);
+    return unfit.isPresent() ? unfit : room.refusal(batch.keys());
+  }
+
+  static StoreAnswer overBudget(LedgerStore store) {
+    return busy("the ledger of a replica has more than " + store.budgetBytes() + " bytes (engine.queue-limit)");
+  }
+
+  private static int[] slots(List<KeyPart> parts) {
+    var slots = new int[parts.size()];
+    for (int i = 0; i < slots.length; i++) {
+      slots[i] = parts.get(i).key().slot();
+    }
+    return slots;
+  }
+
+  static Optional<StoreAnswer> unfit(List<KeyPart> parts, long epoch, LedgerStore store) {
+    return unfit(slots(parts), epoch, store);
+  }
+
+  private static Optional<StoreAnswer> unfit(int[] slots, long epoch, LedgerStore store) {
+    var ring = store.ring();
+    for (int slot : slots) {
+      if (ring.since(slot) > epoch) {
+        return Optional.of(new StoreAnswer.Moved(ring.epoch()));
+      }
+      if (!store.wholeness(slot).isWhole()) {
+        return Optional.of(new StoreAnswer.CatchingUp(INCOMPLETE));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<StoreAnswer> duplicate(Batch batch) {
+    var done = new ArrayList<KeptReply>(0);
+    var places = new LinkedHashSet<Place>(0);
+    for (var reply : batch.replies()) {
+      var other = entries.findByRequest(reply.request());
+      if (other != null && other.isLocking()) {
+        return Optional.of(DECIDING);
+      }
+      if (other != null) {
+        var committed = entries.row(other.id).map(Entry::decode);
+        var kept = committed.flatMap(entry -> entry.batch().replies().stream()
+            .filter(it -> it.request() == reply.request()).findFirst());
+        if (kept.isEmpty()) {
+          return Optional.of(UNREADABLE);
+        }
+        done.add(kept.get());
+        places.addAll(committed.orElseThrow().header().places());
+      }
+    }
+    return done.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Done(done, List.copyOf(places)));
+  }
+
+  private Optional<StoreAnswer> lockedByOthers(List<KeyPart> parts, long batch, Moment now) {
+    var conflicts = new ArrayList<Conflict>(0);
+    int executor = BatchHeader.executor(batch);
+    for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
+      var part = parts.get(i);
+      var wide = locks.wideBatches(part.key());
+      if (wide.size() > (wide.contains(batch) ? 1 : 0)
+          || (part.isWritten() && longClaims.keepFrom(executor, part.key(), now))) {
+        conflicts.add(new Conflict(part.key(), Conflict.Kind.LONG, part.anchor()));
+      } else if (!locks.isFreeFor(part) || (part.isWritten() && claims.keepFrom(executor, part.key(), now)
+          && !longClaims.hasAny(executor, part.key(), now))) {
+        conflicts.add(anchors.refuse(part, Conflict.Kind.BUSY, now));
+      }
+    }
+    return conflicts.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Conflicting(conflicts));
+  }
+
+  /** Fingerprints must be equal. So all that a batch has read is on a majority. */
+  private Optional<StoreAnswer> difference(List<KeyPart> parts, List<StoreAnswer> answers, boolean isRepeated,
+      Moment now) {
+    var conflicts = new ArrayList<Conflict>(0);
+    for (int i = 0; i < parts.size() && conflicts.size() < MOST_CONFLICTS; i++) {
+      var part = parts.get(i);
+      if (answers.get(i) instanceof StoreAnswer.Seen seen) {
+        if (seen.summary().fingerprint(part.key(), seen.record()) != part.fingerprint()) {
+          differences++;
+          conflicts.add(anchors.refuse(part, Conflict.Kind.DIFFERS, now));
+          if (isRepeated) {
+            locks.onContended(part.key(), now);
+          }
+        }
+      } else if (answers.get(i) instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
+        // The repair of the key completes the count.
+        conflicts.add(new Conflict(part.key(), Conflict.Kind.DIFFERS, part.anchor()));
+      } else {
+        return Optional.of(answers.get(i) instanceof StoreAnswer.Failed failed ? failed : INCOMPLETE);
+      }
+    }
+    return conflicts.isEmpty() ? Optional.empty() : Optional.of(new BatchAnswer.Conflicting(conflicts));
+  }
+}

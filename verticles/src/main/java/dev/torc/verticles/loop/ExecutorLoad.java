@@ -1,0 +1,59 @@
+package dev.torc.verticles.loop;
+
+import dev.torc.cluster.fitness.Saturation;
+import dev.torc.cluster.message.Fitness;
+import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Measures the executors of a node for its {@link Saturation}. Any thread may use it. */
+public final class ExecutorLoad {
+  private final Saturation saturation = new Saturation();
+  private final int loops;
+
+  // Of the loops that have reported in the present second.
+  private final List<Long> requests = new ArrayList<>(Collections.nCopies(Fitness.ALL_QUARTERS, 0L));
+  private int reports;
+  private double busy;
+
+  /** The busier of an event loop and its executor limits both. It is used on that loop. */
+  final class Meter {
+    private long nanos = SystemClock.nanos();
+    private long loopNanos = SystemClock.threadCpuNanos();
+    private long executorNanos;
+
+    /** @param arrived for each quarter of the anchors */
+    void onSecond(long executorCpuNanos, List<Long> arrived) {
+      long now = SystemClock.nanos();
+      long loopCpuNanos = SystemClock.threadCpuNanos();
+      report(Math.max(loopCpuNanos - loopNanos, executorCpuNanos - executorNanos) / Math.max(1.0, now - nanos),
+          arrived);
+      nanos = now;
+      loopNanos = loopCpuNanos;
+      executorNanos = executorCpuNanos;
+    }
+  }
+
+  ExecutorLoad(int loops) {
+    this.loops = loops;
+  }
+
+  private synchronized void report(double ofLoop, List<Long> arrived) {
+    busy += ofLoop / loops;
+    for (int quarter = 0; quarter < requests.size(); quarter++) {
+      requests.set(quarter, requests.get(quarter) + arrived.get(quarter));
+    }
+    if (++reports == loops) {
+      saturation.onSecond(busy, requests);
+      Collections.fill(requests, 0L);
+      reports = 0;
+      busy = 0;
+    }
+  }
+
+  /** As {@link Saturation#limit}. */
+  public synchronized Fitness limit(Fitness fitness) {
+    return saturation.limit(fitness);
+  }
+}
