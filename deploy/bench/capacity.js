@@ -1,28 +1,33 @@
-// What limits ordered commands besides their cost: the placement, the syncs of other keys, and Java's compiler.
+// What limits ordered commands besides their cost: the placement, single threads, the syncs of other keys, and Java's compiler.
 'use strict';
 const fs = require('node:fs');
 const { Node, enterNamespace, settle } = require('./faults');
 const { findClients, redisBenchmark, workload } = require('./load');
 const { cpuMicros, nowSeconds, sum } = require('./processes');
-const { ask, freePorts, printHeading, start } = require('./servers');
+const { ask, freePorts, printHeading, start, startAll } = require('./servers');
 const { Table } = require('./table');
 
 const CLIENTS_OF_A_NODE = 8;
 const BUSIEST = 'busiest node, µs';
+const THREADS = { 'ledger %': 'torc-ledger', 'sync %': 'torc-sync', 'shard %': 'torc-shard', 'executor %': 'torc-executor',
+  'event loop %': 'vert.x-event', 'any thread %': '' };
 /** The nodes and their zones. */
 const CLUSTERS = { 3: ['torc3', 1], '6-in-zones': ['torc6', 3], 6: ['torc-ring6', 1] };
 
 /** Six nodes on few cores compile for many minutes, so that time does not count. Java may end a compiler's thread. */
-function microsWithoutCompiler(pid) {
-  return sum(fs.readdirSync(`/proc/${pid}/task`).map(thread => {
-    const task = `${pid}/task/${thread}`;
+function threadsWithoutCompiler(pid) {
+  return fs.readdirSync(`/proc/${pid}/task`).flatMap(id => {
+    const task = `${pid}/task/${id}`;
     try {
-      return fs.readFileSync(`/proc/${task}/comm`, 'latin1').includes('Compiler') ? 0 : cpuMicros([task]);
+      const name = fs.readFileSync(`/proc/${task}/comm`, 'latin1').trim();
+      return name.includes('Compiler') ? [] : [{ id, name, micros: cpuMicros([task]) }];
     } catch {
-      return 0;
+      return [];
     }
-  }));
+  });
 }
+
+const microsWithoutCompiler = pid => sum(threadsWithoutCompiler(pid).map(thread => thread.micros));
 
 async function busiest(server, test, clients, seconds) {
   const times = () => server.pids.map(microsWithoutCompiler);
@@ -50,6 +55,31 @@ async function scaleOut(options) {
     await server.down();
   }
   table.compare(BUSIEST, '3', () => ({ nodes: '3' })).print();
+}
+
+/** Each node runs as on 16 cores. The table has the greatest share of each kind of thread on any node. */
+async function manyCores(options) {
+  findClients();
+  process.env.TORC_JAVA_OPTS = `-XX:ActiveProcessorCount=16 ${process.env.TORC_JAVA_OPTS ?? ''}`;
+  process.env.TORC_MEMORY ??= '4GiB';
+  const table = new Table();
+  for (const server of await startAll(options)) {
+    for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
+      for (const test of options.tests) {
+        const before = new Map(server.pids.flatMap(threadsWithoutCompiler).map(({ id, micros }) => [id, micros]));
+        const figures = await workload(server, test, options.seconds, { CLIENTS: options.connections });
+        for (const threads of server.pids.map(threadsWithoutCompiler)) {
+          const spent = threads.map(({ id, name, micros }) => ({ name, micros: micros - (before.get(id) ?? 0) }));
+          for (const [kind, prefix] of Object.entries(THREADS)) {
+            const most = Math.max(0, ...spent.filter(({ name }) => name.startsWith(prefix)).map(({ micros }) => micros));
+            figures[kind] = Math.max(figures[kind] ?? 0, 100 * most / sum(spent.map(({ micros }) => micros)));
+          }
+        }
+        (round > 0 ? table : new Table()).add({ server: server.name, test }, figures);
+      }
+    }
+  }
+  table.print();
 }
 
 async function firstMinute(options) {
@@ -100,6 +130,14 @@ module.exports = {
     ...choices,
     options: { ...choices, rounds: 3, 'warm-ups': 5, seconds: 4 },
     run: scaleOut,
+  },
+  'many-cores': {
+    about: "the share of the busiest threads in a node's CPU time, with the threads of 16 cores",
+    servers: ['torc3', 'former3'],
+    tests: ['session', 'sliding-window', 'multi-of-10'],
+    options: { servers: ['torc3'], former: '', tests: ['session', 'sliding-window'], connections: 96, rounds: 3,
+      'warm-ups': 6, seconds: 4 },
+    run: manyCores,
   },
   'first-minute': {
     about: 'BullMQ jobs a second on nodes that have just started',
