@@ -10,8 +10,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One step on each key of a batch. The shards of these keys perform the steps, while the ledger handles other
- * batches.
+ * One step on each key of a batch. The shards of these keys perform the steps, while the ledger handles other batches.
  */
 public final class RecordTask {
 
