@@ -212,7 +212,7 @@ size_java() {
   sizes=("-Xms$((heap < 256 ? heap : 256))m" "-Xmx${heap}m" "-Xmn$((heap / 4 < 128 ? heap / 4 : 128))m"
     "-XX:MaxDirectMemorySize=$((heap / 4))m" "-Dtorc.launch.memory=$1")
   [[ ! -r $huge_pages ]] || read -r pages <"$huge_pages" || true
-  [[ $pages != *'[madvise]'* ]] || sizes+=(-XX:+UseTransparentHugePages)
+  [[ $pages != *'[madvise]'* ]] || sizes+=(-XX:+UseTransparentHugePages -Xlog:pagesize=off)
 }
 
 # Prints the first word that is no option. It is the command.

@@ -62,7 +62,7 @@ public record MemoryPlan(long bytes) {
         "-Xmn" + Math.min(128, heap / 4) + "m",
         "-XX:MaxDirectMemorySize=" + directBytes() / MIB + "m", "-D" + MemorySettings.LAUNCHED + "=" + bytes / MIB));
     if (givesHugePagesOnRequest()) {
-      options.add("-XX:+UseTransparentHugePages");
+      options.addAll(List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
     }
     return options;
   }
