@@ -14,6 +14,8 @@ final class SlotReading {
   private static final int LOOKS_BESIDE_REQUESTS = 50;
   private static final int REST = 4;
   private static final long CHECK_REST_MILLIS = 20;
+  /** After a clean stop, the slots have no filters of their records before the first check. */
+  static final long EARLY_CHECK_MILLIS = 600_000;
 
   private final RocksReplicaStore store;
   private final Supplier<Moment> time;
@@ -21,12 +23,14 @@ final class SlotReading {
   private volatile boolean wanted = true;
   private long restUntilMillis;
   private long checkAtMillis;
+  private long earlyCheckAtMillis;
 
   SlotReading(RocksReplicaStore store, Supplier<Moment> time, long everyMillis) {
     this.store = store;
     this.time = time;
     this.everyMillis = everyMillis;
     this.checkAtMillis = time.get().steadyMillis() + everyMillis;
+    this.earlyCheckAtMillis = time.get().steadyMillis() + EARLY_CHECK_MILLIS;
   }
 
   /**
@@ -39,6 +43,10 @@ final class SlotReading {
   /** Whether more work is due at once. */
   boolean onTurn(boolean besideRequests) {
     var now = time.get().steadyMillis();
+    if (now >= earlyCheckAtMillis) {
+      earlyCheckAtMillis = Long.MAX_VALUE;
+      checkAtMillis = store.wantsFilters() ? now : checkAtMillis;
+    }
     if (now >= checkAtMillis) {
       checkAtMillis = now + everyMillis;
       store.beginCheck();

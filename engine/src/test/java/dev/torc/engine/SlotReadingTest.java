@@ -41,6 +41,24 @@ class SlotReadingTest {
     }
   }
 
+  @Test
+  void someMinutesAfterACleanStopTheSlotsGetTheirFilters() {
+    var stopped = Scratch.database(directory, BOOT);
+    Scratch.write(Scratch.store(stopped, 1), "k", "v");
+    stopped.close(new long[] {0});
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 2);
+      var reading = new SlotReading(store, () -> now, EVERY_MILLIS);
+
+      readFor(reading, SlotReading.EARLY_CHECK_MILLIS);
+      assertThat(store.wantsFilters()).isTrue();
+      readFor(reading, 10_000);
+
+      assertThat(store.wantsFilters()).isFalse();
+      assertThat(Scratch.read(store, "k")).isEqualTo("v");
+    }
+  }
+
   /** Reads like a shard that is idle. */
   private void readFor(SlotReading reading, long millis) {
     long end = now.steadyMillis() + millis;

@@ -409,8 +409,9 @@ public final class CollectionCounts {
   private CollectionCount find(Id id, RecordReader reader) throws RocksDBException {
     var count = counts.get(id);
     if (count == null) {
-      var tables = reader.tables();
-      var row = isStored ? tables.summary(OrderKey.ofCollection(id.collection, id.type)) : null;
+      var row = isStored && cache.mayHaveElements(id.collection)
+          ? reader.tables().summary(OrderKey.ofCollection(id.collection, id.type))
+          : null;
       count = row == null
           ? new CollectionCount(id.collection, id.type, isStored && summarized.isDone(shard))
           : decode(id, row);

@@ -135,14 +135,16 @@ public final class ExpiryIndex {
           continue;
         }
         entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
-        while (isIn(bucket, entries.isValid() ? entries.key() : null, wallMillis) && due.size() < limit) {
-          due.add(new Due(entries.key(), DiskKey.parse(entries.key(), KEY_FROM)));
+        var entry = entries.isValid() ? entries.key() : null;
+        while (isIn(bucket, entry, wallMillis) && due.size() < limit) {
+          due.add(new Due(entry, DiskKey.parse(entry, KEY_FROM)));
           entries.next();
+          entry = entries.isValid() ? entries.key() : null;
         }
         entries.status();
-        boolean more = entries.isValid() && entries.key()[0] == bucket;
-        emptyBefore[bucket] = more ? time(entries.key()) : Long.MAX_VALUE;
-        reached[bucket] = more ? entries.key() : null;
+        boolean more = entry != null && entry[0] == bucket;
+        emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
+        reached[bucket] = more ? entry : null;
       }
     }
     return due;

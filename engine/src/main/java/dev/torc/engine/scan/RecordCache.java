@@ -21,6 +21,12 @@ public interface RecordCache {
   /** Null if the record is not cached. */
   StoredRecord record(Key key);
 
+  /** False only if the store has no record of the key. */
+  boolean mayHave(Key key);
+
+  /** False only if the store has no record of any element of the collection. */
+  boolean mayHaveElements(Key collection);
+
   /** @param onDisk the record's bytes; null removes it from the cache */
   void putRecord(Key key, byte[] onDisk);
 

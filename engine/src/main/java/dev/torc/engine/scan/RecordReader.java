@@ -45,6 +45,9 @@ final class RecordReader {
     if (cached != null) {
       return cached;
     }
+    if (!cache.mayHave(key)) {
+      return StoredRecord.EMPTY;
+    }
     var found = tables().record(DiskKey.of(key));
     var record = found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);
     if (among <= RecordCache.MOST_ELEMENTS) {

@@ -1,6 +1,7 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -30,6 +31,9 @@ import java.util.stream.IntStream;
  * <p>
  * All elements of a small collection that was read as a whole are one more entry. So the next such read needs no
  * iterator of RocksDB.
+ *
+ * <p>
+ * A sixteenth of the memory tells which records are absent ({@link RecordFilter}).
  */
 public final class HotRecords implements RecordCache {
   private static final int RECORD = 0;
@@ -37,6 +41,7 @@ public final class HotRecords implements RecordCache {
   /** An outline takes about 50 bytes. Beside a smaller value it would save too little. */
   static final int LEAST_OUTLINED_BYTES = 256;
   private static final int PART_OF_OUTLINES = 4;
+  private static final int PART_OF_FILTERS = 16;
   private static final int LEAST_RECORD_BYTES = 24;
 
   /** The elements of a collection are stored under this id. No element has it, because a string has no elements. */
@@ -46,6 +51,7 @@ public final class HotRecords implements RecordCache {
   private static final int COUNTERS = 4_096;
 
   private final AtomicIntegerArray changes = new AtomicIntegerArray(COUNTERS);
+  private final RecordFilter filter;
   private final HotLog log;
   private final HotLog outlines;
   private final Key[] next = new Key[HotLog.LOADED_KEYS];
@@ -53,9 +59,11 @@ public final class HotRecords implements RecordCache {
   /** The records that were read for a step which has not found them here yet. */
   private int offered;
 
-  public HotRecords(long maxBytes) {
+  /** @param shards that divide the slots among them */
+  public HotRecords(long maxBytes, int shards) {
+    filter = new RecordFilter(maxBytes * shards / PART_OF_FILTERS / Slot.COUNT);
     outlines = new HotLog(maxBytes / PART_OF_OUTLINES);
-    log = new HotLog(maxBytes - maxBytes / PART_OF_OUTLINES);
+    log = new HotLog(maxBytes - maxBytes / PART_OF_OUTLINES - maxBytes / PART_OF_FILTERS);
   }
 
   @Override
@@ -64,8 +72,23 @@ public final class HotRecords implements RecordCache {
     return found == null ? null : RecordCodec.read(found);
   }
 
+  @Override
+  public boolean mayHave(Key key) {
+    return filter.mayHave(key);
+  }
+
+  @Override
+  public boolean mayHaveElements(Key collection) {
+    return filter.mayHaveElements(collection);
+  }
+
+  RecordFilter filter() {
+    return filter;
+  }
+
+  /** Whether a read of the key needs no disk. */
   boolean has(Key key) {
-    return log.find(RECORD, key) != null;
+    return log.find(RECORD, key) != null || !filter.mayHave(key);
   }
 
   /** Grows after each commit that changes the record. Any thread may call it. */

@@ -88,14 +88,14 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     this.meters = meters;
     this.clock = new HybridClock(database.incarnation().clockFloor(), config.maxClockSkewMillis());
     this.actors = new Actors(actorIds, () -> database.book().isInDoubt());
-    this.hot = new HotRecords(config.hotRecordsBytes() / config.shards());
+    this.hot = new HotRecords(config.hotRecordsBytes() / config.shards(), config.shards());
     this.expiry = new ExpiryIndex(shard, config.shards());
     this.collections = new CollectionCounts(database, hot, expiry, shard);
     this.summarizing = new Summarizing(database, collections, hot, shard);
     this.commit = new ShardCommit(database, shard, actors, new ClockLease(shard, clock), expiry,
         hot, collections, this, meters);
     this.slots = new SlotRebuild(database.slots(), new ChangedSlots(database, hot, actors, collections, summarizing),
-        shard, config.shards());
+        hot.filter(), shard, config.shards());
     this.run = new StepRun(database, this, hot, slots, commit, meters, sync, collections);
     this.answered = run.answered();
     this.slotRun = new SlotRun(database, actors);
@@ -290,6 +290,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     slots.beginCheck();
   }
 
+  /** Whether the slots have no {@link RecordFilter}, and so few keys that one would be useful. */
+  public boolean wantsFilters() {
+    return slots.wantsFilters();
+  }
+
   /** Whether the current reading only checks known slots, so that no request waits for it. */
   public boolean isChecking() {
     return slots.isChecking();
@@ -400,7 +405,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     if (opening != database.opening()) {
       hot.clear();
       expiry.forget();
-      slots.begin();
+      slots.begin(tables.hasNoRecord());
       commit.begin(tables);
       actors.load(tables, database.incarnation().era());
       database.formerStates().load(tables);

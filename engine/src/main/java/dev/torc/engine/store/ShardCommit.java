@@ -16,6 +16,7 @@ import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.JournalWriter;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -40,6 +41,7 @@ final class ShardCommit {
   private final CollectionCommit elements;
   private final StepContext context;
   private final int shard;
+  private final ByteWriter out = new ByteWriter(0);
   private long stamp;
   private WriteBatch batch;
   private JournalWriter records;
@@ -138,18 +140,30 @@ final class ShardCommit {
 
   private void putRecord(Tables tables, Entry<Key, StoredRecord> record, boolean mayWait) throws RocksDBException {
     var key = DiskKey.of(record.id);
+    if (record.before.isEmpty()) {
+      hot.filter().add(record.id);
+    }
     Leftovers.write(tables, batch, record.id, record.before, record.now, stamp);
     if (record.id.isElement()) {
       hot.removeElements(record.id);
     } else if (collections.isStored() && record.before.isEmpty() != record.now.isEmpty()) {
       OtherKeys.write(tables, batch, record.id, record.before.isEmpty());
     }
-    var bytes = record.now.isEmpty() ? null : RecordCodec.encode(record.now);
+    var bytes = record.now.isEmpty() ? null : encoded(record.now);
     record.onEncoded(bytes);
     records.add(batch, key, bytes, mayWait);
     if (bytes != null && !(collections.isStored() && ExpiryIndex.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.now);
     }
+  }
+
+  private byte[] encoded(StoredRecord record) {
+    if (record.valueBytes() > HotLog.LARGEST_BYTES) {
+      return RecordCodec.encode(record);
+    }
+    out.clear();
+    RecordCodec.write(record, out);
+    return out.toArray();
   }
 
   private void recycle() {

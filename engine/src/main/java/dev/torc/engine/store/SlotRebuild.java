@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.version.RecordHash;
@@ -22,9 +23,9 @@ import dev.torc.protocol.binary.MalformedException;
 import org.rocksdb.RocksDBException;
 
 /**
- * Maintains the number of keys and the hash trees of a shard's slots. Each committed write updates them. After an
- * unclean stop, and at regular checks, they are computed again from all records, a limited number at a time, between
- * batches.
+ * Maintains the number of keys, the hash trees and the {@link RecordFilter} of a shard's slots. Each committed write
+ * updates them. After an unclean stop, and at regular checks, they are computed again from all records, a limited
+ * number at a time, between batches.
  *
  * <p>
  * While a slot is being read, a write to it needs care. If its key was read already, the write updates the figures so
@@ -42,6 +43,7 @@ public final class SlotRebuild {
   private final SlotExpiries expiries;
   private final HashForest forest;
   private final SlotFindings findings;
+  private final RecordFilter filter;
   private final int shard;
   private final int shards;
   private final SlotFigures soFar = new SlotFigures();
@@ -49,7 +51,8 @@ public final class SlotRebuild {
   private ScanPoint next;
   private boolean checks;
 
-  public SlotRebuild(SlotKnowledge slots, SlotFindings findings, int shard, int shards) {
+  SlotRebuild(SlotKnowledge slots, SlotFindings findings, RecordFilter filter, int shard, int shards) {
+    this.filter = filter;
     this.known = slots;
     this.counts = slots.counts();
     this.expiries = slots.expiries();
@@ -61,8 +64,12 @@ public final class SlotRebuild {
     this.next = new ScanPoint(shard, 0);
   }
 
-  /** Starts to read all slots without counts or trees. */
-  void begin() {
+  /** Starts to read all slots without counts or trees, after the database was opened. */
+  void begin(boolean isEmpty) {
+    filter.clear();
+    for (int slot = shard; slot < Slot.COUNT && isEmpty; slot += shards) {
+      filter.onEmpty(slot);
+    }
     restart(false);
   }
 
@@ -72,6 +79,10 @@ public final class SlotRebuild {
     if (isDone()) {
       restart(true);
     }
+  }
+
+  boolean wantsFilters() {
+    return !filter.covers(shard) && counts.sum(SlotRange.ALL) < filter.capacity();
   }
 
   /** Whether the current reading only checks known slots, so that no request waits for it. */
@@ -159,6 +170,7 @@ public final class SlotRebuild {
   }
 
   private void add(Key key, StoredRecord record) {
+    filter.onRead(key);
     int values = valuesIn(record);
     soFar.add(values, partition.of(key.bytes()), TreeNodes.leaf(key), RecordHash.of(key, record));
     soFar.add(key.database(), values, Expiries.change(StoredRecord.EMPTY, record));
@@ -199,6 +211,7 @@ public final class SlotRebuild {
     boolean hasChanged = isKnown(slot) && !soFar.equals(slot, known);
     // The figures are stored first. A listener that learns of the difference reads the trees to find it.
     soFar.store(slot, true, known);
+    filter.onWhollyRead(slot);
     if (hasChanged) {
       findings.onDifference(slot);
     }
@@ -220,6 +233,7 @@ public final class SlotRebuild {
     int following = next.slot() + shards;
     next = following >= Slot.COUNT ? ScanPoint.END : new ScanPoint(following, 0);
     soFar.clear();
+    filter.beginReading(following);
     checks &= !next.isEnd();
   }
 
@@ -227,6 +241,7 @@ public final class SlotRebuild {
     next = new ScanPoint(shard, 0);
     checks = everything;
     soFar.clear();
+    filter.beginReading(shard);
   }
 
   private static final class Budget {

@@ -104,6 +104,10 @@ final class WorkingSets {
 
     @Override
     public byte[] read(Tables tables, Key id) throws RocksDBException {
+      if (!hot.mayHave(id)) {
+        meters.hotHits.increment();
+        return null;
+      }
       meters.hotMisses.increment();
       var found = meters.reads.record(tables, id);
       // The cache also holds that an element is absent, because the write of a new one follows its read.

@@ -161,6 +161,17 @@ public final class Tables implements AutoCloseable {
     return later == null ? db.get(reads, key) : later;
   }
 
+  /** False also if the table cannot be read. */
+  public boolean hasNoRecord() {
+    try (var records = iterate(Table.RECORDS)) {
+      records.seekToFirst();
+      records.status();
+      return !records.isValid();
+    } catch (RocksDBException damaged) {
+      return false;
+    }
+  }
+
   /** A reader of records must load it first. */
   public Journal journal() {
     return journal;

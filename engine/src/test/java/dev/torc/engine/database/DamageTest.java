@@ -194,7 +194,7 @@ class DamageTest {
       while (!(Scratch.one(store, Scratch.fetch("k" + unreadable)) instanceof StoreAnswer.Failed)) {
         unreadable++;
       }
-      var run = new StepRun(database, store, new HotRecords(0), null, null, new StoreMeters(),
+      var run = new StepRun(database, store, new HotRecords(0, 1), null, null, new StoreMeters(),
           new OwedSync(), null);
       var answers = new ArrayList<StoreAnswer>();
       run.perform(List.of(Scratch.put("k" + unreadable, "new")), 0, 1, database.enter(), answers, Cause.COMMIT);

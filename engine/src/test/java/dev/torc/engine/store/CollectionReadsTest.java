@@ -82,7 +82,7 @@ class CollectionReadsTest {
   @EnumSource(names = {"HASH", "SET", "SORTED_SET", "LIST"})
   void aSmallCollectionWritesItsRootItsElementsAndOneRow(ValueType type) {
     batches.add(Batches.key("first write"), type, 0, 1);
-    assertThat(cost(() -> batches.add(KEY, type, 0, 20))).isEqualTo(new Cost(1, 0, 0, 22));
+    assertThat(cost(() -> batches.add(KEY, type, 0, 20))).isEqualTo(new Cost(0, 0, 0, 22));
     assertThat(cost(() -> batches.add(KEY, type, 0, 1))).isEqualTo(new Cost(0, 0, 0, 3));
     assertThat(cost(() -> batches.look(KEY, new Selected.Page(type, 0, 100)))).isEqualTo(new Cost(0, 0, 0, 0));
   }

@@ -57,6 +57,7 @@ class HotRecordsTest {
       var store = new RocksReplicaStore(database, 0, new SplittableRandom(1), meters);
       store.performBackground(List.of(Scratch.put("k", "v")), Scratch.NOW);
       assertThat(store.isCached(KEY)).isFalse();
+      meters.hotHits.reset();
       meters.hotMisses.reset();
       store.offer(store.load(KEY));
       assertThat(store.isCached(KEY)).isTrue();
@@ -84,7 +85,7 @@ class HotRecordsTest {
 
   @Test
   void aRecordThatWasLoadedBeforeTheCacheWasEmptiedIsRefused() {
-    var hot = new HotRecords(1 << 20);
+    var hot = new HotRecords(1 << 20, 1);
     for (var emptying : List.<Runnable>of(hot::clear, () -> hot.removeSlot(KEY.slot()))) {
       var loaded = new LoadedRecord(KEY, RecordCache.ABSENT.array(), hot.changes(KEY));
       emptying.run();

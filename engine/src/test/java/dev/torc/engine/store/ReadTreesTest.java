@@ -113,7 +113,7 @@ class ReadTreesTest {
         public void onDifference(int slot) {
           found.add(hash(forest));
         }
-      }, 0, 1);
+      }, new RecordFilter(0), 0, 1);
       reading.beginCheck();
       readAll(reading, database);
       assertThat(found).containsExactly(onDisk);
