@@ -11,7 +11,8 @@ class GatheringTest {
 
   private final List<Long> timers = new ArrayList<>();
   private long nanos = -50 * MILLI;
-  private final Gathering gathering = new Gathering(() -> nanos, timers::add);
+  private boolean lacksCores;
+  private final Gathering gathering = new Gathering(() -> nanos, timers::add, () -> lacksCores);
 
   @Test
   void theFirstGroupDoesNotWait() {
@@ -52,6 +53,54 @@ class GatheringTest {
     assertThat(gathering.holdsBack(Gathering.ENOUGH)).isFalse();
     gathering.awaitGroup(false);
     assertThat(gathering.holdsBack(1)).isFalse();
+  }
+
+  @Test
+  void anArrivalDoesNotProlongAUsualPause() {
+    answerAfter(2 * MILLI, 8);
+    nanos += MILLI - 1;
+    assertThat(gathering.holdsBack(1)).isTrue();
+
+    nanos++;
+
+    assertThat(gathering.holdsBack(2)).isFalse();
+  }
+
+  @Test
+  void whileCoresAreShortThePauseEndsWhenNothingArrives() {
+    lacksCores = true;
+    answerAfter(MILLI, 8);
+    nanos += MILLI;
+    assertThat(gathering.holdsBack(1)).isTrue();
+
+    nanos += Gathering.PATIENCE * MILLI - 1;
+    assertThat(gathering.holdsBack(1)).isTrue();
+    nanos++;
+    assertThat(gathering.holdsBack(1)).isFalse();
+    assertThat(gathering.holdsBack(2)).isFalse();
+  }
+
+  @Test
+  void steadyArrivalsProlongItOnlyUpToALimit() {
+    lacksCores = true;
+    answerAfter(1_000 * MILLI, Gathering.ENOUGH);
+    long begun = nanos;
+
+    for (int waiting = 1; gathering.holdsBack(waiting); waiting++) {
+      nanos += MILLI;
+    }
+
+    assertThat(nanos - begun).isEqualTo(2 * Gathering.MOST_PATIENCE_NANOS);
+  }
+
+  @Test
+  void aShortPauseAfterALongOneHasItsOwnTimer() {
+    answerAfter(8 * MILLI, 2);
+    assertThat(gathering.holdsBack(1)).isTrue();
+    answerAfter(MILLI, 2);
+    assertThat(gathering.holdsBack(1)).isTrue();
+
+    assertThat(timers).containsExactly(4 * MILLI, MILLI / 2);
   }
 
   private void answerAfter(long tookNanos, int expected) {

@@ -63,7 +63,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
-    coordinator.executor().pauseBy(new Gathering(turn::nanos, nanos -> turn.after(nanos, () -> perform(List::of))));
+    coordinator.executor()
+        .pauseBy(new Gathering(turn::nanos, nanos -> turn.after(nanos, () -> perform(List::of)), turn::lacksCores));
     this.turn = turn;
     this.clock = turn.clock();
     this.requested = clock.now();

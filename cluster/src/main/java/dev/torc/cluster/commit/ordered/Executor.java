@@ -95,7 +95,7 @@ public final class Executor {
   private final Set<Key> held = new LinkedHashSet<>();
   private long openBytes;
   /** New requests wait for a batch in flight until the next tick. Without a clock, there is no further pause. */
-  private Gathering gathering = new Gathering(() -> 0, nanos -> {});
+  private Gathering gathering = new Gathering(() -> 0, nanos -> {}, () -> false);
 
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
@@ -253,7 +253,7 @@ public final class Executor {
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
     }
-    if (byId.isEmpty()) {
+    if (byId.isEmpty() || byId.values().iterator().next().ageMillis(context) <= Routes.SILENT_MILLIS) {
       return;
     }
     long limitMillis = Math.clamp(2 * voteMillis, Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)

@@ -20,7 +20,6 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
 import dev.torc.commands.program.ProgramResult;
-import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayDeque;
@@ -298,7 +297,8 @@ public final class Line extends CommandScope {
     if (gathering != null) {
       gathering.onAnswered(places.size());
     } else if (hasLatecomers && hadLatecomers) {
-      gathering = new Gathering(sender.loop::nanos, nanos -> sender.loop.after(nanos, this::schedule));
+      gathering = new Gathering(sender.loop::nanos, nanos -> sender.loop.after(nanos, this::schedule),
+          sender.loop::lacksCores);
     }
     hadLatecomers = hasLatecomers;
   }
@@ -335,19 +335,34 @@ public final class Line extends CommandScope {
 
   /** Redis serves the clients that wait for an element within the command that adds it. */
   private void afterBlockedClients(List<ProgramResult> results, Action next) {
-    var added = results.stream().flatMap(result -> result.events().stream()).filter(KeyspaceEvent::addsElements)
-        .map(KeyspaceEvent::key).distinct().map(key -> Key.of(key.database(), key.name())).toList();
+    var added = withNewElements(results);
+    if (added.isEmpty()) {
+      next.run();
+      return;
+    }
     var steps = new ArrayDeque<>(List.of(next));
     Action end = () -> {
       while (!steps.isEmpty()) {
         steps.poll().run();
       }
     };
-    if (!added.isEmpty() && sender.blocked.ask(all -> all.afterAttemptsOn(added, () -> sender.loop.later(end)))) {
+    if (sender.blocked.ask(all -> all.afterAttemptsOn(added, () -> sender.loop.later(end)))) {
       steps.add(sender.loop.after(MOST_SERVING_NANOS, end));
     } else {
       next.run();
     }
+  }
+
+  private static List<Key> withNewElements(List<ProgramResult> results) {
+    var keys = new LinkedHashSet<Key>();
+    for (var result : results) {
+      for (var event : result.events()) {
+        if (event.addsElements()) {
+          keys.add(Key.of(event.key().database(), event.key().name()));
+        }
+      }
+    }
+    return List.copyOf(keys);
   }
 
   private void pass(List<Place> sent, List<ProgramResult> results) {

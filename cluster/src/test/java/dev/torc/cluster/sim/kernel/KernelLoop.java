@@ -44,6 +44,11 @@ public final class KernelLoop implements Loop {
   }
 
   @Override
+  public boolean lacksCores() {
+    return false;
+  }
+
+  @Override
   public RandomGenerator random() {
     return random;
   }
