@@ -1,6 +1,7 @@
 package dev.torc.engine.table;
 
 import dev.torc.cluster.key.Key;
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import org.rocksdb.RocksDBException;
@@ -19,7 +20,8 @@ public final class ReadTimes {
   private static final int ONE_IN = 8;
   private static final int MANY = SAMPLES / 8;
   /** With few cores, another thread helps only a read that waits. With more, it also helps one that computes. */
-  private static final long SLOW_NANOS = Runtime.getRuntime().availableProcessors() < 4 ? 100_000 : 20_000;
+  private static final boolean HAS_FEW_CORES = Runtime.getRuntime().availableProcessors() < 4;
+  private static final long SLOW_NANOS = HAS_FEW_CORES ? 100_000 : 20_000;
   /** A larger value takes long without any wait. */
   private static final int LARGEST_BYTES = 64 << 10;
   /** If the cache has all records, there are no samples that could end a verdict. */
@@ -42,7 +44,12 @@ public final class ReadTimes {
 
   /** @param nanos steady time */
   public ReadTimes(LongSupplier nanos) {
-    this(nanos, RunQueue::waitedNanos);
+    this(nanos, HAS_FEW_CORES ? ReadTimes::withoutDiskNanos : RunQueue::waitedNanos);
+  }
+
+  /** Code that runs rarely is slow without any wait. */
+  private static long withoutDiskNanos() {
+    return Math.max(0, ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime()) + RunQueue.waitedNanos();
   }
 
   /** @param withoutCoreNanos how long the calling thread has waited for a core so far */
