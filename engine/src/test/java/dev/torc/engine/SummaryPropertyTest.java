@@ -126,7 +126,7 @@ class SummaryPropertyTest {
     var job = new Round.Job<>(0, new Work.Program(request.program()), request.keys(), request.keys().getFirst(), true,
         Long.MAX_VALUE, new Fetched(), false);
     var round = new Round<>(List.of(job), new Round.Setting(now.wallMillis(), 0, 6_000, key -> true), new CopyCache());
-    round.run(SimPrograms::run, this::look, () -> false);
+    round.run(SimPrograms::run, this::look, cold -> false, () -> false);
     var parts = round.groups().getFirst().keys().stream()
         .map(it -> new KeyPart(it.key(), it.fingerprint(), 0, it.writes())).toList();
     long id = ++batches;

@@ -136,7 +136,7 @@ class StreamDiskTest {
         new Fetched(), false);
     var round = new Round<>(List.of(job), new Round.Setting(Scratch.NOW.wallMillis(), 0, 6_000, key -> true),
         new CopyCache());
-    round.run(SimPrograms::run, look -> look(at, look), () -> false);
+    round.run(SimPrograms::run, look -> look(at, look), cold -> false, () -> false);
     var group = round.groups().getFirst();
     return new Executed(SimPrograms.Run.of(group.jobs().getFirst().reply()).orElseThrow().text(),
         group.keys().getFirst().writes());

@@ -45,6 +45,10 @@ final class KeyState {
     long bytes(Bytes id) {
       return KeyCopy.EACH_BYTES + id.size() + record.valueBytes();
     }
+
+    private boolean needsTombstone(VersionVector dropped) {
+      return now.isEmpty() && old.isPresent() && !dropped.covers(before.version());
+    }
   }
 
   /** The written elements of one life of a collection. A deletion of the key begins another layer. */
@@ -384,8 +388,37 @@ final class KeyState {
     if (published != null) {
       return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
     }
-    return new KeyResult(copy, record.withElements(elements()), head.summary,
-        isTrimmed() ? KeyResult.Elements.UNKNOWN : isCleared() ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT);
+    boolean hasFew = copy.summary().count() <= Summary.FEW;
+    boolean deletesCopy = hasFew && !isCleared() && hasRemovedAll();
+    record = deletesCopy ? deletingCopy(record) : record;
+    var ofCopy = isCleared() || deletesCopy ? KeyResult.Elements.DELETED : KeyResult.Elements.KEPT;
+    return new KeyResult(copy,
+        record.withElements(
+            elements(hasFew && ofCopy == KeyResult.Elements.DELETED ? record.deletedForGood() : VersionVector.EMPTY)),
+        head.summary, isTrimmed() ? KeyResult.Elements.UNKNOWN : ofCopy);
+  }
+
+  /** Whether all elements of the copy are removed, and batches alone had written them. A busy queue does that. */
+  private boolean hasRemovedAll() {
+    var batches = copiedBatches();
+    long removed = 0;
+    for (var change : head.layer.changes.values()) {
+      removed += change.old.isPresent() && change.now.isEmpty() && batches.covers(change.before.version()) ? 1 : 0;
+    }
+    return removed > 0 && removed == copy.summary().count() && !CollectionState.isIndivisible(copy.type);
+  }
+
+  /** The writes of earlier batches. A plain write is not among them, so it survives as beside a tombstone. */
+  private VersionVector copiedBatches() {
+    return copy.root.knowsBatches()
+        ? VersionVector.of(new Dot(Dot.BATCHES, copy.root.version().hlcOf(Dot.BATCHES)))
+        : VersionVector.EMPTY;
+  }
+
+  private StoredRecord deletingCopy(StoredRecord record) {
+    var only = record.siblings().getFirst();
+    return new StoredRecord(record.version(), List.of(only.with(new Content(false, Bytes.EMPTY,
+        only.content().expiresAtMillis(), only.content().collection().deleting(copiedBatches())))));
   }
 
   /**
@@ -393,7 +426,8 @@ final class KeyState {
    */
   MergedRun.Write merged() {
     var root = root();
-    var writes = elements().stream().map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content()))
+    var writes = elements(VersionVector.EMPTY).stream()
+        .map(it -> new ElementWrite(it.id(), it.record().siblings().getFirst().content()))
         .toList();
     if (head.layer == null && (root.isPresent() || writes.isEmpty())) {
       return new MergedRun.OfKey(copy.key,
@@ -406,19 +440,23 @@ final class KeyState {
         expiresAtMillis);
   }
 
-  /** The copy's elements that were removed before the key get tombstones too, which frees their space at once. */
-  private List<Element> elements() {
+  /**
+   * The copy's elements that were removed before the key get tombstones too, which frees their space at once.
+   *
+   * @param dropped what the stores drop in the same commit. That needs no tombstone, and so no reaping
+   */
+  private List<Element> elements(VersionVector dropped) {
     var elements = new ArrayList<Element>();
     if (head.layer != null) {
       head.layer.changes.forEach((id, change) -> {
-        if (change.now.isPresent() || change.old.isPresent()) {
+        if (change.now.isPresent() || change.needsTombstone(dropped)) {
           elements.add(new Element(id, change.record));
         }
       });
     }
     if (head.first != null && head.first != head.layer) {
       head.first.changes.forEach((id, change) -> {
-        if (change.now.isEmpty() && change.old.isPresent()
+        if (change.needsTombstone(dropped)
             && (head.layer == null || !head.layer.changes.containsKey(id))) {
           elements.add(new Element(id, change.record));
         }

@@ -114,11 +114,6 @@ public final class Round<J> {
     this.joined = new int[jobs.size()];
   }
 
-  /** As the next method, with a store that has no cold key. */
-  public void run(Interpreter interpreter, Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
-    run(interpreter, store, key -> false, isOver);
-  }
-
   /**
    * @param store answers a look at the own store. It has all writes whose {@link BatchStep.End} was sent to it
    * @param isCold whether a look at the key would wait for a slow disk. A request that declares it leaves the round
@@ -208,7 +203,7 @@ public final class Round<J> {
 
   /** The requests that have not run. */
   public List<J> left() {
-    return jobs.subList(done.size(), jobs.size()).stream().map(Job::id).toList();
+    return done.size() == jobs.size() ? List.of() : all().subList(done.size(), jobs.size());
   }
 
   public List<J> all() {

@@ -20,6 +20,8 @@ import java.util.List;
  */
 public record Summary(long count, long checksum, long nextExpiryMillis) {
   public static final long NO_EXPIRY = Long.MAX_VALUE;
+  /** A store drops up to so many elements in the same commit in which the record of their key deletes them. */
+  public static final int FEW = 32;
   /** Of a key without live elements. */
   public static final Summary NONE = new Summary(0, 0, NO_EXPIRY);
 

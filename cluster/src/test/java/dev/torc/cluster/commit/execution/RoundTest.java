@@ -13,8 +13,14 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.program.Program;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -60,6 +66,47 @@ class RoundTest {
     }
   }
 
+  @Test
+  void theLastElementsOfASmallCollectionLeaveNoTombstones() {
+    var run = new Run(0, key -> true);
+    run.writes("RPUSH q a b");
+
+    assertThat(run.writes("LPOP q 2").elements()).isEmpty();
+  }
+
+  @Test
+  void aQueueThatTurnsOverInOneBatchWritesOnlyItsNewItems() {
+    var run = new Run(0, key -> true);
+    run.writes("RPUSH q a b", "PEXPIRE q 5000");
+
+    assertThat(run.writes("RPUSH q c", "LPOP q 2").elements()).singleElement().matches(it -> it.record().hasValue());
+    run.writes("LRANGE q 0 -1", "PTTL q");
+  }
+
+  @Test
+  void anItemThatStaysKeepsTheTombstonesOfTheOthers() {
+    var run = new Run(0, key -> true);
+    run.writes("RPUSH q a b");
+
+    assertThat(run.writes("LPOP q").elements()).singleElement().matches(it -> !it.record().hasValue());
+    run.writes("LRANGE q 0 -1");
+  }
+
+  /** A repair may bring an element before the record of its key. */
+  @Test
+  void anElementThatTheKeyHasNotSeenNeedsItsTombstone() {
+    var run = new Run(0, key -> true);
+    run.writes("SADD s a");
+    var member = Key.of(Bytes.of("s")).element(Element.id(ValueType.SET, Bytes.of("b")));
+    run.perform(new StoreStep.Commit(member,
+        StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(77, 1), Content.of(Bytes.EMPTY))));
+
+    var groups = run.runAll(List.of(Run.job(List.of("SREM s a b"), false, false)));
+
+    assertThat(groups.getFirst().keys().getFirst().writes().elements()).map(Element::id)
+        .containsExactly(member.elementId());
+  }
+
   private record Asked(List<Program> programs, String text, boolean isUnordered) {}
 
   private static final class Run {
@@ -101,11 +148,22 @@ class RoundTest {
       var lines = dice == 0
           ? List.of(commands.filled(any(UNORDERED)))
           : Stream.generate(this::line).limit(dice < 12 ? 1 : random.nextInt(2, 8)).toList();
-      var programs = dice < 16
+      return job(lines, dice >= 16, dice == 0);
+    }
+
+    /** Commits the commands on one key as a batch, and compares their replies with the model. */
+    StoredRecord writes(String... lines) {
+      var group = runAll(List.of(job(List.of(lines), false, false))).getFirst();
+      commit(group);
+      return group.keys().getFirst().writes();
+    }
+
+    private static Round.Job<Asked> job(List<String> lines, boolean isTransaction, boolean isUnordered) {
+      var programs = !isTransaction
           ? lines.stream().map(SimPrograms::program).toList()
           : List.of(Program.of(0, new Program.Transaction(List.of(), lines.stream().map(SimPrograms::step).toList())));
       var request = SimPrograms.request(0, programs);
-      return new Round.Job<>(new Asked(programs, String.join("; ", lines), dice == 0),
+      return new Round.Job<>(new Asked(programs, String.join("; ", lines), isUnordered),
           new Work.Program(request.program()),
           request.keys(), request.keys().getFirst(), false, Long.MAX_VALUE, new Fetched(), false);
     }
@@ -124,7 +182,7 @@ class RoundTest {
     private List<Round.Group<Asked>> runAll(List<Round.Job<Asked>> jobs) {
       for (int i = 0; i < MOST_RUNS; i++) {
         var round = new Round<>(jobs, new Round.Setting(nowMillis, 0, 6_000, isLocal), cache);
-        round.run(SimPrograms::run, this::perform, () -> false);
+        round.run(SimPrograms::run, this::perform, cold -> false, () -> false);
         assertThat(round.groups()).allMatch(group -> group.torn().isEmpty());
         var needs = round.groups().stream().flatMap(group -> group.needs().stream()).toList();
         if (needs.isEmpty()) {

@@ -206,7 +206,8 @@ class StorageReadsTest {
       var job = new Round.Job<>(line, new Work.Program(request.encoded()), List.of(), Key.of(Bytes.of("a")), false,
           Long.MAX_VALUE, new Fetched(), false);
       var round = new Round<>(List.of(job), new Round.Setting(NOW.wallMillis(), 0, 0, key -> true), new CopyCache());
-      round.run((program, keys, now, most) -> RUNNER.run(program, keys, now, most, host()), this::look, () -> false);
+      round.run((program, keys, now, most) -> RUNNER.run(program, keys, now, most, host()), this::look, cold -> false,
+          () -> false);
       var group = round.groups().getFirst();
       assertThat(ProgramResult.decode(group.jobs().getFirst().reply()).getFirst().reply().text()).as(line)
           .doesNotStartWith("-");
