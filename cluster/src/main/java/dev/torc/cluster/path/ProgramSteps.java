@@ -26,13 +26,20 @@ public final class ProgramSteps {
 
   /** Whether the transaction is a program that leaves the connection as it is, so that later commands may follow it. */
   public static boolean isOrdered(TransactionCommand.Exec exec, ConnectionTerms by) {
-    return usesKeys(exec, by) && exec.commands().stream()
-        .allMatch(
-            it -> !(it instanceof ConnectionCommand.Select) && (isStep(it) || it instanceof PubSubCommand.Publish));
+    for (var it : exec.commands()) {
+      if (it instanceof ConnectionCommand.Select || !(isStep(it) || it instanceof PubSubCommand.Publish)) {
+        return false;
+      }
+    }
+    return usesKeys(exec, by);
   }
 
   public static boolean usesKeys(TransactionCommand.Exec exec, ConnectionTerms by) {
-    return !by.watched().isEmpty()
-        || exec.commands().stream().anyMatch(command -> !command.keys().isEmpty() || isCall(command));
+    for (var command : exec.commands()) {
+      if (!command.keys().isEmpty() || isCall(command)) {
+        return true;
+      }
+    }
+    return !by.watched().isEmpty();
   }
 }

@@ -89,4 +89,28 @@ public record PreferenceList(List<NodeId> nodes, int owners, long next) {
   public NodeId firstReplica() {
     return nodes.get(0);
   }
+
+  /** Each batch compares the lists of all its keys. The compiler's own method would use two iterators. */
+  @Override
+  public boolean equals(Object other) {
+    if (!(other instanceof PreferenceList that) || owners != that.owners || next != that.next
+        || size() != that.size()) {
+      return false;
+    }
+    for (int i = 0; i < nodes.size(); i++) {
+      if (!nodes.get(i).equals(that.nodes.get(i))) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  @Override
+  public int hashCode() {
+    int hash = owners;
+    for (int i = 0; i < nodes.size(); i++) {
+      hash = 31 * hash + nodes.get(i).hashCode();
+    }
+    return hash;
+  }
 }

@@ -129,12 +129,7 @@ public sealed interface ReapStep extends StoreStep {
 
   /** Whether all siblings are tombstones. An expired value counts as a value until the sweep has replaced it. */
   static boolean isDeleted(StoredRecord record) {
-    for (var sibling : record.siblings()) {
-      if (!sibling.content().isTombstone()) {
-        return false;
-      }
-    }
-    return true;
+    return !record.hasValue();
   }
 
   /** Whether the replica holds only what can be removed one day. */

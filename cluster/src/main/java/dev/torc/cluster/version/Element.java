@@ -76,7 +76,7 @@ public record Element(Bytes id, StoredRecord record) {
 
   /** The elements of both lists. Both are sorted by id, as is the result. */
   static List<Element> merge(List<Element> mine, List<Element> theirs) {
-    if (theirs.isEmpty() || mine.equals(theirs)) {
+    if (theirs.isEmpty()) {
       return mine;
     }
     var merged = new ArrayList<Element>(Math.max(mine.size(), theirs.size()));

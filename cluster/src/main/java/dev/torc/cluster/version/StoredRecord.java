@@ -330,6 +330,10 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
   }
 
   private StoredRecord mergeOwn(StoredRecord other) {
+    // Most writes replace all that a replica has.
+    if (other.siblings.size() == 1 && other.version.covers(version) && !version.covers(other.siblings.get(0).dot())) {
+      return other.withElements(List.of());
+    }
     var merged = new ArrayList<Sibling>(siblings.size() + other.siblings.size());
     int i = 0;
     int j = 0;
@@ -573,7 +577,17 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
    * alike.
    */
   public boolean isDroppedBy(StoredRecord root) {
-    return siblings.stream().anyMatch(it -> !it.content().isTombstone()) && root.deletedForGood().covers(version);
+    return hasValue() && root.deletedForGood().covers(version);
+  }
+
+  /** Whether a sibling is no tombstone. It may have expired. */
+  public boolean hasValue() {
+    for (int i = 0; i < siblings.size(); i++) {
+      if (!siblings.get(i).content().isTombstone()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** What this replica has seen up to the HLC, and which of these writes nothing has superseded. */

@@ -186,14 +186,20 @@ public final class BatchCodec {
   /** Most places share their replicas, so each list is written once. */
   private static ByteWriter writePlaces(List<Place> places, ByteWriter out) {
     var lists = new ArrayList<PreferenceList>(4);
-    for (var place : places) {
-      if (!lists.contains(place.nodes())) {
-        lists.add(place.nodes());
+    var numbers = new int[places.size()];
+    for (int i = 0; i < numbers.length; i++) {
+      numbers[i] = lists.indexOf(places.get(i).nodes());
+      if (numbers[i] < 0) {
+        numbers[i] = lists.size();
+        lists.add(places.get(i).nodes());
       }
     }
     out.all(lists, (list, to) -> writeNodes(list.nodes(), to).u8(list.owners()).varint(list.next()));
-    return out.all(places,
-        (place, to) -> to.u16(place.slot()).u8(place.replicas()).varint(lists.indexOf(place.nodes())));
+    out.varint(numbers.length);
+    for (int i = 0; i < numbers.length; i++) {
+      out.u16(places.get(i).slot()).u8(places.get(i).replicas()).varint(numbers[i]);
+    }
+    return out;
   }
 
   private static BatchHeader readHeader(ByteReader in) {

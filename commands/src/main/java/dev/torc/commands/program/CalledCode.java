@@ -29,8 +29,9 @@ final class CalledCode {
 
   boolean findsAll(List<Program> programs) {
     for (var program : programs) {
-      for (var call : program.calls()) {
-        if (found.computeIfAbsent(call.sha1(), sha1 -> find(call).orElse(null)) == null) {
+      for (var step : program.steps()) {
+        if (step instanceof Program.Call call
+            && found.computeIfAbsent(call.sha1(), sha1 -> find(call).orElse(null)) == null) {
           return false;
         }
       }

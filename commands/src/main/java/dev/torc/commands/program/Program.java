@@ -58,12 +58,8 @@ public record Program(RespVersion version, int database, Optional<Bytes> user, W
     return new Program(RespVersion.RESP2, database, UNRESTRICTED, work);
   }
 
-  /** The scripts and functions that it calls. */
-  List<Call> calls() {
-    return switch (work) {
-      case Call call -> List.of(call);
-      case Transaction all -> all.steps.stream().filter(Call.class::isInstance).map(Call.class::cast).toList();
-      default -> List.of();
-    };
+  /** Those of a transaction, or its only one. */
+  List<? extends Work> steps() {
+    return work instanceof Transaction all ? all.steps : List.of(work);
   }
 }

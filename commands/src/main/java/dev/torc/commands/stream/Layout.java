@@ -9,7 +9,6 @@ import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.command.StreamCommand;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.stream.Stream;
 
 /**
  * The elements of a stream, sorted by their names. They are a part of format 3.
@@ -172,8 +171,12 @@ final class Layout {
   // ---- entries
 
   static KeyElement element(StreamEntry entry) {
-    return item(entry(entry.id()),
-        entry.fields().stream().flatMap(field -> Stream.of(BigEndian.of(field.size()), field)).toArray(Bytes[]::new));
+    var parts = new Bytes[2 * entry.fields().size()];
+    for (int i = 0; i < parts.length; i += 2) {
+      parts[i + 1] = entry.fields().get(i / 2);
+      parts[i] = BigEndian.of(parts[i + 1].size());
+    }
+    return item(entry(entry.id()), parts);
   }
 
   static StreamEntry entryOf(KeyElement element) {

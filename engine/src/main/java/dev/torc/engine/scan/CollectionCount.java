@@ -34,7 +34,7 @@ import java.util.List;
  */
 final class CollectionCount {
   /** So many orders are stored with the count. Each write of an element writes all of them. */
-  static final int MOST_STORED = 32;
+  static final int MOST_STORED = Summary.FEW;
   private static final int MOST_STORED_BYTES = 1 << 10;
   /** So many orders are kept in memory. */
   private static final int MOST_LISTED = 256;
@@ -383,7 +383,7 @@ final class CollectionCount {
       names = names.with(id);
     }
     values += values(now) - values(before);
-    sum ^= Survey.hash(element, before, deleted) ^ Survey.hash(element, now, deleted);
+    sum ^= Survey.hash(element, id, before, deleted) ^ Survey.hash(element, id, now, deleted);
     seen = seen.merge(now.version());
     checksum ^= Summary.term(id, before, deleted) ^ Summary.term(id, now, deleted);
     long expiryBefore = Summary.expiry(before, deleted);

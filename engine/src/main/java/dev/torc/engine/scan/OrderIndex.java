@@ -12,12 +12,10 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
-import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
@@ -52,7 +50,7 @@ final class OrderIndex {
 
   /** The same for a field or a member of a set. */
   static Bytes orderByPlace(Bytes id) {
-    var order = Arrays.copyOf(at(Key.place(id)).array(), PLACE_BYTES + id.size() - 1);
+    var order = withPlace(Key.place(id), id.size() - 1);
     System.arraycopy(id.array(), 1, order, PLACE_BYTES, id.size() - 1);
     return Bytes.of(order);
   }
@@ -65,7 +63,15 @@ final class OrderIndex {
 
   /** The least order of a field or a member of a set with this place. */
   static Bytes at(int place) {
-    return BigEndian.of(place).slice(Integer.BYTES - PLACE_BYTES, Integer.BYTES);
+    return Bytes.of(withPlace(place, 0));
+  }
+
+  private static byte[] withPlace(int place, int moreBytes) {
+    var order = new byte[PLACE_BYTES + moreBytes];
+    order[0] = (byte) (place >>> 16);
+    order[1] = (byte) (place >>> 8);
+    order[2] = (byte) place;
+    return order;
   }
 
   /** The place of a field or a member of a set. */

@@ -27,7 +27,9 @@ public record Expiries(long keys, long seconds) {
   public static Expiries change(StoredRecord before, StoredRecord now) {
     var old = of(before);
     var current = of(now);
-    return current.equals(old) ? NONE : new Expiries(current.keys - old.keys, current.seconds - old.seconds);
+    return current.keys == old.keys && current.seconds == old.seconds
+        ? NONE
+        : new Expiries(current.keys - old.keys, current.seconds - old.seconds);
   }
 
   Expiries plus(Expiries more) {

@@ -88,6 +88,8 @@ final class WorkingSet<I, V> {
     String trouble;
     private boolean isHot;
     private boolean isPassing;
+    /** Whether the cache was not asked for the value, and so may hold it. */
+    private boolean isKnown;
     private boolean isOutlined;
     /** What the cache is to hold after the run. */
     private byte[] toCache;
@@ -193,11 +195,14 @@ final class WorkingSet<I, V> {
 
   /** As {@link #gather(Object)}, for a caller that knows what the disk holds. */
   Entry<I, V> gatherKnown(I id, V onDisk) {
-    int before = missing.size();
-    var entry = gather(id);
-    if (missing.size() > before) {
-      missing.removeLast().loaded(onDisk);
+    var entry = new Entry<I, V>(id);
+    var known = byId.putIfAbsent(id, entry);
+    if (known != null) {
+      return known;
     }
+    all.add(entry);
+    entry.loaded(onDisk);
+    entry.isKnown = true;
     return entry;
   }
 
@@ -262,6 +267,8 @@ final class WorkingSet<I, V> {
       }
       if (entry.isHot ? entry.isChanged() : !isPassing && !entry.isPassing) {
         backing.cache(entry.id, entry.toCache);
+      } else if (entry.isKnown && entry.isChanged()) {
+        backing.cache(entry.id, null);
       }
       if (entry.isChanged()) {
         backing.cacheOutline(entry.id, entry.now, !isPassing);

@@ -102,7 +102,9 @@ public final class JournalWriter {
     shorten(batch);
     out.clear();
     out.varint(leaving.cardinality());
-    leaving.stream().forEach(out::varint);
+    for (int slot = leaving.nextSetBit(0); slot >= 0; slot = leaving.nextSetBit(slot + 1)) {
+      out.varint(slot);
+    }
     for (var item : items) {
       if (leaving.get(item.slot)) {
         tables.put(batch, Table.RECORDS, item.key, item.record);

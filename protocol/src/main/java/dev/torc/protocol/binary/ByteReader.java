@@ -89,7 +89,13 @@ public final class ByteReader {
   }
 
   public long i64() {
-    return (long) i32() << 32 | i32() & 0xffffffffL;
+    need(8);
+    long value = 0;
+    for (int i = position; i < position + 8; i++) {
+      value = value << 8 | buffer[i] & 0xff;
+    }
+    position += 8;
+    return value;
   }
 
   public long varint() {

@@ -1,5 +1,6 @@
 package dev.torc.protocol.binary;
 
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -74,9 +75,8 @@ public final class ByteWriter {
 
   public ByteWriter i64(long value) {
     reserve(8);
-    for (int shift = 56; shift >= 0; shift -= 8) {
-      buffer[size++] = (byte) (value >>> shift);
-    }
+    BigEndian.put(value, buffer, size);
+    size += 8;
     return this;
   }
 

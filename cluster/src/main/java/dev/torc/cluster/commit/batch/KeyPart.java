@@ -16,19 +16,15 @@ public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes
 
   /** A removal of elements also writes the record of their key. That adds no value. */
   public boolean addsValues() {
-    return hasValue(writes)
-        && (writes.elements().isEmpty() || writes.elements().stream().anyMatch(it -> hasValue(it.record())));
-  }
-
-  private static boolean hasValue(StoredRecord record) {
-    return record.siblings().stream().anyMatch(it -> !it.content().isTombstone());
+    return writes.hasValue()
+        && (writes.elements().isEmpty() || writes.elements().stream().anyMatch(it -> it.record().hasValue()));
   }
 
   /** The size of names and values. */
   public long bytes() {
     long bytes = key.bytes().size() + writes.valueBytes();
-    for (var element : writes.elements()) {
-      bytes += element.id().size();
+    for (int i = 0; i < writes.elements().size(); i++) {
+      bytes += writes.elements().get(i).id().size();
     }
     return bytes;
   }

@@ -131,6 +131,7 @@ final class Entries {
   private List<NodeId> lastVoters = List.of();
   private final List<LedgerStore.Row> unwritten = new ArrayList<>();
   private final List<Undo> undos = new ArrayList<>();
+  private final ByteWriter out = new ByteWriter(0);
 
   Entries(LedgerStore store, KeyLocks locks) {
     this.store = store;
@@ -211,7 +212,7 @@ final class Entries {
     long id = entry.header().id();
     lastVoters = lastVoters.equals(entry.header().voters()) ? lastVoters : entry.header().voters();
     var before = replace(id, new Kept(entry, lastVoters), now);
-    note(name(id), Optional.of(entry.encoded()), () -> replace(id, before, now));
+    note(name(id), Optional.of(entry.encoded(out)), () -> replace(id, before, now));
   }
 
   void remove(long id, Moment now) {

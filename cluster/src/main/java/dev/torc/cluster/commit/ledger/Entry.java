@@ -52,11 +52,13 @@ record Entry(Batch batch, boolean hasVotedYes, long promised, Optional<Proposal>
     return new Entry(kept, hasVotedYes, promised, Optional.empty(), Optional.of(outcome));
   }
 
-  Bytes encoded() {
-    var out = new ByteWriter((int) batch.bytes() + 96 * (2 + batch.keys().size())).u8(FORM);
-    BatchCodec.write(batch, out).bool(hasVotedYes).varint(promised).optional(accepted, BatchCodec::write)
+  /** @param out is used again, and is empty before and after */
+  Bytes encoded(ByteWriter out) {
+    BatchCodec.write(batch, out.u8(FORM)).bool(hasVotedYes).varint(promised).optional(accepted, BatchCodec::write)
         .optional(verdict, (outcome, to) -> to.u8(outcome.ordinal()));
-    return Bytes.of(out.toArray());
+    var row = Bytes.of(out.toArray());
+    out.clear();
+    return row;
   }
 
   /** @throws MalformedException if the bytes are no entry */

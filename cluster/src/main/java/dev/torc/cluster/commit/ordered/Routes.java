@@ -11,9 +11,7 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.time.Probation;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,14 +71,24 @@ public final class Routes {
    * nodes (rendezvous hashing). So all slots with the same owners have one executor, and their requests share batches.
    */
   public static List<NodeId> executors(PreferenceList replicas) {
-    var owners = new ArrayList<>(replicas.owned().nodes());
-    long sum = 0;
-    for (var owner : owners) {
-      sum += SplitMix64.mix(owner.value());
+    var owners = new NodeId[replicas.owners()];
+    long ofSet = 0;
+    for (int i = 0; i < owners.length; i++) {
+      ofSet += SplitMix64.mix(replicas.nodes().get(i).value());
     }
-    long ofSet = sum;
-    owners.sort(Comparator.comparingLong(owner -> SplitMix64.mix(ofSet ^ owner.value())));
-    return owners;
+    for (int i = 0; i < owners.length; i++) {
+      var owner = replicas.nodes().get(i);
+      int place = i;
+      for (; place > 0 && weight(ofSet, owners[place - 1]) > weight(ofSet, owner); place--) {
+        owners[place] = owners[place - 1];
+      }
+      owners[place] = owner;
+    }
+    return Arrays.asList(owners);
+  }
+
+  private static long weight(long ofSet, NodeId owner) {
+    return SplitMix64.mix(ofSet ^ owner.value());
   }
 
   /**

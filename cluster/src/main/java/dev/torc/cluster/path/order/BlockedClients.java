@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The clients of this node that wait for an element of a list, a sorted set or a stream, and the keys that clients of
@@ -148,8 +147,13 @@ public final class BlockedClients {
 
     /** Whether an earlier command has found each of its keys empty, and no element has come since. */
     public boolean followsIdleOnes() {
-      return keys.stream().map(key -> waiting.get(key).get(line).iterator().next())
-          .allMatch(first -> first.hasWaited && first.tried.isEmpty() && first.missed.isEmpty());
+      for (var key : keys) {
+        var first = waiting.get(key).get(line).iterator().next();
+        if (!first.hasWaited || !first.tried.isEmpty() || !first.missed.isEmpty()) {
+          return false;
+        }
+      }
+      return true;
     }
 
     /** Whether the present attempt follows the notice of an element. */
@@ -222,10 +226,15 @@ public final class BlockedClients {
       missed.forEach(this::passOn);
       taken.filter(key -> hasMore).ifPresent(this::passOn);
       polled.forEach(BlockedClients.this::poll);
-      Stream.concat(writers.stream(), laterWriters.stream()).forEach(writer -> {
+      passOn(writers, changed);
+      passOn(laterWriters, changed);
+    }
+
+    private void passOn(Set<Writer> some, List<Key> changed) {
+      for (var writer : some) {
         await(writer, changed, false);
         writer.onAttempt();
-      });
+      }
     }
 
     /** The same if it has left no element, and has changed no other key. */

@@ -175,11 +175,14 @@ public final class Waits {
     /** The events show whether an element was removed, and whether it was the last one. */
     private void onResult(ProgramResult result) {
       var answer = ProgramReplies.of(result);
-      var pop = result.events().stream().filter(event -> POPS.contains(event.name())).findFirst();
-      if (pop.isPresent()) {
-        leave(Optional.of(call.by().key(pop.get().key().name())), !result.events().getLast().name().equals("del"));
-        call.reply().accept(answer);
-      } else if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
+      for (var event : result.events()) {
+        if (POPS.contains(event.name())) {
+          leave(Optional.of(call.by().key(event.key().name())), !result.events().getLast().name().equals("del"));
+          call.reply().accept(answer);
+          return;
+        }
+      }
+      if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
         finish(answer);
       } else {
         replaceIds(result.lastIds());

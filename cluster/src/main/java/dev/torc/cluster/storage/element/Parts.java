@@ -29,7 +29,12 @@ public final class Parts {
 
   /** @param elements are sorted in place */
   public static StoredRecord together(StoredRecord own, List<Element> elements) {
-    elements.sort(Comparator.comparing(Element::id));
+    for (int i = 1; i < elements.size(); i++) {
+      if (elements.get(i - 1).id().compareTo(elements.get(i).id()) > 0) {
+        elements.sort(Comparator.comparing(Element::id));
+        break;
+      }
+    }
     return own.withElements(elements);
   }
 
@@ -44,6 +49,6 @@ public final class Parts {
   }
 
   private static StoredRecord same(StoredRecord after, StoredRecord before) {
-    return after.equals(before) ? before : after;
+    return after.version().equals(before.version()) && after.equals(before) ? before : after;
   }
 }

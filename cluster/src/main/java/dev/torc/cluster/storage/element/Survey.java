@@ -40,7 +40,11 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
    * @param deleted by the record of the key
    */
   public static long hash(Key element, StoredRecord record, VersionVector deleted) {
-    var id = element.elementId();
+    return hash(element, element.elementId(), record, deleted);
+  }
+
+  /** The same for a caller that has the id of the element. */
+  public static long hash(Key element, Bytes id, StoredRecord record, VersionVector deleted) {
     if (id.at(0) == ValueType.STREAM.ordinal()) {
       return Summary.term(id, record, deleted);
     }
@@ -52,7 +56,11 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
   }
 
   public long valueBytes() {
-    return listed.stream().mapToLong(element -> element.record().valueBytes()).sum();
+    long bytes = 0;
+    for (int i = 0; i < listed.size(); i++) {
+      bytes += listed.get(i).record().valueBytes();
+    }
+    return bytes;
   }
 
   /** The least order behind this one. */

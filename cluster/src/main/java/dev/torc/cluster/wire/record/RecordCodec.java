@@ -73,16 +73,19 @@ public final class RecordCodec {
   }
 
   public static void write(StoredRecord record, ByteWriter out) {
-    if (!record.elements().isEmpty()) {
-      write(record.withElements(List.of()), out.u8(WITH_ELEMENTS));
+    if (record.elements().isEmpty()) {
+      writeOne(record, out);
+    } else {
+      writeOne(record, out.u8(WITH_ELEMENTS));
       writeElements(record.elements(), out);
-      return;
     }
-    out.u8(FORMAT);
-    writeVersion(record.version(), out);
+  }
+
+  private static void writeOne(StoredRecord record, ByteWriter out) {
+    writeVersion(record.version(), out.u8(FORMAT));
     out.varint(record.siblings().size());
-    for (var sibling : record.siblings()) {
-      writeSibling(sibling, record.version(), out);
+    for (int i = 0; i < record.siblings().size(); i++) {
+      writeSibling(record.siblings().get(i), record.version(), out);
     }
   }
 
@@ -103,8 +106,8 @@ public final class RecordCodec {
 
   public static void writeElements(List<Element> elements, ByteWriter out) {
     out.varint(elements.size());
-    for (var element : elements) {
-      write(element.record(), out.bytes(element.id()));
+    for (int i = 0; i < elements.size(); i++) {
+      writeOne(elements.get(i).record(), out.bytes(elements.get(i).id()));
     }
   }
 
@@ -124,8 +127,8 @@ public final class RecordCodec {
     }
     var version = readVersion(in);
     int count = in.count(2);
-    var siblings = new ArrayList<Sibling>(count);
-    for (int i = 0; i < count; i++) {
+    var siblings = count == 1 ? List.of(readSibling(version, in)) : new ArrayList<Sibling>(count);
+    while (siblings.size() < count) {
       siblings.add(readSibling(version, in));
     }
     try {
@@ -144,6 +147,9 @@ public final class RecordCodec {
 
   public static VersionVector readVersion(ByteReader in) {
     int count = in.count(16);
+    if (count == 0) {
+      return VersionVector.EMPTY;
+    }
     var actors = new long[count];
     var hlcs = new long[count];
     for (int i = 0; i < count; i++) {

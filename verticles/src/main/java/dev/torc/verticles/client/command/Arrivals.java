@@ -49,6 +49,9 @@ public final class Arrivals {
 
   /** A client of this node waits for these keys from now on. */
   void await(List<Key> awaited) {
+    if (named.containsAll(awaited)) {
+      return;
+    }
     var keys = awaited.stream().filter(named::add).toList();
     for (int from = 0; from < keys.size(); from += KEYS_OF_NOTICE) {
       var some = keys.subList(from, Math.min(from + KEYS_OF_NOTICE, keys.size()));

@@ -15,6 +15,8 @@ public final class ProcessFigures {
   /** The places in /proc/self/stat behind the name of the program. */
   private static final int USER_TICKS = 11;
   private static final int SYSTEM_TICKS = 12;
+  /** Java reads several files for it. */
+  private static final long SYSTEM_BYTES = system().map(OperatingSystemMXBean::getTotalMemorySize).orElse(0L);
 
   private final AtomicLong peakBytes = new AtomicLong();
   private final AtomicLong saves = new AtomicLong();
@@ -38,7 +40,7 @@ public final class ProcessFigures {
 
   /** That of the machine or the container; 0 if it is not known. */
   public static long systemBytes() {
-    return system().map(OperatingSystemMXBean::getTotalMemorySize).orElse(0L);
+    return SYSTEM_BYTES;
   }
 
   private static Optional<OperatingSystemMXBean> system() {

@@ -159,7 +159,7 @@ public final class NodeInterpreter implements Interpreter {
       if (scriptWaits == null) {
         acquire(isAside ? runningAside : running);
         killsBefore = kills.get();
-        scriptWaits = new ScriptWaits();
+        scriptWaits = ScriptWaits.begin();
       }
     }
 

@@ -12,7 +12,7 @@ class ScriptWaitsTest {
   @Test
   void timeWithoutTheCpuCountsAndTimeWithItDoesNot() {
     long startNanos = SystemClock.nanos();
-    var waits = new ScriptWaits();
+    var waits = ScriptWaits.begin();
     long endNanos = SystemClock.nanos() + 2 * NANOS;
     while (SystemClock.nanos() - endNanos < 0) {
       LockSupport.parkNanos(2 * NANOS);
