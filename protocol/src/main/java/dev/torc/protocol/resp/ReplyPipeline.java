@@ -16,6 +16,8 @@ import java.util.Arrays;
  */
 public final class ReplyPipeline {
   private static final int FIRST_PLACES = 16;
+  /** More replies could count as a full output, for whose end EXEC would wait. */
+  private static final int MOST_HELD = 32;
   private static final RespValue SKIPPED = new RespValue.Simple("");
 
   private final int bound;
@@ -87,7 +89,7 @@ public final class ReplyPipeline {
     while (head < tail && head <= lastTicket && out.wholeSize() < enoughBytes) {
       int place = place(head);
       var reply = replies[place];
-      if (reply == null) {
+      if (reply == null || (lastTicket >= tail && beginsOpenTransaction())) {
         break;
       }
       if (reply != SKIPPED) {
@@ -97,6 +99,22 @@ public final class ReplyPipeline {
       head++;
     }
     return head != before;
+  }
+
+  /**
+   * Whether the next replies are those of MULTI and its commands, and the client has sent more. They then leave with
+   * the reply to EXEC, in one packet as from Redis.
+   */
+  @SuppressWarnings("ReferenceEquality")
+  private boolean beginsOpenTransaction() {
+    if (replies[place(head)] != RespValue.OK) {
+      return false;
+    }
+    long next = head + 1;
+    while (next < Math.min(tail, head + MOST_HELD) && replies[place(next)] == RespValue.QUEUED) {
+      next++;
+    }
+    return next > head + 1 && next < tail && replies[place(next)] == null;
   }
 
   private int place(long ticket) {

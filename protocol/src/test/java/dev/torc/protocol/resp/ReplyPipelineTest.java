@@ -57,6 +57,34 @@ class ReplyPipelineTest {
   }
 
   @Test
+  void theRepliesOfATransactionLeaveTogetherIfItsExecHasArrived() {
+    var pipeline = queued();
+    long exec = pipeline.open(RespVersion.RESP2);
+    assertThat(drained(pipeline)).isEmpty();
+
+    pipeline.complete(exec, new RespValue.Int(1));
+
+    assertThat(drained(pipeline)).isEqualTo("+OK +QUEUED :1");
+  }
+
+  @Test
+  void theyDoNotWaitForAnExecThatIsNotSentNorBeforeAMessage() {
+    assertThat(drained(queued())).isEqualTo("+OK +QUEUED");
+
+    var pipeline = queued();
+    long exec = pipeline.open(RespVersion.RESP2);
+    pipeline.drainTo(RespBuffer.inPieces(), Integer.MAX_VALUE, exec - 1);
+    assertThat(pipeline.inFlight()).isOne();
+  }
+
+  private static ReplyPipeline queued() {
+    var pipeline = new ReplyPipeline(10);
+    pipeline.complete(pipeline.open(RespVersion.RESP2), RespValue.OK);
+    pipeline.complete(pipeline.open(RespVersion.RESP2), RespValue.QUEUED);
+    return pipeline;
+  }
+
+  @Test
   void theBoundHoldsAndATicketIsAnsweredOnce() {
     var pipeline = new ReplyPipeline(1);
     long ticket = pipeline.open(RespVersion.RESP2);
