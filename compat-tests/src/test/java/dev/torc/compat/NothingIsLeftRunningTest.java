@@ -24,7 +24,9 @@ class NothingIsLeftRunningTest {
 
   @Test
   void everyHostAndDiskThatTheTestsMadeIsGone() {
-    assertThat(Network.left()).isEmpty();
+    var left = Network.left();
+    Network.removeLeftovers();
+    assertThat(left).isEmpty();
     assertThat(SmallDisk.mounted()).isEmpty();
   }
 }

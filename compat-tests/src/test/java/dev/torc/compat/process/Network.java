@@ -70,7 +70,7 @@ public final class Network implements AutoCloseable {
   }
 
   /** Removes what a killed run has left. It finds that by name, and only if the process has ended. */
-  private static void removeLeftovers() {
+  public static void removeLeftovers() {
     left().forEach(Network::remove);
   }
 
