@@ -242,10 +242,14 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void send(EventContext context) {
-    context.dropCalls(this);
     // An executor of format 3 would ignore the level.
     boolean staysHere = isNearby || (!level.isMajority() && context.format() <= Format.THIRD);
-    executor = staysHere ? context.self() : routes.choose(anchor, passedOver, context);
+    sendTo(staysHere ? context.self() : routes.choose(anchor, passedOver, context), context);
+  }
+
+  private void sendTo(NodeId chosen, EventContext context) {
+    context.dropCalls(this);
+    executor = chosen;
     long left = Math.min(leftMillis(context),
         once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
     mayBeGivenBack = !isLong && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
@@ -330,9 +334,13 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void sendAgain(Request.Sending next, EventContext context) {
+    noteSending(next);
+    send(context);
+  }
+
+  private void noteSending(Request.Sending next) {
     sending = next.compareTo(sending) > 0 ? next : sending;
     isNearby &= !sending.isAgain();
-    send(context);
   }
 
   /**
@@ -384,7 +392,9 @@ public final class OrderedCoordination extends Coordination {
       }
       case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) || it.equals(HandOverCoordination.LOST) -> {
         takeSpareTime(context);
-        sendAgain(it.equals(HandOverCoordination.LOST) ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN, context);
+        noteSending(it.equals(HandOverCoordination.LOST) ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN);
+        // A new choice could be the node that has just failed.
+        sendTo(executor, context);
       }
       case Outcome.Uncertain it when isOnlyDelayed(context) -> tryLonger(Request.Sending.AGAIN, context);
       case Outcome.Refused it when isOnlyDelayed(context) -> tryLonger(sending, context);
