@@ -16,7 +16,7 @@ import java.util.Arrays;
  */
 public final class ReplyPipeline {
   private static final int FIRST_PLACES = 16;
-  /** More replies could count as a full output, for whose end EXEC would wait. */
+  /** Each flush looks at these replies again. Those of a longer transaction leave at once. */
   private static final int MOST_HELD = 32;
   private static final RespValue SKIPPED = new RespValue.Simple("");
 
