@@ -200,6 +200,10 @@ public final class LedgerWorker implements LedgerState {
         }
         parked.set(false);
       }
+      if (!isBroken && isAwaited) {
+        // The ledger may have left rows to its next run.
+        turn();
+      }
     } catch (RuntimeException | Error cause) {
       onBroken(cause);
     }

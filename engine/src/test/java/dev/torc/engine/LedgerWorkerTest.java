@@ -149,6 +149,17 @@ class LedgerWorkerTest {
   }
 
   @Test
+  void aStopWritesTheLastOutcome() throws InterruptedException {
+    ledger.start();
+    ask(ledger, creating(1, KEY));
+    ask(ledger, end(1, Verdict.COMMITTED));
+    close();
+    open();
+    ledger.start();
+    assertThat(locks.matter()).isFalse();
+  }
+
+  @Test
   void allKeysCountAsLockedIfTheRowsCannotBeRead() {
     try (var store = new RocksLedgerStore(database, new ShardTasks(database, shards, () -> {}))) {
       store.load((name, value) -> {});

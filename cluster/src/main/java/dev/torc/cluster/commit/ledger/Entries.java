@@ -237,6 +237,11 @@ final class Entries {
     }
   }
 
+  /** The number of changes since the last {@link #write}. */
+  int unwritten() {
+    return unwritten.size();
+  }
+
   /** Stores the changes since the last call. If that fails, they are taken back. */
   Optional<StoreAnswer.Failed> write() {
     if (unwritten.isEmpty()) {

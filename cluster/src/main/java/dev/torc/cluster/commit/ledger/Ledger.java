@@ -117,9 +117,9 @@ public final class Ledger<T> {
     return least;
   }
 
-  /** Whether a step waits. Then {@link #perform} must be called now and then, also without steps. */
+  /** Whether a step or a row waits. Then {@link #perform} must be called now and then, also without steps. */
   public boolean isAwaited() {
-    return !waiting.isEmpty() || outcomes.hasStalled() || !staged.isEmpty();
+    return !waiting.isEmpty() || outcomes.hasStalled() || !staged.isEmpty() || entries.unwritten() > 0;
   }
 
   /** Whether {@link #perform} should be called again at once, because it merges one piece each time. */
@@ -141,10 +141,11 @@ public final class Ledger<T> {
   }
 
   /**
-   * Begins the outcomes first and then the other steps in their order, with one write of rows. Each step is answered
-   * once. A step that waits for locks or for a shard is answered by a later call.
+   * Begins the outcomes first and then the other steps in their order, with at most one write of rows. Each step is
+   * answered once. A step that waits for locks or for a shard is answered by a later call.
    */
   public List<Answered<T>> perform(List<Asked<T>> steps, Moment now) {
+    boolean hasLeftRows = entries.unwritten() > 0;
     outcomes.retryStalled(now);
     for (var asked : steps) {
       if (asked.step() instanceof BatchStep.End end) {
@@ -157,11 +158,9 @@ public final class Ledger<T> {
       begin(asked, now);
     }
     resumeDeferred(now);
-    var unwritten = entries.write();
-    if (unwritten.isPresent()) {
-      answered.replaceAll(it -> new Answered<>(it.to(), unwritten.get(), false));
+    if (hasLeftRows || !mayLeaveRows()) {
+      writeRows();
     }
-    outcomes.onWritten(unwritten);
     if (!staged.isEmpty()) {
       staged.dropUnneeded(now);
     }
@@ -169,6 +168,23 @@ public final class Ledger<T> {
       wake(now);
     }
     return takeAnswered();
+  }
+
+  /**
+   * The row of a lock that has ended may wait for the next call, which usually writes a vote. If it is lost, the lock
+   * is back, as after a power cut. But a sync, a fence and the deletion of pieces must follow the row.
+   */
+  private boolean mayLeaveRows() {
+    return entries.unwritten() == outcomes.unwritten() && staged.isEmpty() && waiting.isEmpty()
+        && answered.stream().noneMatch(Answered::needsSync);
+  }
+
+  private void writeRows() {
+    var failure = entries.write();
+    if (failure.isPresent()) {
+      answered.replaceAll(it -> new Answered<>(it.to(), failure.get(), false));
+    }
+    outcomes.onWritten(failure);
   }
 
   /** Answers all steps that wait, because this ledger is replaced. */

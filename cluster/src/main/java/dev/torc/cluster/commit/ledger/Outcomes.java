@@ -42,6 +42,11 @@ final class Outcomes {
     return !stalled.isEmpty();
   }
 
+  /** The number of ended locks whose rows are not written yet. */
+  int unwritten() {
+    return unwritten.size();
+  }
+
   /** Whether the next piece of a batch can be merged. */
   boolean hasPieces() {
     return !stalled.isEmpty() && stalled.keySet().stream().anyMatch(staged::isMerging);

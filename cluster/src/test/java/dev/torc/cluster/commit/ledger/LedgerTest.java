@@ -226,6 +226,46 @@ class LedgerTest {
   }
 
   @Test
+  void anOutcomeSharesItsWriteWithTheNextVote() {
+    end(voted(writing()), Verdict.COMMITTED);
+    end(voted(writing()), Verdict.COMMITTED);
+    assertThat(ledger.writes).isEqualTo(2);
+    ledger.answers();
+    ledger.restart();
+    assertThat(ledger.locks.matter()).isFalse();
+  }
+
+  @Test
+  void anOutcomeWhoseRowIsLostIsMergedAgainAndLeavesALaterWrite() {
+    var batch = voted(writing());
+    end(batch, Verdict.COMMITTED);
+    setPlainly();
+    long later = fingerprint();
+    ledger.restart();
+    assertThat(ledger.locks.matter()).isTrue();
+    end(batch, Verdict.COMMITTED);
+    assertThat(ledger.locks.matter()).isFalse();
+    assertThat(fingerprint()).isEqualTo(later);
+  }
+
+  @Test
+  void anOutcomeWhoseRowIsRefusedLaterIsRepeated() {
+    end(voted(writing()), Verdict.COMMITTED);
+    ledger.refusesRows = true;
+    assertThat(prepare(writing())).isInstanceOf(StoreAnswer.Failed.class);
+    ledger.refusesRows = false;
+    voted(writing());
+  }
+
+  @Test
+  void aWatermarkCoversAnOutcomeOfTheSameCall() {
+    var end = new BatchStep.End(voted(writing()).header().id(), Verdict.COMMITTED, Optional.empty());
+    ledger.answers(end, new BatchStep.AskWatermark());
+    ledger.losePower();
+    assertThat(ledger.locks.matter()).isFalse();
+  }
+
+  @Test
   void aLockKeepsItsAgeOverARestart() {
     var header = voted(writing()).header();
     ledger.nowMillis += header.patienceMillis() - 1;

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** A ledger with its rows and records in memory, and a clock that the test sets. */
 final class MemoryLedger implements LedgerStore {
@@ -41,17 +42,15 @@ final class MemoryLedger implements LedgerStore {
   boolean isStalled;
   boolean isNearlyFull;
   boolean holdsTasks;
+  boolean refusesRows;
+  int writes;
   private final List<RecordTask> begun = new ArrayList<>();
   private final Queue<RecordTask.Done> done = new ArrayDeque<>();
   private Ledger<BatchStep> ledger = new Ledger<>(this, locks, SKEW_MILLIS);
 
-  /** All answers that the step causes, also those to steps that have waited. */
-  List<StoreAnswer> answers(BatchStep step) {
-    return answers(List.of(new Ledger.Asked<>(step, step)));
-  }
-
-  private List<StoreAnswer> answers(List<Ledger.Asked<BatchStep>> steps) {
-    var answered = ledger.perform(steps, now());
+  /** All answers that one call with the steps causes, also those to steps that have waited. */
+  List<StoreAnswer> answers(BatchStep... steps) {
+    var answered = ledger.perform(Stream.of(steps).map(step -> new Ledger.Asked<>(step, step)).toList(), now());
     if (answered.stream().anyMatch(Ledger.Answered::needsSync)) {
       synced = new TreeMap<>(rows);
     }
@@ -66,6 +65,11 @@ final class MemoryLedger implements LedgerStore {
   void losePower() {
     rows.clear();
     rows.putAll(synced);
+    restart();
+  }
+
+  /** All written rows stay. */
+  void restart() {
     ledger = new Ledger<>(this, locks, SKEW_MILLIS);
     rows.forEach((name, value) -> ledger.load(name, value, now()));
   }
@@ -102,7 +106,7 @@ final class MemoryLedger implements LedgerStore {
   /** The answers that follow when the shards finish all tasks that they hold. */
   List<StoreAnswer> finishTasks() {
     performTasks();
-    return answers(List.of());
+    return answers();
   }
 
   @Override
@@ -112,6 +116,10 @@ final class MemoryLedger implements LedgerStore {
 
   @Override
   public Optional<StoreAnswer.Failed> write(List<Row> changed) {
+    if (refusesRows) {
+      return Optional.of(new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "stalled"));
+    }
+    writes++;
     changed.forEach(row -> rows.compute(row.name(), (name, before) -> row.value().orElse(null)));
     return Optional.empty();
   }
