@@ -28,14 +28,17 @@ public final class ExpiredKeys implements ExpiryListener {
     isWanted = wanted;
   }
 
+  @Override
+  public boolean isAwaited() { return isWanted.getAsBoolean(); }
+
   int room() {
     return Math.min(overdue.remainingCapacity(),
-        isWanted.getAsBoolean() ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE);
+        isAwaited() ? Math.max(0, MOST - size.get()) : Integer.MAX_VALUE);
   }
 
   @Override
   public void onCollapsed(Key key, long atMillis) {
-    if (isWanted.getAsBoolean()) {
+    if (isAwaited()) {
       size.incrementAndGet();
       waiting.add(new Expired(key, atMillis));
     }

@@ -90,4 +90,7 @@ final class ExpirySweep implements ExpiryListener {
     reported++;
     expired.onOverdue(key, atMillis);
   }
+
+  @Override
+  public boolean isAwaited() { return expired.isAwaited(); }
 }

@@ -12,4 +12,9 @@ public interface ExpiryListener {
    * replica may have missed a later expiry. The store reports the key again until that has happened.
    */
   default void onOverdue(Key key, long atMillis) {}
+
+  /** Whether a client may wait for the news of an expiry. If not, the store may report a collection seconds late. */
+  default boolean isAwaited() {
+    return true;
+  }
 }

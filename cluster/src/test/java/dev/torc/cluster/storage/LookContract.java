@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
@@ -163,15 +164,34 @@ public abstract class LookContract extends RangeContract {
 
   @Test
   void anExpiryThatWasPutOffIsReportedAtItsTime() {
-    var store = store();
-    commit(store, value(Content.NEVER), "a");
-    expire(store, SOON);
-    expire(store, SOON + 100);
+    var store = renewedCollection();
     assertThat(overdue(store, 150)).isEmpty();
     assertThat(overdue(store, 200)).containsExactly(HASH);
   }
 
+  @Test
+  void aRenewedCollectionIsReportedAlsoIfNoClientAwaitsIt() {
+    var store = renewedCollection();
+    overdue(store, 150, false);
+    expire(store, SOON + 200);
+    assertThat(overdue(store, 2_300, false)).containsExactly(HASH);
+    assertThat(overdue(store, 5_300, false)).containsExactly(HASH);
+  }
+
+  /** Its first expiry was 100 ms from now, and its present one is 200 ms from now. */
+  protected final ReplicaStore renewedCollection() {
+    var store = store();
+    commit(store, value(Content.NEVER), "a");
+    expire(store, SOON);
+    expire(store, SOON + 100);
+    return store;
+  }
+
   private static List<Key> overdue(ReplicaStore store, long afterMillis) {
+    return overdue(store, afterMillis, true);
+  }
+
+  protected static List<Key> overdue(ReplicaStore store, long afterMillis, boolean isAwaited) {
     var keys = new TreeSet<Key>();
     store.sweepExpired(100, NOW.plus(afterMillis), new ExpiryListener() {
       @Override
@@ -183,15 +203,22 @@ public abstract class LookContract extends RangeContract {
       public void onOverdue(Key key, long atMillis) {
         keys.add(key);
       }
+
+      @Override
+      public boolean isAwaited() { return isAwaited; }
     });
     return List.copyOf(keys);
   }
 
-  private StoredRecord expire(ReplicaStore store, long atMillis) {
+  protected final StoredRecord expire(ReplicaStore store, long atMillis) {
+    return expire(store, atMillis, NOW);
+  }
+
+  protected final StoredRecord expire(ReplicaStore store, long atMillis, Moment now) {
     var root = look(store, Selected.NONE).record();
-    var record = root.replacedBy(root.shown().orElseThrow().content().withExpiry(atMillis, NOW.wallMillis()),
+    var record = root.replacedBy(root.shown().orElseThrow().content().withExpiry(atMillis, now.wallMillis()),
         VersionVector.EMPTY, new Dot(Dot.BATCHES, ++hlc));
-    one(store, new StoreStep.Commit(HASH, record));
+    store.perform(List.of(new StoreStep.Commit(HASH, record)), now);
     return record;
   }
 

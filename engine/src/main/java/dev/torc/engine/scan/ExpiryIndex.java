@@ -23,11 +23,19 @@ import org.rocksdb.WriteBatch;
  * <p>
  * For each bucket the shard holds in memory where the next sweep begins. So a sweep does not start without need, and
  * does not pass entries that it has deleted. This matters if a million keys expire at once.
+ *
+ * <p>
+ * A rate limiter renews a collection with a short life again and again, often just after it has expired. That write
+ * replaces the collection, so a batch that deletes it in between is wasted. While no client waits for the news, the
+ * sweep therefore comes to such a collection after a <em>grace</em>.
  */
 public final class ExpiryIndex {
   private static final byte[] NOTHING = {};
   private static final int KEY_FROM = 1 + Long.BYTES;
   private static final int BUCKETS = EngineConfig.MAX_SHARDS;
+
+  /** Shorter than the time for which the other replicas leave an expired collection to the first one. */
+  private static final long GRACE_MILLIS = 2_000;
 
   private final int shard;
   private final int shards;
@@ -35,6 +43,8 @@ public final class ExpiryIndex {
   /** The entry at which the next sweep begins; null for the first entry of the time in {@link #emptyBefore}. */
   private final byte[][] reached = new byte[BUCKETS][];
   private final List<Planned> planned = new ArrayList<>();
+
+  private long graceMillis;
 
   private record Planned(Key key, long atMillis) {}
 
@@ -45,6 +55,10 @@ public final class ExpiryIndex {
 
   /** An entry that is due, and its key. */
   public record Due(byte[] entry, Key key) {}
+
+  public void allowGrace(boolean isAllowed) {
+    graceMillis = isAllowed ? GRACE_MILLIS : 0;
+  }
 
   public void forget() {
     Arrays.fill(emptyBefore, 0);
@@ -70,19 +84,34 @@ public final class ExpiryIndex {
   }
 
   /** When the only value of the record expires; {@link Content#NEVER} if it does not, or if there is no such value. */
-  public static long onlyExpiry(StoredRecord record) {
+  private static long onlyExpiry(StoredRecord record) {
     return record.siblings().size() != 1 || record.siblings().getFirst().content().isTombstone()
         ? Content.NEVER
         : record.siblings().getFirst().content().expiresAtMillis();
   }
 
   /**
-   * Whether a write needs no entry, because it only puts off an expiry that is still ahead. The sweep finds the key at
-   * the earlier time, and plans to come back. A release of format 2 does not do that.
+   * Whether a write needs no entry, because it only puts off an expiry that is still ahead, or in its grace. The sweep
+   * finds the key by the earlier entry, and plans to come back. A release of format 2 does not do that.
    */
-  public static boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
+  public boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
     long earlier = onlyExpiry(before);
-    return earlier != Content.NEVER && earlier <= onlyExpiry(now) && earlier > context.now().wallMillis();
+    return earlier != Content.NEVER && earlier <= onlyExpiry(now)
+        && earlier > context.now().wallMillis() - Math.min(graceOf(before), graceOf(now));
+  }
+
+  /**
+   * When the sweep must come back to the only value of a record. It is not after the present if there is no such value,
+   * or if the value is due.
+   */
+  public long nextLookMillis(Due due, StoredRecord record, long wallMillis) {
+    long atMillis = onlyExpiry(record);
+    boolean isRenewed = atMillis != Content.NEVER && atMillis != time(due.entry);
+    return isRenewed && atMillis < wallMillis + GRACE_MILLIS ? atMillis + graceOf(record) : atMillis;
+  }
+
+  private long graceOf(StoredRecord record) {
+    return graceMillis > 0 && record.collectionType().isPresent() ? graceMillis : 0;
   }
 
   /** The next commit adds an entry for the key. */

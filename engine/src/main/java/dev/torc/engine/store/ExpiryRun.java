@@ -58,7 +58,7 @@ final class ExpiryRun {
     var done = new ArrayList<ExpiryIndex.Due>(due.size());
     for (var entry : due) {
       var visit = Visit.of(entry.key());
-      if (visit.isPresent() ? visit(visit.get(), now, tables) : expire(entry.key(), now.wallMillis(), tables)) {
+      if (visit.isPresent() ? visit(visit.get(), now, tables) : expire(entry, now.wallMillis(), tables)) {
         done.add(entry);
       } else {
         expiry.giveBack(entry);
@@ -74,7 +74,8 @@ final class ExpiryRun {
   }
 
   /** False if the key is left to the next sweep. */
-  private boolean expire(Key key, long wallMillis, Tables tables) {
+  private boolean expire(ExpiryIndex.Due due, long wallMillis, Tables tables) {
+    var key = due.key();
     var record = run.records().hasRoom() ? run.records().get(key, tables) : null;
     var root = record != null && key.isElement() ? run.records().get(key.collection(), tables) : record;
     if (record == null || record.now == null || root.now == null) {
@@ -86,12 +87,12 @@ final class ExpiryRun {
     var since = key.isElement()
         ? record.now.fieldExpiredAt(root.now, wallMillis)
         : root.now.collectionExpiredAt(wallMillis);
-    long later = ExpiryIndex.onlyExpiry(record.now);
-    if (since.isPresent()) {
+    long later = expiry.nextLookMillis(due, record.now, wallMillis);
+    if (later > wallMillis && collections.isStored()) {
+      expiry.plan(key, later);
+    } else if (since.isPresent()) {
       overdue.merge(root.id, since.getAsLong(), Math::min);
       expiry.plan(key, wallMillis + Math.clamp(wallMillis - since.getAsLong(), LEAST_AGAIN_MILLIS, MOST_AGAIN_MILLIS));
-    } else if (later > wallMillis && collections.isStored()) {
-      expiry.plan(key, later);
     }
     return true;
   }

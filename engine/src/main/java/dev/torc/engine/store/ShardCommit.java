@@ -152,7 +152,7 @@ final class ShardCommit {
     var bytes = record.now.isEmpty() ? null : encoded(record.now);
     record.onEncoded(bytes);
     records.add(batch, key, bytes, mayWait);
-    if (bytes != null && !(collections.isStored() && ExpiryIndex.isPutOff(record.before, record.now, context))) {
+    if (bytes != null && !(collections.isStored() && expiry.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.now);
     }
   }

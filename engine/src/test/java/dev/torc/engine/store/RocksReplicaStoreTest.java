@@ -1,5 +1,7 @@
 package dev.torc.engine.store;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -9,6 +11,7 @@ import dev.torc.engine.Scratch;
 import dev.torc.engine.database.Database;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class RocksReplicaStoreTest extends ReplicaStoreContract {
@@ -43,5 +46,23 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
   @AfterEach
   void close() {
     database.close();
+  }
+
+  @Test
+  void aRenewedCollectionHasAGraceInWhichAWriteReplacesIt() {
+    var store = renewedCollection();
+    assertThat(overdue(store, 250, false)).isEmpty();
+    expire(store, NOW.wallMillis() + 400, NOW.plus(300));
+    assertThat(store.sweepExpired(100, NOW.plus(2_199), (key, atMillis) -> {})).as("entries").isZero();
+    assertThat(overdue(store, 2_399, false)).isEmpty();
+    assertThat(overdue(store, 2_400, false)).hasSize(1);
+  }
+
+  @Test
+  void aCollectionThatWasRenewedForLongHasNoGrace() {
+    var store = renewedCollection();
+    expire(store, NOW.wallMillis() + 60_000);
+    assertThat(overdue(store, 250, false)).isEmpty();
+    assertThat(overdue(store, 60_000, false)).hasSize(1);
   }
 }
