@@ -27,10 +27,15 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The blocking commands of one event loop. A command registers for notices of its keys, and then runs like any other
  * ordered command. If it finds nothing, it tries again at the next notice, and once a second.
+ *
+ * <p>
+ * A busy queue always has an element. So a pop of a key whose last pop has not waited registers only after it has found
+ * nothing, and then tries again. Until then, no node sends notices for it.
  *
  * <p>
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
@@ -43,6 +48,8 @@ public final class Waits {
   /** A command that has lost elements to others for this time takes a {@link Precedence}. */
   private static final long OVERTAKEN_NANOS = 200 * NANOS_OF_MILLI;
   private static final long NOTICE_NANOS = 50 * NANOS_OF_MILLI;
+  private static final int MOST_STOCKED = 256;
+  private static final int LONGEST_STOCKED_BYTES = 1 << 10;
   private static final Bytes OF_LISTS = Bytes.of("\0list");
   private static final Bytes OF_SORTED_SETS = Bytes.of("\0zset");
   private static final List<String> POPS = List.of("lpop", "rpop", "zpopmin", "zpopmax");
@@ -52,6 +59,9 @@ public final class Waits {
   private final BlockedClients.Shared blocked;
   private final Lines lines;
   private final PopReceipts receipts;
+
+  /** The keys whose last pop on this loop has not waited. */
+  private final Set<Key> stocked = new LinkedHashSet<>();
 
   public Waits(KeyRequests requests, BlockedClients.Shared blocked, Lines lines, PopReceipts receipts) {
     this.receipts = receipts;
@@ -67,6 +77,12 @@ public final class Waits {
     wait.resume(wait::begin);
   }
 
+  private void onStocked(Key key) {
+    if (key.bytes().size() <= LONGEST_STOCKED_BYTES && stocked.add(key) && stocked.size() > MOST_STOCKED) {
+      stocked.remove(stocked.iterator().next());
+    }
+  }
+
   /** Its steps are those of its command. After an exception, it also leaves the lines of its keys. */
   private final class Wait extends CommandScope implements BlockedClients.Command {
     private final CommandScope scope = loop.scopes().scope();
@@ -76,6 +92,7 @@ public final class Waits {
     private final List<Bytes> words;
     private final CommandCall call;
     private final long startNanos = loop.nanos();
+    /** Null until the command has registered. */
     private BlockedClients.Place place;
     private Action cancelTimer = () -> {};
     private boolean hasWaited;
@@ -113,12 +130,11 @@ public final class Waits {
     }
 
     private void begin() {
-      var keys = command instanceof ListCommand.Move
-          ? List.of(first.keys().getFirst())
-          : List.copyOf(new LinkedHashSet<>(first.keys()));
-      place = blocked
-          .ask(all -> all.enter(call.by().line(), keys, loop.wallMicros(), this));
-      events.onAwaited(keys);
+      if (expectsStock()) {
+        attempt(first);
+        return;
+      }
+      register();
       if (mayWaitUntried() && blocked.ask(all -> place.followsIdleOnes())) {
         onNothing();
       } else if (command instanceof StreamCommand.Read read && read.reader().isPresent()
@@ -127,6 +143,21 @@ public final class Waits {
       } else {
         attempt(first);
       }
+    }
+
+    /** It must not pass a client that waits. */
+    private boolean expectsStock() {
+      return !(command instanceof StreamCommand) && !Collections.disjoint(stocked, first.keys())
+          && !blocked.ask(all -> first.keys().stream().anyMatch(all::hasWaiter));
+    }
+
+    private void register() {
+      var keys = command instanceof ListCommand.Move
+          ? List.of(first.keys().getFirst())
+          : List.copyOf(new LinkedHashSet<>(first.keys()));
+      place = blocked
+          .ask(all -> all.enter(call.by().line(), keys, loop.wallMicros(), this));
+      events.onAwaited(keys);
     }
 
     /** A pop that waits long enough can leave it to the first of its lines to check the keys. */
@@ -177,7 +208,11 @@ public final class Waits {
       var answer = ProgramReplies.of(result);
       for (var event : result.events()) {
         if (POPS.contains(event.name())) {
-          leave(Optional.of(call.by().key(event.key().name())), !result.events().getLast().name().equals("del"));
+          var key = call.by().key(event.key().name());
+          if (!hasWaited) {
+            onStocked(key);
+          }
+          leave(Optional.of(key), !result.events().getLast().name().equals("del"));
           call.reply().accept(answer);
           return;
         }
@@ -216,8 +251,14 @@ public final class Waits {
     /** If the client has left, an element that it got later would be lost. */
     private void onNothing() {
       isTrying = false;
+      first.keys().forEach(stocked::remove);
       if (last != null || !call.caller().mayWait()) {
         finish(last == null ? nothing() : last);
+        return;
+      }
+      if (place == null) {
+        register();
+        attemptAgain();
         return;
       }
       long millis = ((BlockingCommand) command).waitMillis().orElseThrow();

@@ -5,7 +5,7 @@ public interface Caller {
   /** Whether it has connected to the port for cluster clients. */
   boolean isClusterClient();
 
-  /** Whether the client is still there to take an element. */
+  /** Whether the client is still there to take an element, and its node is not about to stop. */
   boolean mayWait();
 
   /** Whether the node has just been paused, and may not have noticed yet that the client has left meanwhile. */

@@ -120,6 +120,23 @@ class CommandPathTest {
   }
 
   @Test
+  void thePopsOfABusyQueueRegisterOnlyWhenItIsEmpty() {
+    var worker = schedule.connect(0);
+    schedule.call(worker, "RPUSH a 1 2");
+    schedule.call(worker, "BLPOP a 0");
+    long before = schedule.cluster.clients().requests();
+    assertThat(schedule.call(worker, "BLPOP a 0")).containsExactly("*2 $1 a $1 2");
+    var replies = schedule.pipe(worker, "BLPOP a 0");
+    schedule.pass(400);
+    assertThat(schedule.cluster.clients().requests() - before).as("attempts").isEqualTo(3);
+    var pusher = schedule.connect(0);
+    schedule.call(pusher, "RPUSH a 3");
+
+    assertThat(schedule.call(pusher, "LLEN a")).containsExactly(":0");
+    assertThat(replies).containsExactly("*2 $1 a $1 3");
+  }
+
+  @Test
   void aReadAfterAPushFindsThatABlockedClientHasTakenTheItem() {
     schedule.pipe(schedule.connect(0), "BLPOP a 0");
     schedule.pass(400);

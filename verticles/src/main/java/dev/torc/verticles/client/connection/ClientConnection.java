@@ -276,7 +276,7 @@ public final class ClientConnection implements Caller {
 
   @Override
   public boolean mayWait() {
-    return loop.clients().find(session.id).isPresent() && !hasHungUp();
+    return loop.clients().find(session.id).isPresent() && !hasHungUp() && !closing.isRetired();
   }
 
   @Override

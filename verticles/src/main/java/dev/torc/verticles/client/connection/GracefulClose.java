@@ -20,6 +20,7 @@ final class GracefulClose {
   private final ClientLoop loop;
   private final Runnable onHalfClosed;
   private boolean begun;
+  private boolean isRetired;
   private boolean lingers;
   private boolean awaitsClient;
   private boolean isAnswered;
@@ -48,9 +49,12 @@ final class GracefulClose {
 
   /** The node is about to stop, so it waits for no idle client. */
   void onRetire() {
+    isRetired = true;
     begin(true);
     stopWaiting();
   }
+
+  boolean isRetired() { return isRetired; }
 
   /** @param bytes 0 at the end of the input */
   void onData(int bytes) {
