@@ -634,9 +634,13 @@ public final class Executor {
     }
   }
 
+  /** The other replicas would refuse the stamp above a fence that a wrong clock has set. */
   private void learnFence(Votes votes, EventContext context) {
-    // The other replicas would refuse the stamp above a fence that a wrong clock has set.
-    long furthestMillis = context.now().wallMillis() + 2 * context.config().maxSkewMillis();
+    learnFence(votes, 2 * context.config().maxSkewMillis(), context);
+  }
+
+  private void learnFence(Votes votes, long mostAheadMillis, EventContext context) {
+    long furthestMillis = context.now().wallMillis() + mostAheadMillis;
     fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
         votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
   }
@@ -644,7 +648,12 @@ public final class Executor {
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_AGAIN);
-    learnFence(votes, context);
+    if (votes.wereLate()) {
+      // The stamp may have been too far ahead, for a fence that only a minority has.
+      learnFence(votes, context.config().maxSkewMillis(), context);
+    } else {
+      learnFence(votes, context);
+    }
     if (absence.isWorthIt() && !votes.differing.isEmpty()) {
       absence.onWrong();
     }

@@ -88,6 +88,11 @@ final class Votes {
     return awaited.contains(node) || yes.contains(node) || no.contains(node);
   }
 
+  /** Whether replicas have refused the batch for its times, and none for a fence. */
+  boolean wereLate() {
+    return fenceMillis == 0 && failure.filter(it -> it.cause() == StoreAnswer.Cause.LATE).isPresent();
+  }
+
   boolean hasNo() {
     return !no.isEmpty();
   }
