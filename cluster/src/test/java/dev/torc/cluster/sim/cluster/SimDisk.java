@@ -36,6 +36,8 @@ import java.util.stream.Stream;
  * the store uses new actors.
  */
 public final class SimDisk {
+  /** In a run without faults, no slow batch takes this last part of the time of a request. */
+  private static final long SPARED_MILLIS = 100;
 
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
 
@@ -176,6 +178,8 @@ public final class SimDisk {
       losses++;
       loseHints();
       cluster.oracle().onDiskLost(node.index(), CausalOracle.Copy.EMPTY);
+    } else {
+      store.records().forEach((key, record) -> cluster.oracle().onLeftWith(node.index(), key, record));
     }
     store = new MemoryReplicaStore(store.clock(), cluster.kernel().stream("replaced", node.index()));
     rows.clear();
@@ -380,8 +384,8 @@ public final class SimDisk {
     var answer = cluster.mutant().perform(store, step, node.moment());
     var after = record(onKey.key());
     cluster.oracle().onStep(node.index(), onKey, answer, after);
-    if (step instanceof StoreStep.Put put && answer instanceof StoreAnswer.Stored) {
-      cluster.batches().onStamped(put.content().value());
+    if (after != before) {
+      cluster.batches().onStored(after);
     }
     if (answer instanceof StoreAnswer.Lent lent) {
       node.onLent(lent.dot());
@@ -484,6 +488,8 @@ public final class SimDisk {
       return fixedMillis;
     }
     var kernel = cluster.kernel();
-    return kernel.happens(0.02) ? kernel.between(20, 300) : kernel.between(1, 4);
+    return kernel.happens(0.02)
+        ? Math.clamp(cluster.clients().untilFirstTimeoutMillis() - SPARED_MILLIS, 1, kernel.between(20, 300))
+        : kernel.between(1, 4);
   }
 }

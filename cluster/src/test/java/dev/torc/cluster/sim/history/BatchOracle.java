@@ -8,13 +8,16 @@ import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Observes the batches of all executors and recoveries. A batch is decided when the first node sends its outcome. So
@@ -36,7 +39,7 @@ public final class BatchOracle {
   private final Map<Long, List<Round.Group<?>>> open = new TreeMap<>();
   private final Map<Long, Verdict> verdicts = new TreeMap<>();
   private final List<Committed> committed = new ArrayList<>();
-  private final Map<Bytes, Integer> stamps = new TreeMap<>();
+  private final Map<Bytes, Set<Dot>> stamps = new TreeMap<>();
 
   public BatchOracle(SimKernel kernel, Violations violations, CausalOracle causal) {
     this.kernel = kernel;
@@ -49,13 +52,17 @@ public final class BatchOracle {
     return committed;
   }
 
-  /** How many dots stores have given to plain writes of this value. */
+  /** How many dots the plain writes of this value have had in stores. Some are borrowed. */
   public int stamps(Bytes value) {
-    return stamps.getOrDefault(value, 0);
+    return stamps.getOrDefault(value, Set.of()).size();
   }
 
-  public void onStamped(Bytes value) {
-    stamps.merge(value, 1, Integer::sum);
+  public void onStored(StoredRecord record) {
+    for (var sibling : record.siblings()) {
+      if (sibling.dot().actor() != Dot.BATCHES) {
+        stamps.computeIfAbsent(sibling.content().value(), value -> new TreeSet<>()).add(sibling.dot());
+      }
+    }
   }
 
   public void onRound(Round<?> round) {

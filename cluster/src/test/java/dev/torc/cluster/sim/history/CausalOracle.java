@@ -369,6 +369,18 @@ public final class CausalOracle {
   }
 
   /**
+   * A node leaves with this record. A batch may have ended there after the node had handed the key over. The next
+   * owners have decided that batch too, so they need no copy, and no loss is allowed.
+   */
+  public void onLeftWith(int node, Key key, StoredRecord record) {
+    if (follows(key) && record.siblings().stream().allMatch(sibling -> sibling.dot().actor() == Dot.BATCHES)) {
+      of(key).wiped(node).or(of(key).onDisk(node));
+      of(key).seen(node).clear();
+      of(key).onDisk(node).clear();
+    }
+  }
+
+  /**
    * The version vector became shorter. It may claim writes that were lost, but none that any node still holds.
    *
    * @param held the siblings that any node holds, also as a hint
