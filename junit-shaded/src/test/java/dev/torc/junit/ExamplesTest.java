@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples build outside the checkout, from the jars and poms that mvn install would put into a repository. */
-@Tag("system")
+@Tag("long")
 @Timeout(900)
 class ExamplesTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
@@ -28,13 +28,11 @@ class ExamplesTest {
     build("example-spring");
   }
 
-  @Tag("long")
   @Test
   void theShadedJarsWorkUnderQuarkus() throws Exception {
     build("example-quarkus");
   }
 
-  @Tag("long")
   @Test
   void theShopBuildsAndItsCartsMergeAfterAPartition() throws Exception {
     build("example");

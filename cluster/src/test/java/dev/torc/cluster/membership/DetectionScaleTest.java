@@ -60,6 +60,7 @@ class DetectionScaleTest {
   }
 
   @Test
+  @Tag("long")
   void inAnHourOfLossAndPausesNoneOfSixtyNodesIsDown() {
     assertNoneIsDown(60, 3_600, 60);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A cluster backs up to S3 by its schedule, loses keys and then all disks, and gets both back. */
-@Tag("system")
+@Tag("long")
 @Timeout(600)
 class BackupTargetTest {
   private static final String TARGET = "s3://torc/shop";

@@ -130,6 +130,7 @@ class BackupTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
+  @Tag("long")
   void itFoundsAClusterOfAnySize(int nodes) {
     var data = Cluster.fresh("restored");
     int port = Ports.base(nodes);

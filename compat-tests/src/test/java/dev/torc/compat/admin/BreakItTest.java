@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The demonstrations in README.md and docs/operate/failures.md print what they say. */
-@Tag("system")
+@Tag("long")
 class BreakItTest {
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   private static final String SHOWN = "#> ";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The console in headless Chromium. console.js has the checks, and leaves screenshots beside the data of the nodes. */
-@Tag("system")
+@Tag("long")
 class ConsoleTest {
   @Test
   @Timeout(value = 10, unit = TimeUnit.MINUTES)

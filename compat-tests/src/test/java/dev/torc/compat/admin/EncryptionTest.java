@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.HostAndPort;
 
 /** A cluster with TLS for clients and between nodes, and sealed gossip. */
-@Tag("system")
+@Tag("long")
 class EncryptionTest {
   private static final int TLS_ABOVE = 4_000;
   private static final String WITHOUT_BORINGSSL = " -Dio.netty.handler.ssl.noOpenSsl=true";
@@ -175,7 +175,6 @@ class EncryptionTest {
   /** The nodes change from Java's code for TLS to BoringSSL, too. So both kinds of nodes talk to each other. */
   @Test
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
-  @Tag("long")
   void securityIsSwitchedOnNodeByNodeWhileClientsCount() throws IOException {
     var environment = new HashMap<>(Map.of("TORC_TLS_CERT_FILE", files.resolve("localhost.pem").toString(),
         "TORC_TLS_KEY_FILE", files.resolve("localhost-key.pem").toString(), "TORC_TLS_CA_CERT_FILE",

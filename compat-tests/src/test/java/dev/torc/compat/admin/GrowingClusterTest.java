@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("quiet")
 @Timeout(1200)
-@Tag("system")
+@Tag("long")
 class GrowingClusterTest {
   private static final Path README = Path.of("").toAbsolutePath().resolveSibling("README.md");
   private static final String SECTION = "## Add, replace and remove nodes";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Clients ask a node with little memory for more than it has. */
 @Tag("quiet")
-@Tag("system")
+@Tag("long")
 class MemoryTest {
   private static final int CLIENTS = 50;
   private static final int VALUE_BYTES = 10 * 1024 * 1024;

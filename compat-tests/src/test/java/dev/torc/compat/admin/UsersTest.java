@@ -38,7 +38,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 
 /** Users belong to the cluster, and clients log in as they do at a Redis server. */
-@Tag("system")
+@Tag("long")
 class UsersTest {
   private static final String SECRET = "Zq7-not-to-be-seen";
   private static final Path CRASHES = Cluster.fresh("crashes");
@@ -175,7 +175,6 @@ class UsersTest {
   }
 
   @Test
-  @Tag("long")
   void aNodeThatReachesNoMajorityServesWithTheUsersOfItsLastStop() {
     var others = List.of(cluster.pid(0), cluster.pid(2));
     cluster.kill(1);
@@ -196,7 +195,6 @@ class UsersTest {
   }
 
   @Test
-  @Tag("long")
   void theCommandsOfTheProgramLogIn() {
     var port = Integer.toString(cluster.port(0));
     assertThat(Torc.run("status", "--port", port).text()).contains("asks for a password");

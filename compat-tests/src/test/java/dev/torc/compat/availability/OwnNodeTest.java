@@ -65,6 +65,7 @@ class OwnNodeTest {
   }
 
   @Test
+  @Tag("long")
   void aMasterThatThawsRunsNothingForTheClientsThatHaveLeft() {
     cluster.up();
     int own = cluster.ports().indexOf(Integer.valueOf(master(0)));
@@ -99,6 +100,7 @@ class OwnNodeTest {
   }
 
   @Test
+  @Tag("long")
   void haproxyEndsTheConnectionsOfAFrozenNode() throws IOException {
     Program.assumeInstalled("haproxy", "haproxy");
     cluster.up();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Old deletions are reaped, while a node is away that still holds the deleted values. */
 @Tag("quiet")
-@Tag("system")
+@Tag("long")
 class ReapingTest {
   private static final int KEYS = 100;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -66,6 +66,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeThatReturnsRunsTheScriptsThatWereLoadedWithoutIt() {
     cluster.kill(2);
     String sha;
@@ -124,6 +125,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Tag("long")
   void aNodeWhoseFilesAreDamagedSaysSoAndIsWholeAgainByItself() throws IOException {
     bringToFiles("rot", 2);
     damage(largestFile(cluster.home(2).resolve("rocksdb")));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** All nodes are restarted one after another, while clients of several kinds count. */
-@Tag("system")
+@Tag("long")
 class RollingRestartTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
  * returned.
  */
 @Tag("alone")
-@Tag("system")
+@Tag("long")
 class AvailabilityTest {
   private static final Duration TIME = Duration
       .ofSeconds(Integer.getInteger("availability.seconds", TestSize.of(60, 600)));
@@ -84,7 +84,6 @@ class AvailabilityTest {
   /** The clients do not retry, and use only nodes that run. */
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
-  @Tag("long")
   void everyWriteAtOneOrAnySucceedsWithTwoOfFiveNodesGone() throws IOException {
     try (var cluster = Cluster.start("two-of-five", 5)) {
       try (var before = writesAtOneAndAny(cluster)) {

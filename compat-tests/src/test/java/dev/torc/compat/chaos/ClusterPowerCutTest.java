@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** All machines of a cluster lose their power at the same moment. */
-@Tag("system")
+@Tag("long")
 class ClusterPowerCutTest {
   private static final int NODES = 3;
   private static final int WRITES = 3_000;

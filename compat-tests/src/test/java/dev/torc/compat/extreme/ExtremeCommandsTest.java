@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
  * expression for the commands, {@code extreme.nodes} the size of the cluster, and {@code extreme.megabytes} that of the
  * large keys.
  */
-@Tag("system")
+@Tag("long")
 @Tag("alone")
 class ExtremeCommandsTest {
   private static final int SEEDS = Integer.getInteger("extreme.seeds", TestSize.of(0, 1));

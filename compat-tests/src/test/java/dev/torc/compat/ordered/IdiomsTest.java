@@ -34,6 +34,7 @@ class IdiomsTest {
 
   /** Here an executor is no replica of some keys. */
   @TestFactory
+  @Tag("long")
   Stream<DynamicTest> eachIdiomHoldsOnFiveNodes() {
     return idiomsOnNew(5);
   }

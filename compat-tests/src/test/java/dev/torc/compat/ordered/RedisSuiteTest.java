@@ -57,17 +57,27 @@ class RedisSuiteTest {
   }
 
   static Stream<String> units() {
-    return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/zset", "type/list",
-        "type/list-3", "type/stream", "type/stream-cgroups", "hyperloglog", "geo", "scan", "multi", "scripting",
-        "functions", "pubsub")
-        .filter(unit -> unit.matches(UNITS));
+    return Stream.of("type/string", "type/incr", "type/hash", "type/set", "type/list-3", "type/stream-cgroups",
+        "hyperloglog", "geo", "scan", "multi", "scripting", "functions", "pubsub").filter(unit -> unit.matches(UNITS));
   }
 
   @ParameterizedTest
   @MethodSource("units")
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
   void theTestsOfRedisPass(String unit) throws IOException {
-    pass(unit, TestSize.IS_FULL || ALWAYS_ON_THREE.contains(unit) ? cluster : alone, "--skiptest", MOVED_ELEMENTS);
+    pass(unit, TestSize.IS_FULL || ALWAYS_ON_THREE.contains(unit) ? cluster : alone);
+  }
+
+  static Stream<String> largeUnits() {
+    return Stream.of("type/zset", "type/list", "type/stream").filter(unit -> unit.matches(UNITS));
+  }
+
+  @ParameterizedTest
+  @MethodSource("largeUnits")
+  @Timeout(value = 5, unit = TimeUnit.MINUTES)
+  @Tag("long")
+  void theTestsOfLargeFilesPass(String unit) throws IOException {
+    pass(unit, TestSize.IS_FULL ? cluster : alone, "--skiptest", MOVED_ELEMENTS);
   }
 
   /** The files with tests that send thousands of commands one by one. */

@@ -234,6 +234,7 @@ class TransferTest {
   }
 
   @Test
+  @Tag("long")
   void progressDoesNotHoldForAnEmptiedClusterOrAnotherOne() throws IOException {
     var source = keep(RedisServer.start(OPEN));
     var rehearsal = follow(source);
@@ -333,6 +334,7 @@ class TransferTest {
   /** It leaves a node dead, so it comes last. */
   @Test
   @Order(Integer.MAX_VALUE)
+  @Tag("long")
   void eachCommandIsAppliedOnceWhateverIsInterrupted() {
     var source = keep(RedisServer.startRecent("redis", with(OPEN, "--repl-diskless-sync", "no")));
     var isOver = new AtomicBoolean();
