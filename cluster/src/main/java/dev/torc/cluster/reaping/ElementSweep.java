@@ -24,10 +24,16 @@ import java.util.TreeSet;
  * Each node does this for its own store, one page of elements after the other. Every replica makes the same tombstones,
  * because they keep the dots. While a page has deleted elements, the next one follows after a pause as long as the page
  * took. Otherwise the task reads one page a second.
+ *
+ * <p>
+ * After the last page it rests for longer. A busy queue leaves few elements, but the store must pass all those that it
+ * has dropped and not compacted yet.
  */
 public final class ElementSweep implements BackgroundTask {
   private static final int PAGE = 200;
   private static final long IDLE_MILLIS = 1_000;
+  /** The rest after the last page is this part of the patience. */
+  private static final int PART_OF_PATIENCE = 20;
   private static final long TIMEOUT_MILLIS = 5_000;
 
   /** A copy of a collection has ended after this time. Its elements that are still hidden will never be seen. */
@@ -103,7 +109,8 @@ public final class ElementSweep implements BackgroundTask {
   private void end(TaskContext context) {
     if (--open == 0) {
       long now = context.now().steadyMillis();
-      restUntilMillis = now + (hasDeleted ? now - beganMillis : IDLE_MILLIS);
+      long idleMillis = Math.max(IDLE_MILLIS, next.equals(ScanPoint.START) ? patienceMillis / PART_OF_PATIENCE : 0);
+      restUntilMillis = now + (hasDeleted ? now - beganMillis : idleMillis);
     }
   }
 }

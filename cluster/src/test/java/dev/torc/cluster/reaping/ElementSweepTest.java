@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ElementSweepTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
 
-  private final ReapingNet net = new ReapingNet(() -> new ElementSweep(0));
+  private ReapingNet net = new ReapingNet(() -> new ElementSweep(0));
 
   /** They count again if a deletion has seen only the later replacement. */
   @Test
@@ -33,6 +33,19 @@ class ElementSweepTest {
 
     net.at(0, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0));
     sweep();
+    assertThat(hasValue("earlier")).isFalse();
+  }
+
+  @Test
+  void afterTheLastPageItRestsForAPartOfItsPatience() {
+    net = new ReapingNet(() -> new ElementSweep(200_000));
+    replace(0, "earlier");
+    net.at(0, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0));
+    net.pass(199_000);
+    sweep();
+    assertThat(hasValue("earlier")).as("after the patience").isTrue();
+
+    net.pass(7_000);
     assertThat(hasValue("earlier")).isFalse();
   }
 
