@@ -27,7 +27,7 @@ import org.rocksdb.WriteBatch;
  * <p>
  * A rate limiter renews a collection with a short life again and again, often just after it has expired. That write
  * replaces the collection, so a batch that deletes it in between is wasted. While no client waits for the news, the
- * sweep therefore comes to such a collection after a <em>grace</em>.
+ * sweep therefore comes to such a collection after a delay.
  */
 public final class ExpiryIndex {
   private static final byte[] NOTHING = {};
@@ -35,7 +35,7 @@ public final class ExpiryIndex {
   private static final int BUCKETS = EngineConfig.MAX_SHARDS;
 
   /** Shorter than the time for which the other replicas leave an expired collection to the first one. */
-  private static final long GRACE_MILLIS = 2_000;
+  private static final long DELAY_MILLIS = 2_000;
 
   private final int shard;
   private final int shards;
@@ -44,7 +44,7 @@ public final class ExpiryIndex {
   private final byte[][] reached = new byte[BUCKETS][];
   private final List<Planned> planned = new ArrayList<>();
 
-  private long graceMillis;
+  private long delayMillis;
 
   private record Planned(Key key, long atMillis) {}
 
@@ -56,8 +56,8 @@ public final class ExpiryIndex {
   /** An entry that is due, and its key. */
   public record Due(byte[] entry, Key key) {}
 
-  public void allowGrace(boolean isAllowed) {
-    graceMillis = isAllowed ? GRACE_MILLIS : 0;
+  public void allowDelay(boolean isAllowed) {
+    delayMillis = isAllowed ? DELAY_MILLIS : 0;
   }
 
   public void forget() {
@@ -91,13 +91,13 @@ public final class ExpiryIndex {
   }
 
   /**
-   * Whether a write needs no entry, because it only puts off an expiry that is still ahead, or in its grace. The sweep
+   * Whether a write needs no entry, because it only puts off an expiry that is still ahead, or in its delay. The sweep
    * finds the key by the earlier entry, and plans to come back. A release of format 2 does not do that.
    */
   public boolean isPutOff(StoredRecord before, StoredRecord now, StepContext context) {
     long earlier = onlyExpiry(before);
     return earlier != Content.NEVER && earlier <= onlyExpiry(now)
-        && earlier > context.now().wallMillis() - Math.min(graceOf(before), graceOf(now));
+        && earlier > context.now().wallMillis() - Math.min(delayOf(before), delayOf(now));
   }
 
   /**
@@ -107,11 +107,11 @@ public final class ExpiryIndex {
   public long nextLookMillis(Due due, StoredRecord record, long wallMillis) {
     long atMillis = onlyExpiry(record);
     boolean isRenewed = atMillis != Content.NEVER && atMillis != time(due.entry);
-    return isRenewed && atMillis < wallMillis + GRACE_MILLIS ? atMillis + graceOf(record) : atMillis;
+    return isRenewed && atMillis < wallMillis + DELAY_MILLIS ? atMillis + delayOf(record) : atMillis;
   }
 
-  private long graceOf(StoredRecord record) {
-    return graceMillis > 0 && record.collectionType().isPresent() ? graceMillis : 0;
+  private long delayOf(StoredRecord record) {
+    return delayMillis > 0 && record.collectionType().isPresent() ? delayMillis : 0;
   }
 
   /** The next commit adds an entry for the key. */

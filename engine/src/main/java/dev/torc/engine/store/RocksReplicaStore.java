@@ -247,7 +247,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
 
   @Override
   public int sweepExpired(int limit, Moment at, ExpiryListener listener) {
-    expiry.allowGrace(!listener.isAwaited());
+    expiry.allowDelay(!listener.isAwaited());
     if (!at.isConfirmed() || !expiry.isDue(at.wallMillis()) || database.refusalOfAll() != null) {
       return 0;
     }

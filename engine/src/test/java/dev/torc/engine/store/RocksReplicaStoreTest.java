@@ -49,7 +49,7 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
   }
 
   @Test
-  void aRenewedCollectionHasAGraceInWhichAWriteReplacesIt() {
+  void aRenewedCollectionHasADelayInWhichAWriteReplacesIt() {
     var store = renewedCollection();
     assertThat(overdue(store, 250, false)).isEmpty();
     expire(store, NOW.wallMillis() + 400, NOW.plus(300));
@@ -59,7 +59,7 @@ class RocksReplicaStoreTest extends ReplicaStoreContract {
   }
 
   @Test
-  void aCollectionThatWasRenewedForLongHasNoGrace() {
+  void aCollectionThatWasRenewedForLongHasNoDelay() {
     var store = renewedCollection();
     expire(store, NOW.wallMillis() + 60_000);
     assertThat(overdue(store, 250, false)).isEmpty();

@@ -601,7 +601,7 @@ public final class Executor {
     end(draft);
     gathering.onAnswered(waiting.size() + draft.jobs.size());
     cache.onCommitted(draft.keys);
-    learnFence(votes, context);
+    learnFence(votes, false, context);
     retries.onPassed(votes, context);
     draft.answer(votes, context);
   }
@@ -609,7 +609,7 @@ public final class Executor {
   /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
   void onChecked(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_READ_AT_ONCE);
-    learnFence(votes, context);
+    learnFence(votes, false, context);
     retries.onPassed(votes, context);
     draft.answer(votes, context);
   }
@@ -634,13 +634,13 @@ public final class Executor {
     }
   }
 
-  /** The other replicas would refuse the stamp above a fence that a wrong clock has set. */
-  private void learnFence(Votes votes, EventContext context) {
-    learnFence(votes, 2 * context.config().maxSkewMillis(), context);
-  }
-
-  private void learnFence(Votes votes, long mostAheadMillis, EventContext context) {
-    long furthestMillis = context.now().wallMillis() + mostAheadMillis;
+  /**
+   * The other replicas would refuse the stamp above a fence that a wrong clock has set.
+   *
+   * @param mayBeTooFar whether the stamp may have been refused already, for a fence that only a minority has
+   */
+  private void learnFence(Votes votes, boolean mayBeTooFar, EventContext context) {
+    long furthestMillis = context.now().wallMillis() + (mayBeTooFar ? 1 : 2) * context.config().maxSkewMillis();
     fenceMillis = Math.max(fenceMillis > furthestMillis ? 0 : fenceMillis,
         votes.fenceMillis > furthestMillis ? 0 : votes.fenceMillis);
   }
@@ -648,12 +648,7 @@ public final class Executor {
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_AGAIN);
-    if (votes.wereLate()) {
-      // The stamp may have been too far ahead, for a fence that only a minority has.
-      learnFence(votes, context.config().maxSkewMillis(), context);
-    } else {
-      learnFence(votes, context);
-    }
+    learnFence(votes, votes.wereLate(), context);
     if (absence.isWorthIt() && !votes.differing.isEmpty()) {
       absence.onWrong();
     }
