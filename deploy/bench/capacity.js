@@ -5,16 +5,19 @@ const { Node, enterNamespace, settle } = require('./faults');
 const { findClients, redisBenchmark, workload } = require('./load');
 const { cpuMicros, nowSeconds, sum } = require('./processes');
 const { ask, freePorts, printHeading, start, startAll } = require('./servers');
-const { Table } = require('./table');
+const { Table, inRounds } = require('./table');
 
 const CLIENTS_OF_A_NODE = 8;
 const BUSIEST = 'busiest node, µs';
 const THREADS = { 'ledger %': 'torc-ledger', 'sync %': 'torc-sync', 'shard %': 'torc-shard', 'executor %': 'torc-executor',
   'event loop %': 'vert.x-event', 'any thread %': '' };
-/** The nodes and their zones. */
-const CLUSTERS = { 3: ['torc3', 1], '6-in-zones': ['torc6', 3], 6: ['torc-ring6', 1] };
+/**
+ * The zones and the names of the clusters. Two clusters of three share nothing but the machine. So they show the best
+ * result that six nodes can have on it.
+ */
+const CLUSTERS = { 3: [1, 'torc3'], '6-in-zones': [3, 'torc6'], 6: [1, 'torc-ring6'], 'twice-3': [1, 'torc-a3', 'torc-b3'] };
 
-/** Six nodes on few cores compile for many minutes, so that time does not count. Java may end a compiler's thread. */
+/** Java may end a compiler's thread at any time. */
 function threadsWithoutCompiler(pid) {
   return fs.readdirSync(`/proc/${pid}/task`).flatMap(id => {
     const task = `${pid}/task/${id}`;
@@ -29,39 +32,51 @@ function threadsWithoutCompiler(pid) {
 
 const microsWithoutCompiler = pid => sum(threadsWithoutCompiler(pid).map(thread => thread.micros));
 
-async function busiest(server, test, clients, seconds) {
-  const times = () => server.pids.map(microsWithoutCompiler);
+async function busiest(servers, test, clients, seconds) {
+  const times = () => servers.flatMap(server => server.pids).map(microsWithoutCompiler);
   const before = times();
-  const figures = await workload(server, test, seconds,
-    { CLIENTS: CLIENTS_OF_A_NODE * server.ports.length, ...clients === 'routing' && { ROUTING: 1 } });
-  return { ...figures, [BUSIEST]: Math.max(...times().map((time, i) => time - before[i])) / figures['ops/s'] / seconds };
+  const loads = await Promise.all(servers.map(server => workload(server, test, seconds,
+    { CLIENTS: CLIENTS_OF_A_NODE * server.ports.length, ...clients === 'routing' && { ROUTING: 1 } })));
+  const [rate, errors] = ['ops/s', 'errors'].map(column => sum(loads.map(figures => figures[column])));
+  const spent = times().map((time, i) => (time - before[i]) / rate / seconds);
+  return { 'ops/s': rate, errors, 'all nodes, µs': sum(spent), [BUSIEST]: Math.max(...spent) };
 }
 
-/** One cluster runs at a time. Twice the nodes compile twice as much, so they get twice the warm-ups. */
+/**
+ * The servers run one after the other. Twice the nodes compile twice as much, so they get twice the warm-ups. All use
+ * only Java's quick compiler, because six nodes on few cores need many minutes for the other one.
+ */
 async function scaleOut(options) {
   findClients();
+  process.env.TORC_JAVA_OPTS = `-XX:TieredStopAtLevel=1 ${process.env.TORC_JAVA_OPTS ?? ''}`;
   await printHeading(options);
   const table = new Table();
   for (const nodes of options.servers) {
-    const [name, zones] = CLUSTERS[nodes];
-    const server = await start(name, options, { torc: ['--zones', zones] });
-    for (let round = 1 - options.warmUps * server.ports.length / 3; round <= options.rounds; round++) {
+    const [zones, ...names] = CLUSTERS[nodes];
+    const servers = [];
+    for (const name of names) {
+      servers.push(await start(name, options, { torc: ['--zones', zones] }));
+    }
+    const warmUps = options.warmUps * sum(servers.map(server => server.ports.length)) / 3;
+    await inRounds(table, { warmUps, rounds: options.rounds }, async rows => {
       for (const test of options.tests) {
         for (const clients of options.clients) {
-          (round > 0 ? table : new Table()).add({ test, clients, nodes }, await busiest(server, test, clients, options.seconds));
+          rows.add({ test, clients, nodes }, await busiest(servers, test, clients, options.seconds));
         }
       }
-    }
-    await server.down();
+    });
+    await Promise.all(servers.map(server => server.down()));
   }
-  table.compare(BUSIEST, '3', () => ({ nodes: '3' })).print();
+  ['3', 'twice-3'].forEach(nodes => table.compare(BUSIEST, nodes, () => ({ nodes })));
+  table.print();
 }
 
 /** Each node runs as on 16 cores. The table has the greatest share of each kind of thread on any node. */
 async function manyCores(options) {
   findClients();
   process.env.TORC_JAVA_OPTS = `-XX:ActiveProcessorCount=16 ${process.env.TORC_JAVA_OPTS ?? ''}`;
-  process.env.TORC_MEMORY ??= '4GiB';
+  // With less, the nodes start fewer threads.
+  process.env.TORC_MEMORY ??= '12GiB';
   const table = new Table();
   for (const server of await startAll(options)) {
     for (let round = 1 - options.warmUps; round <= options.rounds; round++) {
@@ -128,7 +143,7 @@ module.exports = {
   'scale-out': {
     about: 'the CPU time of the busiest of three and of six nodes for one operation',
     ...choices,
-    options: { ...choices, rounds: 3, 'warm-ups': 5, seconds: 4 },
+    options: { ...choices, rounds: 3, 'warm-ups': 1, seconds: 5 },
     run: scaleOut,
   },
   'many-cores': {
