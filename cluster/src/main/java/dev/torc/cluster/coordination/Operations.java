@@ -5,6 +5,7 @@ import dev.torc.cluster.commit.ordered.Executor;
 import dev.torc.cluster.commit.ordered.OrderedCoordination;
 import dev.torc.cluster.commit.ordered.PublicationCoordination;
 import dev.torc.cluster.commit.ordered.Publications;
+import dev.torc.cluster.commit.ordered.SegmentsWriteCoordination;
 import dev.torc.cluster.coordination.element.ElementsCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
@@ -57,6 +58,8 @@ final class Operations {
       case Request.Execute execute -> executor.of(execute, target, context);
       case Request.Write write when write.level() == Level.STRONG ->
         OrderedCoordination.of(write, executor, target);
+      case Request.Write write when SegmentsWriteCoordination.isNeeded(write) ->
+        new SegmentsWriteCoordination(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
       case Request.Read read when read.selected() instanceof Selected.Range range ->
         new RangeCoordination(read, range, target);

@@ -15,6 +15,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
@@ -50,7 +51,7 @@ public final class KvCommands {
       return;
     }
     withContext(by.key(get.key()), get.terms().after().orElse(Bytes.EMPTY), reply, after -> {
-      var read = read(get.key(), get.terms(), after, by);
+      var read = read(get.key(), get.terms(), SegmentedValues.unmarked(after), by);
       strings.read(read, true, by, outcome -> reply
           .accept(OutcomeReplies.isError(outcome) ? OutcomeReplies.error(outcome) : found(read, outcome)));
     });

@@ -1,10 +1,13 @@
 package dev.torc.cluster.version;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import java.util.Optional;
 
-/** Turns the record of a string in segments into the one that a client gets. */
+/** Turns the record of a string in segments into the one that a client gets, and marks its context. */
 public final class SegmentedValues {
+  /** As the single dot of a context, it says that the context covers segments. No write has it. */
+  private static final Optional<Dot> MARK = Optional.of(new Dot(Dot.BATCHES, Long.MAX_VALUE));
 
   private SegmentedValues() {}
 
@@ -41,8 +44,34 @@ public final class SegmentedValues {
     return new StoredRecord(record.version(),
         record.siblings().stream().filter(it -> whole.isPresent() || !it.content().hasSegments())
             .map(it -> it.content().hasSegments()
-                ? it.with(Content.of(whole.get(), it.content().expiresAtMillis()))
+                ? it.with(joined(it.content(), whole.get()))
                 : it)
             .toList());
+  }
+
+  /** The string keeps the origin of its segments. No stored string has an origin. */
+  private static Content joined(Content segments, Bytes whole) {
+    return new Content(false, whole, segments.expiresAtMillis(), new CollectionState(ValueType.STRING,
+        VersionVector.EMPTY, VersionVector.EMPTY, 0, segments.collection().origin()));
+  }
+
+  /** What the reader of a record has seen. It is marked if a sibling was {@link #joined}. */
+  public static Context contextOf(StoredRecord record) {
+    boolean isJoined = record.siblings().stream().map(Sibling::content)
+        .anyMatch(it -> !it.isCollection() && !it.collection().origin().equals(CollectionState.NO_ORIGIN));
+    return isJoined ? new Context(record.version(), MARK) : Context.of(record.version());
+  }
+
+  public static boolean isMarked(Context context) {
+    return context.dot().equals(MARK);
+  }
+
+  public static Context unmarked(Context context) {
+    return isMarked(context) ? Context.of(context.version()) : context;
+  }
+
+  /** The part of a context that covers no state of the segments. Batches write them. */
+  public static Context withoutSegments(Context context) {
+    return Context.of(context.version().withoutBaseline().without(Dot.BATCHES));
   }
 }

@@ -140,6 +140,10 @@ public final class VersionVector {
         : new VersionVector(Arrays.copyOf(keptActors, size), Arrays.copyOf(keptHlcs, size));
   }
 
+  VersionVector withoutBaseline() {
+    return without(EVERY_ACTOR);
+  }
+
   /** Without what it says of one actor. */
   public VersionVector without(long actor) {
     int place = indexOf(actor);

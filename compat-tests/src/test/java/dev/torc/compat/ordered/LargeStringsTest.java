@@ -45,6 +45,19 @@ class LargeStringsTest {
   }
 
   @Test
+  void aChangeStaysASiblingOfAWriteThatHasNotSeenIt() {
+    var context = ((List<?>) reader.call("KV.GET", key)).get(3);
+    writer.call("APPEND", key, "more");
+    reader.call("KV.SET", key, "short", "CONTEXT", context);
+    var found = (List<?>) reader.call("KV.GET", key);
+    assertThat(found.get(5).toString()).contains("short", VALUE + "more");
+
+    reader.call("KV.SET", key, "both", "CONTEXT", found.get(3));
+    assertThat((List<?>) ((List<?>) writer.call("KV.GET", key)).get(5)).hasSize(1);
+    assertThat(writer.call("GET", key)).isEqualTo("both");
+  }
+
+  @Test
   void itIsAStringWithItsExpiry() {
     assertThat(reader.pipeline(List.of(List.of("TYPE", key), List.of("STRLEN", key),
         List.of("GETRANGE", key, BEFORE.length() - 1, BEFORE.length() + 3))))

@@ -113,10 +113,17 @@ public final class OrderedCoordination extends Coordination {
   }
 
   public static OrderedCoordination of(Request.Write write, Executor own, ReplyTarget target) {
-    var work = new Work.OnRecord(Optional.empty(), Optional.of(write.content()), write.keepsExpiry());
+    return of(write, Optional.empty(), own, target);
+  }
+
+  /** @param expected if present, the write is refused unless it covers all siblings */
+  static OrderedCoordination of(Request.Write write, Optional<Context> expected, Executor own, ReplyTarget target) {
+    var work = new Work.OnRecord(expected, Optional.of(write.content()), write.keepsExpiry());
     return onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
       var version = reply.record().version();
-      return new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas);
+      return reply.isWritten()
+          ? new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas)
+          : new Outcome.Refused(Outcome.Reason.CONTENTION, "the key has changed");
     });
   }
 

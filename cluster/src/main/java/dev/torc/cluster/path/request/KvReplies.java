@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.ContextText;
@@ -57,7 +58,7 @@ public final class KvReplies {
   private static RespValue found(Key key, StoredRecord record, Optional<Sibling> value, long now, Level level,
       Outcome.Found found) {
     return RespValue.map(VALUE, ValueReplies.bulk(value),
-        CONTEXT, context(key, Context.of(record.version())),
+        CONTEXT, context(key, SegmentedValues.contextOf(record)),
         SIBLINGS, RespValue.array(siblings(record, now)),
         LEVEL, level(level), REPLICAS, RespValue.integer(found.replicas()),
         STALE, found.staleMillis() == Outcome.Found.UNKNOWN_AGE

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
+import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.PopReceipts;
@@ -26,6 +27,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
@@ -59,6 +61,7 @@ public final class SimConnection implements Caller {
   private final Loop loop;
   private final SimRequests requests;
   private final KeyCommands keys;
+  private final KvCommands kv;
   private final KeyOrder order = new KeyOrder();
   private final SimWaiters waiters;
   private ConnectionTerms terms;
@@ -71,8 +74,10 @@ public final class SimConnection implements Caller {
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
     var levels = new Levels(Level.SLOPPY, Level.SLOPPY, cluster.mutant().config().maxTimeoutMillis(), () -> POLICIES);
-    this.keys = new KeyCommands(new KeyRequests(loop, requests, requests, levels, node::ring,
-        cluster.config().reaping().graceMillis(), waiters), waiters, SimPrograms.LIMITS, true);
+    var ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
+        waiters);
+    this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);
+    this.kv = new KvCommands(ofKeys);
     this.terms = ConnectionTerms.fresh(line).withIdentity(Identity.first(UserTable.OPEN));
   }
 
@@ -195,7 +200,15 @@ public final class SimConnection implements Caller {
     @Override
     public void start(boolean asOrdered) {
       resume(() -> {
-        if (program instanceof Program.Words it) {
+        if (command instanceof KvCommand.Get it) {
+          kv.get(it, by, this::answer);
+        } else if (command instanceof KvCommand.Set it) {
+          kv.set(it, by, this::answer);
+        } else if (command instanceof KvCommand.Del it) {
+          kv.delete(it, by, this::answer);
+        } else if (command instanceof StrongCommand.KvCas it) {
+          kv.swap(it, by, this::answer);
+        } else if (program instanceof Program.Words it) {
           keys.run(new CommandCall(it.words(), command, SimConnection.this, by, this::answer),
               asOrdered ? path.inRun() : path);
         } else {

@@ -1,0 +1,60 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.coordination.operation.CompositeCoordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SegmentedValues;
+import java.util.Optional;
+
+/**
+ * A write whose context covers a string in segments. A plain write would delete the segments, and a concurrent change
+ * of the string needs them to be a sibling.
+ *
+ * <p>
+ * So only a batch replaces them, if the context still covers the whole key. Otherwise, and without a majority, the
+ * write is a plain one that leaves the segments as its sibling.
+ */
+public final class SegmentsWriteCoordination extends CompositeCoordination {
+  private final Request.Write write;
+  private final Context seen;
+  private final Executor executor;
+
+  /** Null until the ordered attempt has failed. */
+  private Outcome failure;
+
+  public SegmentsWriteCoordination(Request.Write write, Executor executor, ReplyTarget target) {
+    super(target, write.terms().timeoutMillis());
+    this.write = write;
+    this.seen = SegmentedValues.unmarked(write.causality().context().orElseThrow());
+    this.executor = executor;
+  }
+
+  public static boolean isNeeded(Request.Write write) {
+    var context = write.causality().context();
+    return context.isPresent() && SegmentedValues.isMarked(context.get());
+  }
+
+  @Override
+  public void start(EventContext context) {
+    context.open(OrderedCoordination.of(write, Optional.of(seen), executor, new ReplyTarget.Part(this)));
+  }
+
+  @Override
+  public void onPart(Outcome outcome, EventContext context) {
+    if (failure == null && !(outcome instanceof Outcome.Written)) {
+      failure = outcome;
+      var beside = new Causality(Optional.of(SegmentedValues.withoutSegments(seen)), Context.NOTHING,
+          write.causality().latestOnly());
+      context.open(new Request.Write(write.key(), write.content(), write.keepsExpiry(), beside, write.terms(),
+          write.line()), new ReplyTarget.Part(this));
+    } else {
+      context.reply(this,
+          outcome instanceof Outcome.Refused && failure instanceof Outcome.Uncertain ? failure : outcome);
+      context.end(this);
+    }
+  }
+}
