@@ -72,12 +72,23 @@ final class FrameSocket {
 
   /** False if too many bytes are already waiting. */
   boolean send(ByteWriter message) {
-    boolean taken = !ended && hasRoomFor(message) && outgoing.offer(message);
-    if (taken && !leaving) {
+    boolean taken = queue(message);
+    if (taken) {
+      sendQueued();
+    }
+    return taken;
+  }
+
+  /** As {@link #send(ByteWriter)}, but the message waits for the next one that is sent, or for {@link #sendQueued}. */
+  boolean queue(ByteWriter message) {
+    return !ended && hasRoomFor(message) && outgoing.offer(message);
+  }
+
+  void sendQueued() {
+    if (!leaving) {
       leaving = true;
       turn.atEnd(this::write);
     }
-    return taken;
   }
 
   /** Until the other end is known to be a peer, it gets no memory for messages of several frames. */

@@ -52,6 +52,7 @@ final class PeerLink {
   private final Runnable onChange;
   private final Backoff backoff;
   private final Deque<Held> held = new ArrayDeque<>();
+  private final ForwardedRequests forwarded;
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
@@ -93,6 +94,8 @@ final class PeerLink {
     this.memory = memory;
     this.machines = machines;
     this.turn = turn;
+    this.forwarded = new ForwardedRequests(turn::lacksCores, action -> turn.after(ForwardedRequests.MOST_NANOS, action),
+        this::sendQueued);
     this.written = written;
     this.peer = peer;
     this.onChange = onChange;
@@ -153,15 +156,24 @@ final class PeerLink {
   }
 
   boolean send(PeerMessage message) {
-    return ready && onSent(send(written.of(message, format)), message);
+    return ready && onQueued(queue(written.of(message, format)), message);
   }
 
-  private boolean onSent(boolean isSent, PeerMessage message) {
-    if (isSent && !owesAnswer && expectsAnswer(message)) {
+  private void sendQueued() {
+    if (socket != null) {
+      socket.sendQueued();
+    }
+  }
+
+  private boolean onQueued(boolean isQueued, PeerMessage message) {
+    if (isQueued) {
+      forwarded.onQueued(message);
+    }
+    if (isQueued && !owesAnswer && expectsAnswer(message)) {
       owesAnswer = true;
       askedNanos = SystemClock.nanos();
     }
-    return isSent;
+    return isQueued;
   }
 
   private static boolean expectsAnswer(PeerMessage message) {
@@ -181,8 +193,8 @@ final class PeerLink {
   }
 
   /** A large request does not pass those that are held. */
-  private boolean send(ByteWriter request) {
-    return (!isLarge(request) || held.isEmpty() && socket.reserve(request.size())) && socket.send(request);
+  private boolean queue(ByteWriter request) {
+    return (!isLarge(request) || held.isEmpty() && socket.reserve(request.size())) && socket.queue(request);
   }
 
   private boolean isLarge(ByteWriter request) {
@@ -195,7 +207,7 @@ final class PeerLink {
       return false;
     }
     var bytes = written.of(request, format);
-    if (onSent(send(bytes), request)) {
+    if (onQueued(queue(bytes), request)) {
       return true;
     }
     return isLarge(bytes) && bytes.size() <= settings.queueLimitBytes() && isAwaited.test(request.id())
@@ -315,7 +327,9 @@ final class PeerLink {
     if (ready) {
       owesAnswer = false;
       wasOwing = false;
-      machines.onPeerMessage(0, PeerCodec.decode(message, format));
+      var decoded = PeerCodec.decode(message, format);
+      forwarded.onReceived(decoded);
+      machines.onPeerMessage(0, decoded);
       return;
     }
     if (message.length == 0) {
