@@ -5,7 +5,6 @@ import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * The siblings of a key as one {@link Counter}.
@@ -25,8 +24,8 @@ final class CountedSiblings {
   private final List<Sibling> valid = new ArrayList<>();
   private final Counter counter;
   private final long expiresAtMillis;
-  /** The latest text that is no number; null if there is none. */
-  private Sibling text;
+  /** The latest string or deletion; null if there is none. */
+  private final Sibling latest;
 
   /** @param siblings sorted by dot, without those of collections */
   CountedSiblings(List<Sibling> siblings, long wallMillis) {
@@ -39,6 +38,9 @@ final class CountedSiblings {
       ruling = ruling();
     }
     expiresAtMillis = ruling.map(it -> it.content().expiresAtMillis()).orElse(Content.NEVER);
+    latest = siblings.stream()
+        .filter(it -> !it.content().isCount() && (valid.contains(it) || it.content().isDeletion()))
+        .max(Sibling::byRank).orElse(null);
     var joined = Counter.NONE;
     for (var sibling : siblings) {
       joined = joined.join(counter(sibling));
@@ -63,17 +65,12 @@ final class CountedSiblings {
 
   private Counter counter(Sibling sibling) {
     var content = sibling.content();
-    boolean isValid = valid.contains(sibling);
     if (content.isCount()) {
-      return isValid ? content.counter() : Counter.NONE;
+      return valid.contains(sibling) ? content.counter() : Counter.NONE;
     }
-    if (!isValid && !content.isDeletion()) {
-      return content.counter();
-    }
-    var number = isValid ? Decimal.parse(content.value()) : OptionalLong.empty();
-    boolean isLater = text == null || start(sibling).compareTo(start(text)) > 0;
-    text = isValid && number.isEmpty() && isLater ? sibling : text;
-    return Counter.startedBy(start(sibling), number, content.counter());
+    return sibling.equals(latest)
+        ? Counter.startedBy(start(sibling), Decimal.parse(content.value()), content.counter())
+        : content.counter();
   }
 
   /**
@@ -90,8 +87,9 @@ final class CountedSiblings {
 
   /** What clients see: a number, a text, or a tombstone. */
   Sibling value() {
-    if (text != null && start(text).equals(counter.started())) {
-      return text;
+    boolean isText = latest != null && !latest.content().isTombstone() && counter.start().isEmpty();
+    if (isText && start(latest).equals(counter.started())) {
+      return latest;
     }
     return isPresent()
         ? valid.getLast().with(Content.of(counter, expiresAtMillis))

@@ -96,6 +96,19 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return siblings.isEmpty() ? Optional.empty() : Optional.of(ranked().getLast());
   }
 
+  /**
+   * The rank of a value of a batch that replaces all siblings. A count passes on the rank of its start value. Its own
+   * rank would hide a concurrent deletion of the earlier counts.
+   */
+  public long inheritedRank() {
+    long rank = 0;
+    for (var sibling : siblings) {
+      var counter = sibling.content().counter();
+      rank = Math.max(rank, counter.isCount() ? counter.started().hlc() : sibling.rank());
+    }
+    return rank;
+  }
+
   /** The siblings in the order of their ranks, the latest last. */
   public List<Sibling> ranked() {
     return siblings.size() < 2 ? siblings : siblings.stream().sorted(Sibling::byRank).toList();

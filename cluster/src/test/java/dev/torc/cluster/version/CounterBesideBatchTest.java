@@ -24,6 +24,13 @@ class CounterBesideBatchTest {
     assertThat(shown(counted(BATCH).merge(plain))).isEqualTo("51");
   }
 
+  @Test
+  void aCountDoesNotChangeWhichOfTwoValuesOfOneRankIsTheLatest() {
+    var tied = BATCH.merge(replaced(StoredRecord.EMPTY, "50", new Dot(7, 100)));
+    assertThat(shown(tied)).isEqualTo("50");
+    assertThat(shown(counted(tied))).isEqualTo("51");
+  }
+
   private static StoredRecord replaced(StoredRecord record, String value, Dot dot) {
     return record.replacedBy(Content.of(Bytes.of(value)), VersionVector.EMPTY, dot);
   }

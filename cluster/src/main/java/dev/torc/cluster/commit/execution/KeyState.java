@@ -383,7 +383,7 @@ final class KeyState {
     if (!isWritten()) {
       return new KeyResult(copy, StoredRecord.EMPTY, head.summary, KeyResult.Elements.KEPT);
     }
-    long inherited = copy.root.latest().map(Sibling::rank).orElse(0L);
+    long inherited = copy.root.inheritedRank();
     var record = record().withRank(Math.max(inherited, Math.max(1, head.hlc - Hlc.atMillis(rankLagMillis))));
     if (published != null) {
       return new KeyResult(copy, record.withElements(published), head.summary, KeyResult.Elements.UNKNOWN);
