@@ -102,9 +102,9 @@ public sealed interface Outcome {
 
   /**
    * @param held the value that the key has, if it was not swapped
-   * @param version of the key afterwards
+   * @param context covers the key afterwards
    */
-  record Swapped(boolean isDone, Optional<Bytes> held, VersionVector version) implements Outcome {}
+  record Swapped(boolean isDone, Optional<Bytes> held, Context context) implements Outcome {}
 
   record Listed(List<Key> keys, ScanPoint next) implements Outcome {}
 

@@ -73,7 +73,7 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       session.onWritten(write.key(), Context.of(changed.version()), reached(write.level(), changed.replicas(), holders),
           holders);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap) {
-      session.onChanged(swap.key(), swapped.version(), holders);
+      session.onChanged(swap.key(), swapped.context().version(), holders);
     } else if (outcome instanceof Outcome.Executed executed) {
       learn(executed);
     }

@@ -10,7 +10,6 @@ import dev.torc.cluster.notification.KeyEvent.Kind;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
@@ -36,9 +35,9 @@ class KeyEventTest {
   void aSwapIsAnEventOnlyIfItWasDone() {
     var swap = new Request.Swap(A, Context.NOTHING, VALUE, false, Terms.of(Level.STRONG));
 
-    assertThat(KeyEvent.of(swap, new Outcome.Swapped(true, Optional.empty(), VersionVector.EMPTY)))
+    assertThat(KeyEvent.of(swap, new Outcome.Swapped(true, Optional.empty(), Context.NOTHING)))
         .containsExactly(new KeyEvent(Kind.SET, A));
-    assertThat(KeyEvent.of(swap, new Outcome.Swapped(false, Optional.empty(), VersionVector.EMPTY))).isEmpty();
+    assertThat(KeyEvent.of(swap, new Outcome.Swapped(false, Optional.empty(), Context.NOTHING))).isEmpty();
   }
 
   @Test

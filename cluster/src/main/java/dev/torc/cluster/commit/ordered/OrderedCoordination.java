@@ -20,6 +20,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -133,7 +134,7 @@ public final class OrderedCoordination extends Coordination {
       var held = reply.record().latestLive(nowMillis).map(Sibling::content);
       return held.filter(Content::isCollection).isPresent()
           ? Refusals.wrongType()
-          : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), reply.record().version());
+          : new Outcome.Swapped(reply.isWritten(), held.map(Content::value), SegmentedValues.contextOf(reply.record()));
     });
   }
 
@@ -160,7 +161,7 @@ public final class OrderedCoordination extends Coordination {
       }
       var reply = RecordReply.decode(executed.reply());
       return reply.isWritten() || reply.existed()
-          ? new Outcome.Swapped(reply.isWritten(), Optional.empty(), reply.record().version())
+          ? new Outcome.Swapped(reply.isWritten(), Optional.empty(), Context.of(reply.record().version()))
           : changed;
     }, own, target);
   }

@@ -13,6 +13,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.ElementWrite;
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.version.Sibling;
@@ -135,7 +136,7 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   private void onDestination(StoredRecord destination, EventContext context) {
     if (asked.onlyIfAbsent() && destination.isLive(context.now().wallMillis())) {
-      finish(new Outcome.Swapped(false, Optional.empty(), destination.version()), context);
+      finish(new Outcome.Swapped(false, Optional.empty(), Context.of(destination.version())), context);
       return;
     }
     long hlc = Math.max(context.seenHlc(), Hlc.atMillis(context.now().wallMillis()));

@@ -369,7 +369,7 @@ public final class KeyRequests {
     } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write increment) {
       onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
-      writes.wrote(swap.key(), swapped.version().greatest(), Level.QUORUM.required(replicas(swap.terms())));
+      writes.wrote(swap.key(), swapped.context().version().greatest(), Level.QUORUM.required(replicas(swap.terms())));
     }
   }
 

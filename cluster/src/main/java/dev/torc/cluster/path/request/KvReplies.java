@@ -115,7 +115,7 @@ public final class KvReplies {
   public static RespValue swapped(Key key, Outcome.Swapped swapped) {
     return RespValue.map(SWAPPED, RespValue.integer(swapped.isDone() ? 1 : 0), VALUE,
         swapped.held().filter(held -> !swapped.isDone()).map(RespValue::bulk).orElse(RespValue.NIL), CONTEXT,
-        context(key, Context.of(swapped.version())));
+        context(key, swapped.context()));
   }
 
   private static Context contextOf(Outcome outcome) {

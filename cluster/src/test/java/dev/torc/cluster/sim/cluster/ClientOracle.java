@@ -76,7 +76,7 @@ public final class ClientOracle {
         onCommitted(operation, write.key(), written.context().version());
       case Outcome.Swapped swapped when operation.request instanceof Request.Swap swap -> {
         if (swapped.isDone()) {
-          onCommitted(operation, swap.key(), swapped.version());
+          onCommitted(operation, swap.key(), swapped.context().version());
         } else {
           refused.add(operation.write);
         }

@@ -49,6 +49,21 @@ class WriteBesideSegmentsTest {
   }
 
   @Test
+  void theContextOfAFailedSwapKeepsAChangeToo() {
+    var outdated = context("QUORUM");
+    call(0, "SETRANGE a 1 b");
+    var context = new SimReply(call(2, "KV.CAS a " + outdated + " lost")).strings().getLast();
+    var outcome = test.hold(BatchStep.End.class, Schedule.ANY, 2);
+    assertThat(call(0, "SETRANGE a 7 c")).isEqualTo(":8");
+    var written = test.pipe(test.connect(2), "KV.SET a new CONTEXT " + context);
+    test.pass(20);
+    outcome.release();
+    test.passUntil(() -> !written.isEmpty());
+
+    assertThat(values()).containsExactly("new", "bbaaaaac");
+  }
+
+  @Test
   void bothSidesOfAPartitionKeepTheirWritesUntilAClientResolvesThem() {
     var context = context("QUORUM");
     test.part(2, 0);
