@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** BullMQ and Laravel each empty a backlog with one call, on three nodes with the usual limits. */
 @Tag("long")
+@Tag("alone")
 class BacklogTest {
   private static final int JOBS = TestSize.of(1_500, 100_000);
 
