@@ -41,8 +41,9 @@ import org.slf4j.LoggerFactory;
 public final class Topologies {
   private static final Logger LOG = LoggerFactory.getLogger(Topologies.class);
   private static final long CHANGE_MILLIS = 10_000;
-  /** By this time, the failure detector has noticed that a node has stopped. */
+  /** By this time, the phi of a node that has stopped is above {@link #USUAL_PHI}. */
   private static final long DETECTION_MILLIS = 4_500;
+  private static final double USUAL_PHI = 1;
   private static final long BY_ITSELF = 0;
 
   private final Gossiper gossiper;
@@ -219,10 +220,15 @@ public final class Topologies {
   }
 
   private void resumePostponed(Moment now) {
-    var due = postponed.stream()
-        .filter(it -> now.steadyMillis() >= it.endMillis || it.dead.stream().noneMatch(gossiper::alive)).toList();
+    var due = postponed.stream().filter(it -> it.dead.stream().noneMatch(gossiper::alive)
+        || now.steadyMillis() >= it.endMillis && it.dead.stream().anyMatch(id -> isHeard(id, now))).toList();
     postponed.removeAll(due);
     due.forEach(it -> it.step.run());
+  }
+
+  /** After uneven heartbeats, the detector needs longer. So a silent node may still count as up. */
+  private boolean isHeard(NodeId id, Moment now) {
+    return gossiper.health(now).of(id).filter(it -> it.phi() < USUAL_PHI).isPresent();
   }
 
   private void propose(TopologyRequest request, Consumer<TopologyRequest.Result> result) {

@@ -30,14 +30,16 @@ class OperatorViewTest {
     }
   }
 
+  /** With this threshold, the detector needs about 6 s. It needs as long after uneven heartbeats. */
   @Test
   void aNodeCanBeRemovedJustAfterItsStopAndIsNotTakenForOneOfAnotherCluster() throws Exception {
     try (var nodes = new Nodes(directory)) {
       var names = List.of("a", "b", "c", "d");
-      names.forEach(
-          name -> nodes.start(name, nodes.seeds("a", "b", "c", "d"), "cluster.expect=4", "cluster.replicas=3"));
+      names.forEach(name -> nodes.start(name, nodes.seeds("a", "b", "c", "d"), "cluster.expect=4", "cluster.replicas=3",
+          "gossip.suspect-at=100"));
       names.forEach(name -> nodes.await("it is ready", () -> nodes.http(name, "/health").startsWith("200")));
       nodes.awaitUp("a", "", 4);
+      assertThat(nodes.ask("a", "", "KV.TOPOLOGY REMOVE d")).startsWith("-ERR d is up");
       nodes.stop("d");
       assertThat(nodes.ask("a", "", "KV.TOPOLOGY REMOVE d")).isEqualTo("+OK");
       try (var former = RawPeer.to(nodes.config("a").peer().port())) {
