@@ -159,6 +159,8 @@ spec:
         # A node is ready when it has caught up. So a rolling update stops the next one only then.
         readinessProbe:
           httpGet: {path: /health, port: http}
+          # Until the DNS cache has its new address, the other nodes cannot reach a pod that was made again.
+          initialDelaySeconds: 45
           periodSeconds: 2
         # A node whose disk is full, or that waits for other nodes, is not ready. A restart would not help.
         livenessProbe:

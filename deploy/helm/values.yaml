@@ -17,6 +17,9 @@ serviceAccountName: ""
 # Any keys of docs/reference/configuration.md, such as {engine.fsync: always}.
 settings: {}
 
+# How long the DNS of the cluster keeps the former address of a pod. A new pod is ready 15 s after that, at the earliest.
+dnsCacheSeconds: 30
+
 resources:
   requests: {cpu: "1", memory: 1536Mi}
   limits: {memory: 1536Mi}

@@ -73,6 +73,14 @@ class HelmChartTest {
     assertThat(all.at("StatefulSet torc/spec/template/spec/affinity").toString()).contains("requiredDuringScheduling");
   }
 
+  /** Otherwise a rolling update stops the next pod while the others still connect to the former address. */
+  @Test
+  void aPodIsNotReadyBeforeTheOthersKnowItsAddress() {
+    assertThat(Manifests.of().ofContainer("readinessProbe").toString()).contains("initialDelaySeconds=45");
+    assertThat(Manifests.of("dnsCacheSeconds=5").ofContainer("readinessProbe").toString())
+        .contains("initialDelaySeconds=20");
+  }
+
   @Test
   void aWrongValueIsRefusedByItsName() {
     assertThat(Manifests.generate("antiAffinity=hard").err()).contains("antiAffinity", "required");
