@@ -45,12 +45,12 @@ final class StringLibrary {
   private static Object part(Arguments in) {
     var text = in.text(1);
     int size = text.size();
-    int from = (int) Math.max(place(in.integer(2), size), 1);
-    int to = (int) Math.min(place(in.integer(3, -1), size), size);
+    long from = Math.max(place(in.integer(2), size), 1);
+    long to = Math.min(place(in.integer(3, -1), size), size);
     if (from > to) {
       return LuaString.EMPTY;
     }
-    return from == 1 && to == size ? text : in.string(Arrays.copyOfRange(text.array(), from - 1, to));
+    return from == 1 && to == size ? text : in.string(Arrays.copyOfRange(text.array(), (int) from - 1, (int) to));
   }
 
   private static Object octets(Arguments in) {
