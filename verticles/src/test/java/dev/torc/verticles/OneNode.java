@@ -17,7 +17,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 
 /** A cluster of one node in this process, on ports that were free. */
 public final class OneNode implements AutoCloseable {
@@ -27,6 +29,7 @@ public final class OneNode implements AutoCloseable {
    */
   private static final int PORTS = 250;
   private static final int FIRST_PORT = 24_000 + PORTS * Integer.getInteger("tests.fork", 0);
+  private static final AtomicInteger NEXT_PORT = new AtomicInteger(ThreadLocalRandom.current().nextInt(PORTS));
   private static final long PATIENCE_SECONDS = 60;
   private static final long RELEASE_SECONDS = 20;
 
@@ -63,10 +66,15 @@ public final class OneNode implements AutoCloseable {
     return NodeConfig.of(flags);
   }
 
-  /** Different free ports, below those that the system gives to outgoing connections. */
+  /**
+   * Different free ports, below those that the system gives to outgoing connections. They are taken in turn, so a call
+   * does not return a port of the calls before it, which may not be bound yet.
+   */
   public static int[] freePorts(int count) {
-    return ThreadLocalRandom.current().ints(FIRST_PORT, FIRST_PORT + PORTS).distinct().filter(OneNode::isFree)
-        .limit(count).toArray();
+    var ports = IntStream.generate(() -> FIRST_PORT + NEXT_PORT.getAndIncrement() % PORTS).limit(PORTS)
+        .filter(OneNode::isFree).limit(count).toArray();
+    assertThat(ports).as("free ports from %d on", FIRST_PORT).hasSize(count);
+    return ports;
   }
 
   private static boolean isFree(int port) {

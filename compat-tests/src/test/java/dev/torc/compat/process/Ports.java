@@ -28,6 +28,7 @@ public final class Ports {
    */
   private static final FileLock RANGE = takeRange();
   private static final int FIRST = LOWEST + (int) RANGE.position() * EACH;
+  private static int next = ThreadLocalRandom.current().nextInt(EACH);
 
   private Ports() {}
 
@@ -47,11 +48,15 @@ public final class Ports {
     }
   }
 
-  /** The first client port of so many nodes with consecutive client ports. All of their ports are free. */
-  public static int base(int nodes) {
-    for (int attempt = 0; attempt < 1_000; attempt++) {
-      int base = ThreadLocalRandom.current().nextInt(FIRST, FIRST + EACH - nodes);
-      if (allFree(base, nodes)) {
+  /**
+   * The first client port of so many nodes with consecutive client ports. All of their ports are free. Ports are taken
+   * in turn, so a call does not return a port of the calls before it, which may not be bound yet.
+   */
+  public static synchronized int base(int nodes) {
+    for (int attempt = 0; attempt < EACH; attempt++) {
+      int base = FIRST + (next + attempt) % EACH;
+      if (base + nodes <= FIRST + EACH && allFree(base, nodes)) {
+        next = base + nodes - FIRST;
         return base;
       }
     }
