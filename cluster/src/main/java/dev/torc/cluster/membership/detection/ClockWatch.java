@@ -37,6 +37,9 @@ public final class ClockWatch {
   private static final int ROUNDS = 5;
   /** An echo of an older heartbeat proves nothing. */
   private static final int HEARTBEATS = 16;
+  /** A clock that drifts must not cause requests all the time. So a small difference is confirmed only so often. */
+  private static final int ROUNDS_PER_DRIFT = 30;
+  private static final int DRIFT_MILLIS = 500;
 
   private final int maxSkewMillis;
   private final OwnPauses pauses;
@@ -50,6 +53,7 @@ public final class ClockWatch {
   /** Each peer's time of day minus this node's steady time. A jump of this node's clock does not change it. */
   private final TreeMap<NodeId, Long> offsetMillis = new TreeMap<>();
   private ConfirmedTime confirmed = ConfirmedTime.NONE;
+  private long confirmedInRound;
 
   private record Sent(MemberDigest digest, Moment at) {}
 
@@ -112,6 +116,7 @@ public final class ClockWatch {
       }
     }
     int majority = (monitors.size() + 1) / 2 + 1;
+    var before = confirmed;
     if (monitors.isEmpty()) {
       confirmed = ConfirmedTime.ALONE;
     } else if (ConfirmedTime.ALONE.equals(confirmed)) {
@@ -125,6 +130,7 @@ public final class ClockWatch {
           && Math.abs(it.offsetMillis() - median) <= maxSkewMillis / 2;
       confirmed = stands || agreeing(median, offsets) < majority ? confirmed : new ConfirmedTime.Agreed(median);
     }
+    confirmedInRound = confirmed.equals(before) ? confirmedInRound : round;
     return confirmed;
   }
 
@@ -142,7 +148,12 @@ public final class ClockWatch {
 
   /** Whether the monitors must be asked for their time. In a large cluster they send no heartbeats to this node. */
   public boolean needsSamples(Moment now) {
-    return !trusted || !followsMachine(now);
+    return !trusted || !followsMachine(now) && (round - confirmedInRound >= ROUNDS_PER_DRIFT || !isDrift(now));
+  }
+
+  private boolean isDrift(Moment now) {
+    return confirmed instanceof ConfirmedTime.Agreed it
+        && Math.abs(now.wallMillis() - now.steadyMillis() - it.offsetMillis()) < DRIFT_MILLIS;
   }
 
   /** Whether the sender of a message needs an echo of its heartbeat, to compare the clocks. */

@@ -83,6 +83,23 @@ class ClockWatchTest {
     assertThat(watch.review(peer -> true)).contains(new Judgement(false, -5_952));
   }
 
+  @Test
+  void afterAConfirmationAJumpIsCheckedAtOnceAndADriftAfterThirtyRounds() {
+    var start = new Moment(0, NOW);
+    var drifted = new Moment(0, NOW + 300);
+    assertThat(watch.needsSamples(start)).isTrue();
+    watch.observe(new NodeId(1), NOW, List.of(), start, 0);
+    watch.confirm(List.of(new NodeId(1)), start);
+    assertThat(watch.needsSamples(new Moment(0, NOW + 500))).isTrue();
+    assertThat(watch.needsSamples(new Moment(0, NOW - 500))).isTrue();
+    for (int round = 1; round <= 30; round++) {
+      assertThat(watch.needsSamples(drifted)).isFalse();
+      watch.onRound(heartbeat(round), start);
+    }
+    assertThat(watch.needsSamples(drifted)).isTrue();
+    assertThat(watch.needsSamples(start)).isFalse();
+  }
+
   private static MemberDigest heartbeat(long number) {
     return new MemberDigest(new NodeId(9), 1, 1, number);
   }
