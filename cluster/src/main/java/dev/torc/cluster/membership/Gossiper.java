@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Keeps the list of members the same on all nodes by gossip, without a leader.
@@ -192,6 +193,7 @@ public final class Gossiper {
     long wallMillis = event.now.wallMillis();
     var live = targets.live(config.fanout(), Optional.empty());
     beat(live, event);
+    detector.onRound();
     if (!formed()) {
       live.forEach(peer -> event.send(peer, composer.syn(wallMillis, policies.digest(), epoch)));
     } else if (round % ROUNDS_PER_EXCHANGE == 1 && !live.isEmpty()) {
@@ -287,11 +289,13 @@ public final class Gossiper {
     fetchIfViewsDiffer(syn.view(), from, event);
   }
 
+  /** The votes in it may be old. If the sender has missed the end of one, it alone gets the entry of the suspect. */
   private void onAck(Ack ack, Contact from, CurrentEvent event) {
     learnEntries(ack.entries(), event);
     learnDigests(ack.beats(), event);
-    learnVotes(ack.suspicions());
-    sendWanted(ack.wants(), from, event);
+    var missed = ack.suspicions().stream().filter(detector::canRefute).map(Suspicion::suspect);
+    sendWanted(Stream.concat(ack.wants().stream(), missed).toList(), from, event);
+    learnVotes(ack.suspicions().stream().filter(vote -> !detector.canRefute(vote)).toList());
     fetchIfViewsDiffer(ack.view(), from, event);
   }
 

@@ -102,7 +102,7 @@ class DetectionScaleTest {
   }
 
   static IntStream sizes() {
-    return TestSize.of(IntStream.of(5, 60), IntStream.of(5, 60, 1_000));
+    return TestSize.of(IntStream.of(5, 60, 300), IntStream.of(5, 60, 300, 1_000));
   }
 
   /** The votes of such a minute must also end. Otherwise they would keep a thousand nodes busy long after it. */

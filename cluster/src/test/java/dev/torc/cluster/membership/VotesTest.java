@@ -3,6 +3,8 @@ package dev.torc.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.membership.GossipEffect.PeerUp;
+import dev.torc.cluster.message.GossipMessage.Ack;
+import dev.torc.cluster.message.GossipMessage.Ack2;
 import dev.torc.cluster.message.GossipMessage.Beat;
 import dev.torc.cluster.message.Suspicion;
 import java.util.List;
@@ -36,6 +38,22 @@ class VotesTest {
         .anyMatch(effect -> effect instanceof GossipEffect.SendGossip send && send.message() instanceof Beat);
     accused.gossiper.onGossip(beat, new Contact(sender.host(), sender.peerPort(), 1), accused.moment());
     assertThat(accused.gossiper.onTick(accused.moment())).as("the same vote again").isEmpty();
+  }
+
+  @Test
+  void aNodeThatMissedTheEndOfAVoteGetsTheLaterHeartbeatInAnExchange() {
+    var net = standing(3);
+    var suspect = net.nodes.get(2).gossiper.self();
+    var sender = net.nodes.get(1).gossiper.self();
+    var vote = new Suspicion(suspect.id(), suspect.generation(), suspect.heartbeat(), sender.id());
+    net.run(2_000);
+    var receiver = net.nodes.get(0);
+    var from = new Contact(sender.host(), sender.peerPort(), sender.format());
+    var ack = new Ack("c", 0, List.of(vote), List.of(), List.of(), List.of());
+    assertThat(receiver.gossiper.onGossip(ack, from, receiver.moment()))
+        .anyMatch(effect -> effect instanceof GossipEffect.SendGossip send && send.to().equals(from)
+            && send.message() instanceof Ack2 answer && answer.entries().stream()
+                .anyMatch(entry -> entry.id().equals(suspect.id()) && entry.heartbeat() > vote.heartbeat()));
   }
 
   private static GossipNet standing(int size) {

@@ -40,6 +40,11 @@ public final class Detector {
   private static final Comparator<Suspicion> BY_PAIR = Comparator.comparing(Suspicion::suspect)
       .thenComparing(Suspicion::observer);
   private static final int TRANSMISSIONS = 3;
+  /**
+   * After much loss, nearly all peers have a refuted vote, and few of their heartbeats fit into a datagram. So each is
+   * passed on for at most so many rounds. A member that has missed one gets it in an exchange of digests.
+   */
+  private static final int REFUTATION_ROUNDS = 8;
   private static final int VOTES = 2;
   /** How often the peers are reviewed that this node does not monitor. There may be a thousand of them. */
   private static final int REVIEW_MILLIS = 5_000;
@@ -163,7 +168,7 @@ public final class Detector {
       return;
     }
     if (peer.isNewerThan(vote.generation(), vote.heartbeat())) {
-      if (!peer.isAway()) {
+      if (canRefute(vote)) {
         refuted.add(peer.id);
       }
       return;
@@ -181,6 +186,17 @@ public final class Detector {
     if (suspicions.add(vote)) {
       votes.add(vote);
     }
+  }
+
+  /** Whether this node reaches the suspect, and knows a later heartbeat of it than the vote names. */
+  public boolean canRefute(Suspicion vote) {
+    Peer peer = peers.get(vote.suspect());
+    return peer != null && !peer.isAway() && peer.isNewerThan(vote.generation(), vote.heartbeat());
+  }
+
+  /** To be called after each round of gossip. */
+  public void onRound() {
+    refuted.onRound(REFUTATION_ROUNDS);
   }
 
   public void onTick(long nowMillis, Context context) {

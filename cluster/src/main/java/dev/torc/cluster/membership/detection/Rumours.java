@@ -15,8 +15,11 @@ import java.util.random.RandomGenerator;
  */
 public final class Rumours<T> {
   private final int transmissions;
-  private final TreeMap<T, Integer> sent;
+  private final TreeMap<T, Progress> sent;
   private final RandomGenerator random;
+  private long round;
+
+  private record Progress(int times, long firstRound) {}
 
   /** @param transmissions how often each is passed on, as a multiple of log2(n) */
   public Rumours(int transmissions, Comparator<T> order, RandomGenerator random) {
@@ -25,9 +28,9 @@ public final class Rumours<T> {
     this.random = random;
   }
 
-  /** Adds a change. If it is there already, its count starts again. */
+  /** Adds a change. If it is there already, it counts as new. */
   public void add(T rumour) {
-    sent.put(rumour, 0);
+    sent.put(rumour, new Progress(0, round));
   }
 
   public void drop(T rumour) {
@@ -40,7 +43,7 @@ public final class Rumours<T> {
     }
     var order = new ArrayList<>(sent.entrySet());
     Collections.shuffle(order, random);
-    order.sort(Map.Entry.comparingByValue());
+    order.sort(Comparator.comparingInt(entry -> entry.getValue().times));
     return order.stream().map(Map.Entry::getKey).toList();
   }
 
@@ -51,6 +54,13 @@ public final class Rumours<T> {
    */
   public void onSent(T rumour, int times, int members) {
     int limit = transmissions * (Integer.SIZE - Integer.numberOfLeadingZeros(members));
-    sent.computeIfPresent(rumour, (id, before) -> before + times >= limit ? null : before + times);
+    sent.computeIfPresent(rumour,
+        (id, before) -> before.times + times >= limit ? null : new Progress(before.times + times, before.firstRound));
+  }
+
+  /** Ends a round of gossip. Drops the changes that have had so many rounds, however seldom they were passed on. */
+  void onRound(int mostRounds) {
+    round++;
+    sent.values().removeIf(progress -> round - progress.firstRound >= mostRounds);
   }
 }

@@ -40,6 +40,18 @@ class RumoursTest {
   }
 
   @Test
+  void aChangeThatFitsIntoNoDatagramIsDroppedAfterItsRounds() {
+    rumours.add("old");
+    rumours.add("renewed");
+    rumours.onRound(2);
+    rumours.add("renewed");
+    rumours.onSent("old", 1, MEMBERS);
+    assertThat(rumours.leastSentFirst()).containsExactly("renewed", "old");
+    rumours.onRound(2);
+    assertThat(rumours.leastSentFirst()).containsExactly("renewed");
+  }
+
+  @Test
   void eachChangeIsPassedOnAMultipleOfTheLogarithmOfTheMembers() {
     rumours.add("news");
     rumours.onSent("news", 3 * 7 - 1, MEMBERS);
