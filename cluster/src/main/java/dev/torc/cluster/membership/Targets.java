@@ -25,6 +25,8 @@ final class Targets {
   private final RandomOrder peers;
   /** How many peers were down or unreached in the last round. */
   private int lastAway;
+  /** For how many rounds no peer was asked, although one that this node does not monitor is away. */
+  private int waitedRounds;
 
   Targets(GossipConfig config, List<Address> seeds, MemberTable table, Detector detector, RandomGenerator random) {
     this.config = config;
@@ -63,15 +65,18 @@ final class Targets {
 
   /**
    * In some rounds, a peer that is down or unreached. It may be back, or in the other half of a partition together with
-   * all its monitors. While peers come back, one is asked in each round, because a partition may have ended.
+   * all its monitors. While peers come back, one is asked in each round, because a partition may have ended. A peer
+   * that this node does not monitor sends no heartbeats to it when it is back. So then the wait has a limit.
    */
   Optional<NodeId> dead() {
     var away = detector.away();
     boolean hasReturned = away.size() < lastAway;
     lastAway = away.size();
-    if (random.nextInt(ROUNDS_PER_DEAD_PEER) > 0 && !hasReturned) {
+    waitedRounds = away.stream().allMatch(detector::isWatched) ? 0 : waitedRounds + 1;
+    if (random.nextInt(ROUNDS_PER_DEAD_PEER) > 0 && !hasReturned && waitedRounds < ROUNDS_PER_DEAD_PEER) {
       return Optional.empty();
     }
+    waitedRounds = 0;
     return away.isEmpty() ? Optional.empty() : Optional.of(away.get(random.nextInt(away.size())));
   }
 

@@ -12,9 +12,11 @@ import dev.torc.cluster.membership.detection.Monitors;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage.Ack2;
 import dev.torc.cluster.message.GossipMessage.Ping;
+import dev.torc.cluster.message.GossipMessage.Syn;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.time.Moment;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -203,6 +205,23 @@ class DetectionTest {
     assertThat(net.nodes.get(59).gossiper.alive(net.nodes.get(0).id)).isFalse();
     net.nodes.forEach(node -> node.group = 0);
     net.runUntil(10_000, () -> DetectionScaleTest.allSeeAll(net.nodes));
+  }
+
+  @Test
+  void aNodeAsksAPeerThatIsDownAndThatItDoesNotMonitorAtLeastInEveryFourthRound() {
+    var net = standing(20);
+    var dead = net.nodes.getLast();
+    var monitors = new Monitors(dead.id, DetectionConfig.DEFAULT.monitors());
+    monitors.onMembers(net.nodes.stream().map(node -> node.id).sorted().toList());
+    var asker = net.nodes.stream().filter(node -> !monitors.of(dead.id).contains(node.id)).findFirst().orElseThrow();
+    DetectionScaleTest.untilDownEverywhere(net, dead);
+    var asked = new ArrayList<Syn>();
+    net.unsent = send -> send.to().host().equals(dead.address.host()) && send.message() instanceof Syn syn
+        && syn.entries().getFirst().id().equals(asker.id) && asked.add(syn);
+    for (int i = 0; i < 20; i++) {
+      asked.clear();
+      net.runUntil(4_200, () -> !asked.isEmpty());
+    }
   }
 
   @Test

@@ -283,6 +283,11 @@ public final class Detector {
     return monitors.of(self);
   }
 
+  /** Whether this node is a monitor of the peer. */
+  public boolean isWatched(NodeId id) {
+    return peers.get(id) instanceof Peer peer && peer.isWatched;
+  }
+
   /** The peers that are down or unreached. */
   public List<NodeId> away() {
     return List.copyOf(away);
