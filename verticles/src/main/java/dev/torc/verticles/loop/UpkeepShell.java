@@ -25,10 +25,9 @@ public final class UpkeepShell {
   private final StoreLinks stores;
   private final Consumer<Effect.Event> announce;
   private final LongConsumer undelivered = this::onUndelivered;
+  private final BackgroundTicks ticks = new BackgroundTicks(this::tick, this::isBusy);
   private Peers peers;
   private LedgerState ledger;
-  private long tickedMillis = Long.MIN_VALUE / 2;
-  private long busyMillis = Long.MIN_VALUE / 2;
 
   /**
    * @param coordinator of the same loop, for effects that are ordinary operations
@@ -59,15 +58,15 @@ public final class UpkeepShell {
     return upkeep.open();
   }
 
-  /** Requests of clients quicken the pulse of the loop. Background work follows it only while it has requests too. */
   public void onTick() {
-    long nowMillis = turn.clock().now().steadyMillis();
-    busyMillis = upkeep.open() > 0 || nowMillis >= ledger.overdueAtMillis() ? nowMillis : busyMillis;
-    if (nowMillis - busyMillis > Pulse.SLOW_MILLIS
-        && nowMillis - tickedMillis < Pulse.SLOW_MILLIS - Pulse.QUICK_MILLIS) {
-      return;
-    }
-    tickedMillis = nowMillis;
+    ticks.onTick(turn.clock().now().steadyMillis());
+  }
+
+  private boolean isBusy() {
+    return upkeep.open() > 0 || turn.clock().now().steadyMillis() >= ledger.overdueAtMillis();
+  }
+
+  private void tick() {
     upkeep.onFormat(coordinator.format());
     perform(upkeep.onTick(turn.clock().now()));
   }
