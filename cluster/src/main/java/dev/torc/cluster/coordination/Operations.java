@@ -32,6 +32,7 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.protocol.command.option.Level;
 
 /** Chooses the {@link Coordination} for a request, and the node that coordinates a write. */
@@ -58,7 +59,7 @@ final class Operations {
       case Request.Execute execute -> executor.of(execute, target, context);
       case Request.Write write when write.level() == Level.STRONG ->
         OrderedCoordination.of(write, executor, target);
-      case Request.Write write when SegmentsWriteCoordination.isNeeded(write) ->
+      case Request.Write write when SegmentedValues.areSeenBy(write.causality()) ->
         new SegmentsWriteCoordination(write, executor, target);
       case Request.WriteElements write -> new ElementsCoordination(write, target);
       case Request.Read read when read.selected() instanceof Selected.Range range ->

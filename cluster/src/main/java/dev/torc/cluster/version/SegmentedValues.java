@@ -62,7 +62,12 @@ public final class SegmentedValues {
     return isJoined ? new Context(record.version(), MARK) : Context.of(record.version());
   }
 
-  public static boolean isMarked(Context context) {
+  /** Whether the context of a write is marked. No store may get such a write. */
+  public static boolean areSeenBy(Causality write) {
+    return write.context().isPresent() && isMarked(write.context().get());
+  }
+
+  private static boolean isMarked(Context context) {
     return context.dot().equals(MARK);
   }
 

@@ -33,11 +33,6 @@ public final class SegmentsWriteCoordination extends CompositeCoordination {
     this.executor = executor;
   }
 
-  public static boolean isNeeded(Request.Write write) {
-    var context = write.causality().context();
-    return context.isPresent() && SegmentedValues.isMarked(context.get());
-  }
-
   @Override
   public void start(EventContext context) {
     context.open(OrderedCoordination.of(write, Optional.of(seen), executor, new ReplyTarget.Part(this)));

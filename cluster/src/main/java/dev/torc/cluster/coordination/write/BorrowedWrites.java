@@ -12,6 +12,7 @@ import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ import java.util.function.BiPredicate;
  * writes share a {@link Loan}.
  *
  * <p>
- * A write is forwarded if too few replicas lend, or if its level is above a quorum.
+ * A write is forwarded if too few replicas lend, or if its level is above a quorum. One whose context covers segments
+ * needs a batch, and borrows nothing.
  */
 public final class BorrowedWrites {
 
@@ -86,7 +88,7 @@ public final class BorrowedWrites {
     return wouldForward(write, replicas, context) && context.format() > Format.THIRD
         && write.level().required(replicas.owners()) <= Level.QUORUM.required(replicas.owners())
         && !Level.STRONG.equals(write.level()) && !Level.EACH_QUORUM.equals(write.level())
-        && context.affinity().coordinator(write) == null;
+        && !SegmentedValues.areSeenBy(write.causality()) && context.affinity().coordinator(write) == null;
   }
 
   private static PreferenceList replicas(Request.Write write, EventContext context) {

@@ -13,11 +13,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One client has read a string in segments, and writes with that context. Another one changes the string in place. */
 class WriteBesideSegmentsTest {
-  private final Schedule test = new Schedule();
+  private Schedule test;
 
   @BeforeEach
   void makeSegments() {
-    test.begin(3, false, "a").withQuickDisks().cluster.useSegments();
+    makeSegmentsOn(3);
+  }
+
+  private void makeSegmentsOn(int nodes) {
+    test = new Schedule();
+    test.begin(nodes, false, "a").withQuickDisks().cluster.useSegments();
     test.call(test.connect(0), "SET a aaaaaaaa", "SETRANGE a 0 b");
     test.pass(500);
   }
@@ -26,6 +31,23 @@ class WriteBesideSegmentsTest {
   void aWriteThatHasSeenAllReplacesTheString() {
     assertThat(call(1, "KV.SET a new CONTEXT " + context("QUORUM"))).contains("context");
     assertThat(values()).containsExactly("new");
+  }
+
+  /** Two of the nodes are no replicas of the key. They borrow dots for other writes. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void eachOfFiveNodesKeepsAChangeAndReplacesWhatWasSeen(int node) {
+    makeSegmentsOn(5);
+    var outdated = context("QUORUM");
+    assertThat(call(0, "SETRANGE a 7 c")).isEqualTo(":8");
+    assertThat(call(node, "KV.SET a new CONTEXT " + outdated)).doesNotContain("BADCONTEXT");
+    assertThat(values()).containsExactly("new", "baaaaaac");
+    call(node, "KV.SET a both CONTEXT " + context("QUORUM"));
+    assertThat(values()).containsExactly("both");
+
+    call(0, "SETRANGE a 7 d");
+    assertThat(call(node, "KV.DEL a CONTEXT " + context("QUORUM"))).contains("deleted :1");
+    assertThat(values()).isEmpty();
   }
 
   @Test
