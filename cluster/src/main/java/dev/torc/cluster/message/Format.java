@@ -15,12 +15,15 @@ public final class Format {
   /** The format of commit 72395826, and the lowest one between nodes. */
   public static final int THIRD = 3;
 
+  /** The format of commit 0cd71026. */
+  public static final int FOURTH = 4;
+
   /** The format of this release. */
-  public static final int CURRENT = 4;
+  public static final int CURRENT = 5;
 
   /** Why a node of an earlier format is refused. */
   public static final String TOO_OLD = "it has format 1 or 2, and this release shares a cluster only with formats 3"
-      + " and 4. Stop all nodes, upgrade them, and start them again";
+      + " to 5. Stop all nodes, upgrade them, and start them again";
 
   private Format() {}
 

@@ -80,7 +80,7 @@ class FormatOneTest {
   void gossipOfALaterFormatIsRefusedAndNamed() {
     byte[] later = GossipCodec.sealed(new ByteWriter(8).u8(9).u8(1));
     assertThatThrownBy(() -> GossipCodec.decode(later)).isInstanceOf(MalformedException.class)
-        .hasMessage("gossip of format 8, this node reads 1 to 4");
+        .hasMessage("gossip of format 8, this node reads 1 to 5");
   }
 
   private static Member entry(GossipMessage message) {
