@@ -37,7 +37,7 @@ record Architecture(String root) {
       "session", "notification", "commit.ledger", "commit.decision", "commit.ordered", "fitness", "sentinel");
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table",
       "wire",
-      "storage", "message", "migration",
+      "storage", "message", "migration", "copies", "disk",
       "policy", "version",
       "ring", "key", "time");
 

@@ -1,6 +1,9 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.copies.DirectoryLabel;
+import dev.torc.cluster.copies.DiskVerdict;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
@@ -13,10 +16,12 @@ import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.database.OutdatedDatabase;
 import dev.torc.engine.database.SetAside;
 import dev.torc.engine.database.SyncTimes;
 import dev.torc.engine.files.DatabaseIds;
 import dev.torc.engine.files.DirectoryLock;
+import dev.torc.engine.files.DisksFile;
 import dev.torc.engine.files.ForgottenMark;
 import dev.torc.engine.files.LeftFiles;
 import dev.torc.engine.files.MetadataBackup;
@@ -118,21 +123,28 @@ public final class RocksEngine implements AutoCloseable {
   }
 
   /**
-   * Sets the database of an older copy of a data directory aside. The node continues in a later generation than the
-   * members know. That database is never read again, because it may contain records that were deleted and reaped since.
+   * What a directory that has an identity says about itself. It need not be closed.
    *
-   * @param laterGeneration the latest one that any member knows
+   * @throws EngineException if its files cannot be read
+   */
+  public static DirectoryLabel label(Path directory) {
+    var identity = NodeIdentity.inDirectory(directory);
+    return new DirectoryLabel(identity.id(), identity.generation(), DisksFile.read(directory));
+  }
+
+  /**
+   * Acts on a verdict before the engine opens. The database of an older copy or of a former disk is set aside. The node
+   * continues on a new disk, in a later generation than the members know. Other verdicts change nothing.
+   *
    * @param suffix of the new name, such as the time
    * @throws DirectoryInUseException if a process uses the directory
    * @throws EngineException if it cannot be renamed
    */
-  public static Path setOlderCopyAside(Path directory, long laterGeneration, String suffix) {
-    return locked(directory, "the older copy of a database", () -> {
-      var aside = SetAside.named("older-" + suffix, SetAside.UNCERTAIN, directory);
-      aside.takeForGood(directory);
-      NodeIdentity.outlive(directory, laterGeneration);
-      return aside.in(directory);
-    });
+  public static void follow(DiskVerdict verdict, Path directory, long wallMillis, String suffix) {
+    if (verdict.isOutdated()) {
+      locked(directory, "the outdated database",
+          () -> OutdatedDatabase.setAside(verdict, directory, wallMillis, suffix));
+    }
   }
 
   /**
@@ -186,6 +198,11 @@ public final class RocksEngine implements AutoCloseable {
     } catch (IOException cause) {
       throw new EngineException("the metadata " + name + " cannot be read: " + cause, cause);
     }
+  }
+
+  /** What this node has stored of its own disk and of those of its peers. Called by any thread. */
+  public KnownDisks disks() {
+    return DisksFile.read(database.config().directory());
   }
 
   /** Shard {@code s mod shards} serves slot {@code s}. */

@@ -109,6 +109,7 @@ final class LoopVerticle extends VerticleBase {
     machines.upkeep().connect(node.engine().ledger());
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
+    links.report(node.engine()::disks);
     var pulse = Pulse.of(vertx, machines::onTick, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,

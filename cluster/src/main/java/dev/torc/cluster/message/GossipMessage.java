@@ -1,5 +1,6 @@
 package dev.torc.cluster.message;
 
+import dev.torc.cluster.disk.DiskReport;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
@@ -126,9 +127,14 @@ public sealed interface GossipMessage {
    * have not made two tables equal, or where another node follows a later topology.
    *
    * @param topology empty until the first one is agreed on
+   * @param disks from format 5 on
    */
   record State(String cluster, List<Member> entries, List<Suspicion> suspicions,
-      Optional<Topology> topology) implements GossipMessage {
+      Optional<Topology> topology, Optional<DiskReport> disks) implements GossipMessage {
+    public State(String cluster, List<Member> entries, List<Suspicion> suspicions, Optional<Topology> topology) {
+      this(cluster, entries, suspicions, topology, Optional.empty());
+    }
+
     public State(String cluster, List<Member> entries, List<Suspicion> suspicions) {
       this(cluster, entries, suspicions, Optional.empty());
     }

@@ -1,7 +1,12 @@
 package dev.torc.cluster.ring;
 
 import dev.torc.cluster.key.Slot;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.function.LongBinaryOperator;
+import java.util.stream.IntStream;
 
 /** An immutable set of slots. */
 public final class SlotSet {
@@ -40,6 +45,10 @@ public final class SlotSet {
     return new SlotSet(words);
   }
 
+  public static SlotSet of(List<SlotRange> ranges) {
+    return of(ranges.stream().flatMapToInt(range -> IntStream.rangeClosed(range.from(), range.to())).toArray());
+  }
+
   private static SlotSet all() {
     var words = new long[Slot.COUNT / Long.SIZE];
     Arrays.fill(words, -1L);
@@ -48,6 +57,30 @@ public final class SlotSet {
 
   public boolean contains(int slot) {
     return (words[slot >> 6] >>> slot & 1) != 0;
+  }
+
+  public SlotSet union(SlotSet other) {
+    return combined(other, (own, others) -> own | others);
+  }
+
+  public SlotSet intersection(SlotSet other) {
+    return combined(other, (own, others) -> own & others);
+  }
+
+  private SlotSet combined(SlotSet other, LongBinaryOperator operator) {
+    var both = new long[words.length];
+    Arrays.setAll(both, i -> operator.applyAsLong(words[i], other.words[i]));
+    return Arrays.equals(both, words) ? this : new SlotSet(both);
+  }
+
+  /** In ascending order. */
+  public List<SlotRange> ranges() {
+    var bits = BitSet.valueOf(words);
+    var ranges = new ArrayList<SlotRange>();
+    for (int from = bits.nextSetBit(0); from >= 0; from = bits.nextSetBit(ranges.getLast().to() + 1)) {
+      ranges.add(new SlotRange(from, bits.nextClearBit(from) - 1));
+    }
+    return ranges;
   }
 
   public int size() {

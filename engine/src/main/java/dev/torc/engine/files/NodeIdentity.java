@@ -1,5 +1,8 @@
 package dev.torc.engine.files;
 
+import dev.torc.cluster.disk.Disks;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.engine.config.EngineException;
 import java.io.IOException;
@@ -79,6 +82,25 @@ public record NodeIdentity(NodeId id, long generation) {
           new NodeIdentity(id, generation).line().getBytes(StandardCharsets.US_ASCII));
     } catch (IOException cause) {
       throw new EngineException("the node's identity in " + directory + " cannot be written: " + cause, cause);
+    }
+  }
+
+  /**
+   * Makes an empty directory a new disk of a former node. This comes before {@link #comeBack}, because a directory with
+   * an identity and without a disk counts as the first disk of its node.
+   *
+   * @param answer of the member that knows the former node
+   */
+  public static void beginDisk(Path directory, NodeId id, State answer, long wallMillis) {
+    if (answer.disks().isEmpty() || Format.ofCluster(answer.entries()) <= Format.FOURTH) {
+      return;
+    }
+    var known = answer.disks().get().known();
+    try {
+      Files.createDirectories(directory);
+      DisksFile.write(directory, known.with(id, Disks.of(known.of(id).next(wallMillis))));
+    } catch (IOException cause) {
+      throw new EngineException("the node's disk in " + directory + " cannot be written: " + cause, cause);
     }
   }
 

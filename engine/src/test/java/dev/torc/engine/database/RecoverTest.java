@@ -3,7 +3,10 @@ package dev.torc.engine.database;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.copies.DiskVerdict;
+import dev.torc.cluster.disk.Disks;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -90,7 +93,8 @@ class RecoverTest {
     assertThat(RocksEngine.kept(directory, "members")).hasValue(new byte[] {1, 2, 3});
     assertThat(RocksEngine.kept(directory, "others")).isEmpty();
     Files.writeString(directory.resolve("torc.salvage"), "rocksdb.before -1\n");
-    var aside = RocksEngine.setOlderCopyAside(directory, 7, "then");
+    RocksEngine.follow(new DiskVerdict(DiskVerdict.Kind.OLDER_COPY, 7, Disks.NONE, SlotSet.NONE), directory, 0, "then");
+    var aside = directory.resolve("rocksdb.older-then");
     assertThat(aside.resolve("CURRENT")).exists();
     assertThat(directory.resolve("torc.salvage")).doesNotExist();
     assertThat(NodeIdentity.inDirectory(directory).raise(directory).generation()).isEqualTo(8);

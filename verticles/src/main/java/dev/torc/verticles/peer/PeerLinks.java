@@ -1,5 +1,7 @@
 package dev.torc.verticles.peer;
 
+import dev.torc.cluster.disk.DiskReport;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
@@ -28,6 +30,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * One event loop's links to all other nodes, and the connections on which their requests come. For the coordinator of
@@ -56,6 +59,7 @@ public final class PeerLinks implements Peers {
   private final TreeMap<Long, Origin> origins = new TreeMap<>();
   /** Each message is encoded here and then copied. */
   private final ByteWriter scratch = new ByteWriter(1024);
+  private Supplier<KnownDisks> disks = () -> KnownDisks.NONE;
   private ClusterView view;
   private long nextOrigin;
 
@@ -231,11 +235,17 @@ public final class PeerLinks implements Peers {
     return links.values().stream().mapToLong(PeerLink::waitingBytes).sum();
   }
 
+  /** @param stored what this node has stored of the disks of all members */
+  public void report(Supplier<KnownDisks> stored) {
+    disks = stored;
+  }
+
   /** What this node knows of the members, as an answer to another node. */
   State state() {
     return view == null
         ? new State(hello.cluster(), List.of(), List.of())
-        : new State(hello.cluster(), view.members(), view.health().suspicions(), view.ring().topology());
+        : new State(hello.cluster(), view.members(), view.health().suspicions(), view.ring().topology(),
+            Optional.of(new DiskReport(hello.node(), disks.get())));
   }
 
   /** Whether the peer is connected and up. */

@@ -1,6 +1,7 @@
 package dev.torc.verticles.start;
 
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.engine.RocksEngine;
@@ -8,6 +9,7 @@ import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.start.Inquiry.Answer;
 import dev.torc.verticles.time.FileTime;
+import dev.torc.verticles.time.SystemClock;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -36,8 +38,7 @@ public final class FormerIdentity {
   private final NodeConfig config;
   private final Inquiry inquiry;
 
-  /** @param among all members that the answering node knows */
-  private record Known(Member self, List<Member> among) {}
+  private record Known(Member self, GossipMessage.State answer) {}
 
   public FormerIdentity(NodeConfig config, Inquiry inquiry) {
     this.config = config;
@@ -50,8 +51,7 @@ public final class FormerIdentity {
       return;
     }
     known(inquiry.ask(inquiry.seeds())).ifPresent(known -> {
-      NodeIdentity.comeBack(config.data(), known.self.id(), known.self.generation(), MembersFile.NAME,
-          MembersFile.encode(known.among));
+      become(known);
       LOG.warn(
           "{} is empty, but {} was a member with this name and address. This node takes over its identity and fetches"
               + " its records from the other replicas",
@@ -73,12 +73,17 @@ public final class FormerIdentity {
     }
     var former = known.get().self;
     RocksEngine.setStrangerAside(config.data(), FileTime.now());
-    NodeIdentity.comeBack(config.data(), former.id(), former.generation(), MembersFile.NAME,
-        MembersFile.encode(known.get().among));
+    become(known.get());
     LOG.warn(
         "the cluster refuses the new node in {}, but {} was a member with this name and address. This node takes over"
             + " its identity and fetches its records from the other replicas",
         config.data(), former.id());
+  }
+
+  private void become(Known known) {
+    NodeIdentity.beginDisk(config.data(), known.self.id(), known.answer, SystemClock.now().wallMillis());
+    NodeIdentity.comeBack(config.data(), known.self.id(), known.self.generation(), MembersFile.NAME,
+        MembersFile.encode(known.answer.entries()));
   }
 
   /** Whether the node of this directory was never part of a cluster. */
@@ -113,7 +118,7 @@ public final class FormerIdentity {
   private Optional<Known> known(List<Answer> answers) {
     return answers.stream().filter(FormerIdentity::isOfMember)
         .flatMap(
-            answer -> answer.entries().stream().filter(this::isThis).map(self -> new Known(self, answer.entries())))
+            answer -> answer.entries().stream().filter(this::isThis).map(self -> new Known(self, answer.state())))
         .max(Comparator.comparingLong(known -> known.self.generation()));
   }
 

@@ -39,8 +39,12 @@ public final class Inquiry {
   private final PeerCall call;
   private volatile Optional<Topology> latest = Optional.empty();
 
-  /** @param entries all members that the answering node knows, itself included */
-  record Answer(Address from, List<Member> entries) {}
+  /** @param state has all members that the answering node knows, itself included */
+  record Answer(Address from, GossipMessage.State state) {
+    List<Member> entries() {
+      return state.entries();
+    }
+  }
 
   public Inquiry(NodeConfig config, ClusterKey key) {
     this.config = config;
@@ -94,7 +98,7 @@ public final class Inquiry {
       return Optional.empty();
     }
     state.topology().ifPresent(this::onTopology);
-    return Optional.of(new Answer(node, state.entries()));
+    return Optional.of(new Answer(node, state));
   }
 
   private synchronized void onTopology(Topology topology) {

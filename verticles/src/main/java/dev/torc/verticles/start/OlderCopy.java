@@ -1,5 +1,6 @@
 package dev.torc.verticles.start;
 
+import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
@@ -10,11 +11,10 @@ import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.start.Inquiry.Answer;
 import dev.torc.verticles.time.FileTime;
+import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects a data directory that is an older copy, such as a restored backup or a snapshot. The copy lacks what the node
@@ -34,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * know, this process does not start.
  */
 public final class OlderCopy {
-  private static final Logger LOG = LoggerFactory.getLogger(OlderCopy.class);
-
   private final NodeConfig config;
   private final Inquiry inquiry;
 
@@ -59,26 +57,17 @@ public final class OlderCopy {
     }
     // Fails if another process uses this directory. That process would answer like a twin below, but is none.
     DirectoryLock.take(config.data()).close();
-    var identity = NodeIdentity.inDirectory(config.data());
+    var label = RocksEngine.label(config.data());
     var members = MembersFile.in(config.data());
-    var self = identity.id();
+    var self = label.id();
     var others = others(members, self);
-    var said = inquiry.ask(others).stream().flatMap(answer -> answer.entries().stream())
+    var answers = inquiry.ask(others);
+    var said = answers.stream().flatMap(answer -> answer.entries().stream())
         .filter(entry -> entry.id().equals(self)).toList();
     refuseTwin(said, self);
-    long last = Math.max(identity.generation(),
-        generation(members.stream().filter(it -> it.id().equals(self)).toList()));
-    long known = Math.max(generation(said), laterLife.orElse(0));
-    if (known > last || laterLife.isPresent()) {
-      var aside = RocksEngine.setOlderCopyAside(config.data(), Math.max(known, last), FileTime.now());
-      LOG.warn(
-          "{} is an older copy: the other members know generation {} of this node, and it has only {}. Its database was"
-              + " set aside as {}, and the node fetches its records from the other replicas",
-          config.data(), known, last,
-          aside.getFileName());
-      return true;
-    }
-    return !said.isEmpty() || others.isEmpty();
+    var verdict = DiskVerdict.of(label, answers.stream().map(Answer::state).toList(), laterLife);
+    RocksEngine.follow(verdict, config.data(), SystemClock.now().wallMillis(), FileTime.now());
+    return verdict.kind() != DiskVerdict.Kind.UNCONFIRMED || others.isEmpty();
   }
 
   /**
@@ -126,10 +115,6 @@ public final class OlderCopy {
         .filter(entry -> entry.state() != MemberState.LEFT && address(entry).equals(answer.from())).map(Member::id)
         .toList();
     return there.equals(List.of(self));
-  }
-
-  private static long generation(List<Member> entries) {
-    return entries.stream().mapToLong(Member::generation).max().orElse(0);
   }
 
   private static Address address(Member member) {

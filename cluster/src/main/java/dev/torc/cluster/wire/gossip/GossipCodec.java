@@ -24,6 +24,7 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
@@ -126,7 +127,8 @@ public final class GossipCodec {
 
   private static ByteWriter write(ByteWriter out, State state) {
     suspicions(entries(out.text(state.cluster()), state.entries()), state.suspicions());
-    return out.optional(state.topology(), TopologyCodec::write);
+    out.optional(state.topology(), TopologyCodec::write);
+    return out.format() >= 5 ? out.optional(state.disks(), DiskCodec::write) : out;
   }
 
   private static ByteWriter write(ByteWriter out, Ack ack) {
@@ -171,7 +173,8 @@ public final class GossipCodec {
       case WANT -> new Want(cluster, ids(in));
       case PING -> new Ping(cluster, id(in), id(in), in.bool());
       case PONG -> new Pong(cluster, id(in), digest(in), in.bool());
-      case STATE -> new State(cluster, members(in), suspicions(in), in.optional(TopologyCodec::read));
+      case STATE -> new State(cluster, members(in), suspicions(in), in.optional(TopologyCodec::read),
+          in.format() >= 5 ? in.optional(DiskCodec::readReport) : Optional.empty());
       case POLICIES -> new Policies(cluster, in.i64(), in.bool(),
           in.all(PolicyCodec.MIN_ENTRY_BYTES, PolicyCodec::read));
       default -> throw new MalformedException("gossip of kind " + kind);

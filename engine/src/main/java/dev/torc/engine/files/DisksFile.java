@@ -1,0 +1,58 @@
+package dev.torc.engine.files;
+
+import dev.torc.cluster.disk.KnownDisks;
+import dev.torc.cluster.wire.gossip.DiskCodec;
+import dev.torc.engine.config.EngineException;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import dev.torc.protocol.binary.MalformedException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code torc.disks}: the node's own disk, and what it knows of the disks of its peers. It exists from format
+ * 5 on. A directory without a readable file has number 0, so peers that know its disk take it for an older copy.
+ */
+public final class DisksFile {
+  private static final Logger LOG = LoggerFactory.getLogger(DisksFile.class);
+  private static final String FILE = "torc.disks";
+
+  private DisksFile() {}
+
+  /** @throws EngineException if the disk cannot be read */
+  public static KnownDisks read(Path directory) {
+    var file = directory.resolve(FILE);
+    try {
+      return SyncedFile.exists(file) ? decode(Files.readAllBytes(file)) : KnownDisks.NONE;
+    } catch (MalformedException damaged) {
+      LOG.warn("{} is damaged, so the other members take this directory for an older copy", file);
+      return KnownDisks.NONE;
+    } catch (IOException cause) {
+      throw new EngineException(file + " cannot be read: " + cause, cause);
+    }
+  }
+
+  public static void write(Path directory, KnownDisks known) throws IOException {
+    var out = DiskCodec.write(known, new ByteWriter(256));
+    SyncedFile.write(directory.resolve(FILE), out.i32(checksum(out.buffer(), out.size())).toArray());
+  }
+
+  private static KnownDisks decode(byte[] bytes) {
+    int length = bytes.length - Integer.BYTES;
+    if (length < 1 || ByteBuffer.wrap(bytes).getInt(length) != checksum(bytes, length)) {
+      throw new MalformedException("the checksum is wrong");
+    }
+    return DiskCodec.read(new ByteReader(bytes, 0, length));
+  }
+
+  private static int checksum(byte[] bytes, int length) {
+    var crc = new CRC32C();
+    crc.update(bytes, 0, length);
+    return (int) crc.getValue();
+  }
+}
