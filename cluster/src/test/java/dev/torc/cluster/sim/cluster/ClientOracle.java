@@ -28,6 +28,9 @@ public final class ClientOracle {
   private record Confirmed(BitSet[] acknowledged, BitSet[] read, TreeMap<Integer, Long> byQuorumAt,
       BitSet[] held, TreeMap<String, BitSet> local) {}
 
+  /** Enough for all messages and quick batches of a plain request, also while its slot moves. */
+  private static final long UNSTALLED_MILLIS = 200;
+
   private final SimCluster cluster;
   private final int replicas;
   private final TreeMap<Key, Confirmed> confirmed = new TreeMap<>();
@@ -339,7 +342,8 @@ public final class ClientOracle {
     // Slots that move are no reason to refuse a request. A strong operation may meet a storm of reads.
     boolean isUnreached = (no.reason() == Outcome.Reason.READ_LEVEL || no.reason() == Outcome.Reason.WRITE_LEVEL)
         && !Clients.isStrong(operation.request);
-    violations().check(!cluster.moves() || !operation.startedWell || !isUnreached, Invariant.RECOVERS,
+    violations().check(!cluster.moves() || !operation.startedWell || !isUnreached || wasStalled(operation),
+        Invariant.RECOVERS,
         () -> "without faults, " + operation.request + " is refused: " + no);
     if (operation.write >= 0) {
       refused.add(operation.write);
@@ -348,6 +352,19 @@ public final class ClientOracle {
       boolean honest = operation.isForged || cluster.config().clockJumps() || no.reason() != Outcome.Reason.BAD_CONTEXT;
       violations().check(honest, Invariant.HONEST_CONTEXTS_ARE_TAKEN, () -> operation.request + ": " + no);
     }
+  }
+
+  /**
+   * A request waits for disks several times in a row, and again at new owners. So it may use up its time without any
+   * fault. This holds only if it has timed out, and had at most {@link #UNSTALLED_MILLIS} in which no disk was stalled.
+   */
+  private boolean wasStalled(Operation operation) {
+    var stalls = new BitSet();
+    cluster.nodes().forEach(node -> stalls.or(node.disk().stalls()));
+    long now = cluster.kernel().now();
+    long millis = now - operation.startedAt;
+    return millis >= SimConfig.COORDINATOR.timeoutMillis()
+        && millis - stalls.get((int) operation.startedAt, (int) now).cardinality() <= UNSTALLED_MILLIS;
   }
 
   /** @param isGone whether all nodes that held the write for certain may have lost it */

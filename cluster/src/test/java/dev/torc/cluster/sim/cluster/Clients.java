@@ -4,7 +4,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.sim.kernel.Invariant;
-import dev.torc.cluster.sim.kernel.SimConfig;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -44,17 +43,6 @@ public final class Clients {
 
   public int open() {
     return open.size();
-  }
-
-  /**
-   * The time until the first timeout of a request that must not be refused although slots move. Several slow batches of
-   * disks in a row would be a fault for it.
-   */
-  long untilFirstTimeoutMillis() {
-    boolean mustSucceed = cluster.config().isCalm() && cluster.moves();
-    return open.values().stream().filter(it -> mustSucceed && it.startedWell && !isStrong(it.request))
-        .mapToLong(it -> it.startedAt + SimConfig.COORDINATOR.timeoutMillis() - cluster.kernel().now())
-        .filter(left -> left > 0).min().orElse(Long.MAX_VALUE);
   }
 
   public long requests() {

@@ -22,6 +22,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,9 +37,6 @@ import java.util.stream.Stream;
  * the store uses new actors.
  */
 public final class SimDisk {
-  /** In a run without faults, no slow batch takes this last part of the time of a request. */
-  private static final long SPARED_MILLIS = 100;
-
   private static final StoreAnswer LOST = new StoreAnswer.Failed(StoreAnswer.Cause.COMMIT, "the disk failed");
 
   private static final long SLOW_MILLIS = 50;
@@ -60,6 +58,7 @@ public final class SimDisk {
   boolean isNearlyFull;
   /** The time of each batch and each sync; 0 if it is random. */
   private long fixedMillis;
+  private final BitSet stalls = new BitSet();
   private long life;
   private long losses;
   /** The disk as it was when the process last started. A fault may restore it. */
@@ -483,13 +482,21 @@ public final class SimDisk {
     return isFull || failing && cluster.kernel().happens(flaky ? 0.5 : 1);
   }
 
+  /** The milliseconds of the run in which a batch or a sync of this disk was stalled. */
+  BitSet stalls() {
+    return stalls;
+  }
+
   long latency() {
     if (fixedMillis > 0) {
       return fixedMillis;
     }
     var kernel = cluster.kernel();
-    return kernel.happens(0.02)
-        ? Math.clamp(cluster.clients().untilFirstTimeoutMillis() - SPARED_MILLIS, 1, kernel.between(20, 300))
-        : kernel.between(1, 4);
+    if (!kernel.happens(0.02)) {
+      return kernel.between(1, 4);
+    }
+    long millis = kernel.between(20, 300);
+    stalls.set((int) kernel.now(), (int) (kernel.now() + millis));
+    return millis;
   }
 }
