@@ -174,6 +174,7 @@ class KnownBadTest {
     TAKES_CLOCKS_FOR_EQUAL(Invariant.HONEST_CONTEXTS_ARE_TAKEN, VersionMutants.TakesClocksForEqual::new),
 
     ANSWERS_TWICE(Invariant.ANSWERED_ONCE, ReplyMutants.AnswersTwice::new),
+    STAMPS_TWICE(Invariant.COMMANDS_ARE_SERIALIZABLE, ReplyMutants.StampsTwice::new, Run.COMMANDS),
     HEARS_OF_NO_LATER_WRITE(Invariant.LATER_WRITE_IS_SHOWN, ReplyMutants.HearsOfNoLaterWrite::new),
     IS_ONE_ANSWER_LATE(Invariant.ANSWERS_BELONG, ReplyMutants.IsOneAnswerLate::new),
     NEVER_TRUSTS_AGAIN(Invariant.RECOVERS, ReplyMutants.NeverTrustsAgain::new),

@@ -14,6 +14,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.random.RandomGenerator;
@@ -30,6 +31,37 @@ public final class ReplyMutants {
       for (var effect : effects) {
         if (effect instanceof Effect.Reply reply && reply.outcome() instanceof Outcome.Written) {
           told.add(reply);
+        }
+      }
+      return told;
+    }
+  }
+
+  /** Performs each plain write a second time before its answer, as if the first acknowledgements were lost. */
+  static final class StampsTwice extends Mutant {
+    private static final long PAUSE_MILLIS = 100;
+
+    private final TreeMap<Long, Request> once = new TreeMap<>();
+    private final TreeSet<Long> twice = new TreeSet<>();
+
+    @Override
+    public Request asked(SimNode node, long id, Request request) {
+      if (request instanceof Request.Write write && write.isPlain() && id >= 0 && !twice.contains(id)) {
+        once.put(id, request);
+      }
+      return request;
+    }
+
+    @Override
+    public List<Effect> effects(SimNode node, List<Effect> effects) {
+      var told = new ArrayList<Effect>();
+      for (var effect : effects) {
+        if (effect instanceof Effect.Reply reply && reply.outcome() instanceof Outcome.Written
+            && once.remove(reply.request()) instanceof Request write) {
+          twice.add(reply.request());
+          node.cluster().kernel().after(PAUSE_MILLIS, () -> node.onRequest(reply.request(), write));
+        } else {
+          told.add(effect);
         }
       }
       return told;

@@ -184,11 +184,22 @@ final class CommandJudge {
         verdict::toString);
   }
 
-  /** A plain write that is made again may be seen twice before it is acknowledged. */
+  /**
+   * While two plain writes of a key race, the first value may be seen again after the second. The history of the
+   * clients says whether they race. The stores say only whether the write was made again, which alone excuses nothing.
+   */
   private int times(Call<RedisModel.Op, String> call) {
-    return call.input() instanceof RedisModel.Put put
-        ? Math.max(1, cluster.batches().stamps(put.value()) + (inBatches.contains(put.value()) ? 1 : 0))
-        : 1;
+    if (!(call.input() instanceof RedisModel.Put put)) {
+      return 1;
+    }
+    boolean isMadeAgain = cluster.batches().stamps(put.value()) + (inBatches.contains(put.value()) ? 1 : 0) > 1;
+    return isMadeAgain && plain.stream().anyMatch(other -> races(call, put, other)) ? 2 : 1;
+  }
+
+  private static boolean races(Call<RedisModel.Op, String> call, RedisModel.Put put,
+      Call<RedisModel.Op, String> other) {
+    return other.input() instanceof RedisModel.Put rival && rival.key().equals(put.key()) && !rival.equals(put)
+        && !call.precedes(other) && !other.precedes(call);
   }
 
   /** A request that only reads may remove what has expired, in each of its runs. */
