@@ -260,6 +260,7 @@ final class LoopVerticle extends VerticleBase {
         config.hint().afterMillis(), config.request().maxTimeoutMillis());
     var coordinator = new Coordinator(node.view().self().id(), limits, clock, Ring.empty(), new SecureRandom());
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
+    coordinator.onProof(node.engine().slots()::needsProof, node.upkeep()::proof);
     coordinator.executor().allowForScripts(node.config().scriptRequestMillis());
     coordinator.executor().onPolicies(NodeTasks.replicasOf(node));
     return coordinator;

@@ -8,6 +8,7 @@ import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.hint.HintLimits;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.migration.Migration;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.ExpiryWatch;
@@ -20,6 +21,8 @@ import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.recovery.CatchUp;
 import dev.torc.cluster.recovery.CatchUpConfig;
+import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.topology.GivenSlots;
 import dev.torc.cluster.topology.MoveWatch;
 import dev.torc.cluster.topology.NewSlots;
@@ -32,6 +35,7 @@ import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,13 +63,15 @@ final class NodeTasks {
   static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter) {
     var settings = node.config().antiEntropy();
     var config = new AntiEntropyConfig(settings.intervalMillis(), REQUEST_MILLIS, settings.maxBytesPerSecond());
-    var catchUp = catchUp(node);
+    var report = new CatchUpReport(node.upkeep(), member -> node.view().name(member));
+    var catchUp = catchUp(node, report);
     node.engine().expired().want(node.notifications()::wantsExpired);
     return List.of(new AntiEntropy(config, node.engine().trees(), catchUp::isTakingIn, node.rounds()::note),
         new HintedHandoff(hintLimits(node), replicasOf(node), node.hints()::onTally),
         new AwaitedHints(() -> differences(node), node.engine()::fitness, node.upkeep()::onAwaitedHints),
         earlyExpiries(node),
-        new NewSlots(node.engine().slots(), () -> node.view().replicaCounts()), catchUp,
+        new NewSlots(node.engine().slots(), () -> node.view().replicaCounts()),
+        lossWatch(node, catchUp, report), catchUp,
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> node.view().replicaCounts(), NOTICE_MILLIS, node.shared()::onProgress),
         new Migration(node.engine()::isMigrated, replicasOf(node)),
@@ -128,11 +134,17 @@ final class NodeTasks {
     return key -> node.view().policies().resolve(key.bytes()).replicas().orElse(0);
   }
 
-  private static CatchUp catchUp(NodeState node) {
+  private static LossWatch lossWatch(NodeState node, CatchUp catchUp, CatchUpReport report) {
+    Consumer<ProofState> listener = catchUp::onProof;
+    return new LossWatch(node.engine().slots(), () -> node.view().replicaCounts(),
+        peer -> node.view().member(peer).filter(it -> it.fitness().has(Fitness.Trouble.CATCHING_UP)).isPresent(),
+        listener.andThen(report::onProof));
+  }
+
+  private static CatchUp catchUp(NodeState node, CatchUpReport report) {
     var engine = node.engine();
     var config = CatchUpConfig.of(node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
         node.config().antiEntropy().maxBytesPerSecond(), node.config().topology().maxBytesPerSecond());
-    return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(),
-        new CatchUpReport(node.upkeep()));
+    return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(), report);
   }
 }

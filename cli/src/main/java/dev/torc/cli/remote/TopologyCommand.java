@@ -11,7 +11,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "topology", mixinStandardHelpOptions = true, sortOptions = false,
     description = "Shows the changes in progress: nodes that join or leave, and slots that move.",
     subcommands = {TopologyCommand.Cancel.class, TopologyCommand.Pace.class, TopologyCommand.Arrange.class,
-        TopologyCommand.Recover.class})
+        TopologyCommand.Recover.class, TopologyCommand.AcceptLoss.class})
 public final class TopologyCommand extends ChangeCommand {
   @Override
   List<String> words() {
@@ -63,6 +63,17 @@ public final class TopologyCommand extends ChangeCommand {
     @Override
     List<String> words() {
       return List.of("PLACEMENT", placement);
+    }
+  }
+
+  /** Lets the slots without proof continue. */
+  @Command(name = "accept-loss", mixinStandardHelpOptions = true, sortOptions = false,
+      description = "Says what is lost, because most replicas of some slots have lost their data. "
+          + "With --force these slots continue with what is left.")
+  static final class AcceptLoss extends ChangeCommand {
+    @Override
+    List<String> words() {
+      return List.of("ACCEPTLOSS");
     }
   }
 

@@ -36,6 +36,7 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import java.util.List;
@@ -44,6 +45,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -70,6 +72,7 @@ public final class Coordinator {
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
   final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
+  private final ProofGate gate = new ProofGate();
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -96,7 +99,7 @@ public final class Coordinator {
     this.clock = clock;
     this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
     this.executor = new Executor(random);
-    this.operations = new Operations(executor, writes, contended);
+    this.operations = new Operations(executor, writes, contended, gate);
     follow(ring);
   }
 
@@ -153,6 +156,15 @@ public final class Coordinator {
   /** @param lacking whether this node's store lacks records of a slot; called for each decision that depends on it */
   public void onSlots(IntPredicate lacking) {
     isCatchingUp = lacking;
+  }
+
+  /**
+   * Both are called for each decision that depends on them.
+   *
+   * @param needsProof as {@link dev.torc.cluster.storage.slot.SlotStates#needsProof} of this node's store
+   */
+  public void onProof(IntPredicate needsProof, Supplier<ProofState> state) {
+    gate.follow(needsProof, state);
   }
 
   /**
@@ -221,7 +233,10 @@ public final class Coordinator {
   }
 
   private void accept(long request, Request asked, CoordinatorEvent event) {
-    if (ring.isEmpty()) {
+    var unproven = gate.refusal(asked);
+    if (unproven.isPresent()) {
+      event.effects.add(new Effect.Reply(request, unproven.get()));
+    } else if (ring.isEmpty()) {
       event.effects.add(new Effect.Reply(request, new Outcome.Refused(Reason.LOADING, "the cluster is forming")));
     } else if (!trustsClock || isFull()) {
       event.effects.add(new Effect.Reply(request, trustsClock ? full() : clockIsOff()));
@@ -301,8 +316,11 @@ public final class Coordinator {
   /** A peer that does not coordinate the request itself forwarded it to this replica. */
   private void coordinate(long origin, PeerMessage.Forward forward, CoordinatorEvent event) {
     var replicas = ring.preferenceList(forward.request().key().slot(), forward.request().terms().replicas());
+    var unproven = gate.refusal(forward.request());
     if (event.isLate(forward)) {
       event.answer(origin, forward, Refusals.of(Refusals.LATE));
+    } else if (unproven.isPresent()) {
+      event.answer(origin, forward, unproven.get());
     } else if (!trustsClock) {
       event.answer(origin, forward, clockIsOff());
     } else if (isFull()) {

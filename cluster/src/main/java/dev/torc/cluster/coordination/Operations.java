@@ -7,6 +7,7 @@ import dev.torc.cluster.commit.ordered.PublicationCoordination;
 import dev.torc.cluster.commit.ordered.Publications;
 import dev.torc.cluster.commit.ordered.SegmentsWriteCoordination;
 import dev.torc.cluster.coordination.element.ElementsCoordination;
+import dev.torc.cluster.coordination.keyspace.AcceptLossCoordination;
 import dev.torc.cluster.coordination.keyspace.CountCoordination;
 import dev.torc.cluster.coordination.keyspace.FlushCoordination;
 import dev.torc.cluster.coordination.keyspace.LocalCoordination;
@@ -42,8 +43,10 @@ final class Operations {
 
   private final Executor executor;
   private final ContendedWrites contended;
+  private final ProofGate gate;
 
-  Operations(Executor executor, CoalescedWrites writes, ContendedWrites contended) {
+  Operations(Executor executor, CoalescedWrites writes, ContendedWrites contended, ProofGate gate) {
+    this.gate = gate;
     this.executor = executor;
     this.contended = contended;
     this.writes = writes;
@@ -82,6 +85,7 @@ final class Operations {
       case Request.ScanHere scan ->
         new LocalCoordination(new StoreStep.Scan(scan.database(), scan.ranges(), scan.from(), scan.limit()), target);
       case Request.Flush flush -> new FlushCoordination(flush, Level.QUORUM, target);
+      case Request.AcceptLoss accept -> new AcceptLossCoordination(accept, target);
     };
   }
 
@@ -92,6 +96,7 @@ final class Operations {
    * <li>Another replica coordinates an earlier write of the same client and key that has no answer yet.
    * <li>The disk of this node is slow, and another replica is not.
    * <li>This node is catching up, and the write has no context. It would supersede only what this node holds.
+   * <li>This node has lost the slot, and has not heard of proof yet.
    * </ul>
    */
   private Coordination writeOf(Request.Write write, ReplyTarget target, EventContext context) {
@@ -102,13 +107,15 @@ final class Operations {
     }
     boolean isReplica = replicas.contains(context.self());
     boolean follows = earlier != null && context.isLive(earlier);
-    boolean lacksPast = isReplica && write.causality().context().isEmpty() && context.isCatchingUp(write.key().slot());
+    boolean mustForward = !gate.mayStamp(write, context);
+    boolean lacksPast = mustForward
+        || isReplica && write.causality().context().isEmpty() && context.isCatchingUp(write.key().slot());
     if (isReplica && !follows && !lacksPast && !context.isSlow(context.self())) {
       return coordinated(write, target, context);
     }
     var order = ReplicaOrder.of(replicas, write.level(), context);
     order = lacksPast ? order.selfLast(context) : order;
-    return follows || !isReplica || !order.at(0).equals(context.self()) && !context.isSlow(order.at(0))
+    return follows || !isReplica || mustForward || !order.at(0).equals(context.self()) && !context.isSlow(order.at(0))
         ? new ForwardCoordination(write, follows ? order.from(earlier) : order, target)
         : coordinated(write, target, context);
   }
@@ -132,6 +139,10 @@ final class Operations {
   }
 
   private Coordination coordinated(Request.Write write, ReplyTarget target, EventContext context) {
+    if (!gate.mayStamp(write, context)) {
+      context.reply(target, ProofGate.NOT_PROVEN_YET);
+      return null;
+    }
     context.affinity().give(target, context.self());
     if (contended.takes(write, context)) {
       writes.flush(write, context);

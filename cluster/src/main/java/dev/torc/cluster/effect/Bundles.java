@@ -240,6 +240,7 @@ public final class Bundles {
         digested.keys().stream().mapToLong(digest -> digest.key().bytes().size()).sum();
       case TreeAnswer.Compared other -> 0;
       case TreeAnswer.Divided other -> 0;
+      case SlotAnswer.Lost lost -> (long) Integer.BYTES * lost.ranges().size();
       case StoreAnswer.CatchingUp catchingUp -> bytesOf(catchingUp.content());
       case SlotAnswer.Records page -> page.records().stream().mapToLong(kept -> kept.record().size()).sum();
     };

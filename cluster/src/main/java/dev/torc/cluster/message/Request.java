@@ -300,4 +300,10 @@ public sealed interface Request {
    * @param database or {@link StoreStep#EVERY_DATABASE}
    */
   record Flush(int database) implements Request {}
+
+  /**
+   * The operator accepts what these slots (ascending) have lost. The outcome is {@link Outcome.Counted}: how many nodes
+   * have taken that. From format 5 on.
+   */
+  record AcceptLoss(List<SlotRange> ranges) implements Request {}
 }

@@ -5,8 +5,10 @@ import dev.torc.cluster.recovery.Sources.Needed;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
@@ -36,7 +38,8 @@ import java.util.stream.IntStream;
  * <p>
  * Neighbouring slots with the same replicas form a {@link Stretch}. A few stretches are open at a time, and all share
  * one {@link Pace}. It slows down when the stores answer later, so requests of clients keep their latency. A failed
- * stretch is tried again later. If too few other replicas can be reached, the node waits.
+ * stretch is tried again later. If too few other replicas can be reached, the node waits. It also waits while a slot
+ * has no {@link Proof}: until a replica is back with its data, or the operator accepts the loss.
  */
 public final class CatchUp implements BackgroundTask {
   /** The slots that move at a time are enough for many such stretches, which wait for their answers together. */
@@ -49,7 +52,7 @@ public final class CatchUp implements BackgroundTask {
    */
   private static final int STRETCHES_OF_A_MOVE = 16;
   private static final long AFTER_FAILURE_MILLIS = 1_000;
-  private static final long LOOK_MILLIS = 1_000;
+  static final long LOOK_MILLIS = 1_000;
   /** After this time, slots are looked for again if the others are being worked on. */
   private static final long SOON_MILLIS = 50;
 
@@ -77,7 +80,9 @@ public final class CatchUp implements BackgroundTask {
   private long notBeforeMillis;
   private long nextLookMillis;
   private long records;
+  private int soleSlots;
   private boolean isWaiting;
+  private SlotSet unproven = SlotSet.NONE;
 
   /**
    * @param slots of this node's store
@@ -126,6 +131,11 @@ public final class CatchUp implements BackgroundTask {
    */
   public boolean isTakingIn() { return slots.isCatchingUp() && !isWaiting; }
 
+  /** Slots that cannot have proof are not tried. */
+  public void onProof(ProofState state) {
+    unproven = state.unproven();
+  }
+
   /**
    * Open stretches depend on the owners of their slots. If these have changed, the stretches are dropped and started
    * again.
@@ -158,7 +168,7 @@ public final class CatchUp implements BackgroundTask {
       }
       int end = end(slot, sources, factors, context);
       looked += end - slot;
-      if (sources.areEnough(context::isLive, node -> false)) {
+      if (!lacksProof(slot, sources) && sources.areEnough(context::isLive, node -> false)) {
         cursor = end % Slot.COUNT;
         open(slot, end, sources, context);
         mayAsk = mayAsk(context);
@@ -169,6 +179,10 @@ public final class CatchUp implements BackgroundTask {
     isWaiting = lacksSources && open.isEmpty();
     long restMillis = lacksSources ? LOOK_MILLIS : SOON_MILLIS;
     notBeforeMillis = context.now().steadyMillis() + (looked < Slot.COUNT ? 0 : restMillis);
+  }
+
+  private boolean lacksProof(int slot, Sources sources) {
+    return unproven.contains(slot) && !slots.isLossAccepted(slot) && !sources.proofs().isEmpty();
   }
 
   private boolean mayAsk(TaskContext context) {
@@ -196,7 +210,7 @@ public final class CatchUp implements BackgroundTask {
         && isHeld(slot, context.ring(), context.self(), factors) && !isOwned(slot, factors, context);
   }
 
-  private static boolean isOwned(int slot, List<Integer> factors, TaskContext context) {
+  static boolean isOwned(int slot, List<Integer> factors, TaskContext context) {
     for (int n : factors) {
       if (context.ring().preferenceList(slot, n).isOwner(context.self())) {
         return true;
@@ -232,6 +246,7 @@ public final class CatchUp implements BackgroundTask {
   private int end(int slot, Sources sources, List<Integer> factors, TaskContext context) {
     int end = slot + 1;
     while (end < Math.min(Slot.COUNT, slot + longestStretch) && slots.lacking(end).equals(slots.lacking(slot))
+        && unproven.contains(end) == unproven.contains(slot) && slots.isLossAccepted(end) == slots.isLossAccepted(slot)
         && mayBegin(end, factors, context) && sources(end, factors, context).equals(sources)) {
       end++;
     }
@@ -243,11 +258,16 @@ public final class CatchUp implements BackgroundTask {
         sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, pageSize, context.ring().epoch(), this::onEnded);
     open.add(stretch);
     boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
-    stretch.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), context);
+    stretch.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
+        context);
   }
 
   private void onEnded(Stretch stretch, boolean isWhole, TaskContext context) {
     records += stretch.records();
+    if (isWhole && stretch.hasLostSynced() && replicas.get().contains(1)) {
+      soleSlots += (int) IntStream.rangeClosed(stretch.range().from(), stretch.range().to())
+          .filter(slot -> isOwned(slot, List.of(1), context)).count();
+    }
     if (open.remove(stretch) && !isWhole) {
       notBeforeMillis = context.now().steadyMillis() + AFTER_FAILURE_MILLIS;
     }
@@ -256,7 +276,7 @@ public final class CatchUp implements BackgroundTask {
   private CatchUpState state(TaskContext context) {
     if (!slots.isCatchingUp()) {
       sinceMillis = 0;
-      return new CatchUpState(0, 0, records, 0, false);
+      return new CatchUpState(0, 0, records, 0, false, soleSlots);
     }
     int held = 0;
     int pending = 0;
@@ -274,7 +294,7 @@ public final class CatchUp implements BackgroundTask {
     } else if (sinceMillis == 0) {
       sinceMillis = context.now().wallMillis();
     }
-    return new CatchUpState(held, pending, records, sinceMillis, isWaiting && pending > 0);
+    return new CatchUpState(held, pending, records, sinceMillis, isWaiting && pending > 0, soleSlots);
   }
 
   private static boolean isHeld(int slot, Ring ring, NodeId self, List<Integer> factors) {

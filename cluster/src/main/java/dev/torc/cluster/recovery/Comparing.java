@@ -55,7 +55,7 @@ final class Comparing {
   }
 
   private void end(TaskContext context) {
-    boolean areEnough = stretch.areEnough(compared::contains, catchingUp::contains);
+    boolean areEnough = stretch.areEnough(compared::contains, catchingUp::contains, context);
     var lacking = areEnough ? held.differing(differing) : List.<SlotRange>of(stretch.range());
     if (lacking.isEmpty()) {
       stretch.complete(context);

@@ -188,7 +188,7 @@ final class Copying {
   }
 
   private void end(TaskContext context) {
-    if (stretch.areEnough(remaining::containsKey, catchingUp::contains)) {
+    if (stretch.areEnough(remaining::containsKey, catchingUp::contains, context)) {
       stretch.complete(context);
     } else {
       stretch.fail(context);

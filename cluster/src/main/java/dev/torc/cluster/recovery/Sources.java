@@ -3,7 +3,6 @@ package dev.torc.cluster.recovery;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.ring.TopologyMember;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -15,8 +14,9 @@ import java.util.function.Predicate;
  * <p>
  * An acknowledged write is on a majority of the replicas. So a majority of the <em>others</em> holds every write that
  * this replica may have lost. A replica that is catching up may have lost the same write, so it does not count towards
- * that majority. If all others have answered, no further replica can hold more, and the slot is complete all the same.
- * Otherwise a cluster that lost its power as a whole would never come back.
+ * that majority. If all others have answered, no further replica can hold more, and they are enough all the same.
+ * Otherwise a cluster that lost its power as a whole would never come back. In each case the slot also needs its
+ * {@link Proof}.
  *
  * <p>
  * Soon after the loss, a majority is not enough. An open request may still count an acknowledgement that this replica
@@ -33,8 +33,9 @@ import java.util.function.Predicate;
  *
  * @param groups the other replicas, once for each N that keys of the slots may have
  * @param needed how many of each group must answer
+ * @param proofs none if this node does not hold the slots
  */
-record Sources(List<Group> groups, Needed needed) {
+record Sources(List<Group> groups, Needed needed, List<Proof> proofs) {
   /**
    * The other replicas of a key, or those in one data centre.
    *
@@ -43,8 +44,7 @@ record Sources(List<Group> groups, Needed needed) {
    */
   record Group(List<NodeId> others, boolean withThis, int dead) {
     private static Group of(List<NodeId> others, boolean withThis, Ring ring) {
-      long dead = others.stream().filter(node -> ring.topology().flatMap(it -> it.member(node))
-          .filter(TopologyMember::isDead).isPresent()).count();
+      long dead = others.stream().filter(node -> Proof.isDead(node, ring)).count();
       return new Group(others, withThis, (int) dead);
     }
 
@@ -82,7 +82,8 @@ record Sources(List<Group> groups, Needed needed) {
         }
       }
     }
-    return new Sources(groups.stream().distinct().toList(), needed);
+    var held = replicas.stream().filter(n -> ring.preferenceList(slot, n).contains(self)).toList();
+    return new Sources(groups.stream().distinct().toList(), needed, Proof.of(slot, ring, held));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.torc.cluster.recovery;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
@@ -18,6 +19,7 @@ import dev.torc.cluster.upkeep.TaskContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -26,6 +28,9 @@ import java.util.stream.IntStream;
  * Neighbouring slots with the same replicas, which are made whole together. First the sources are fenced, if that is
  * needed. Then the slots get their records, and this node's store marks them as whole. Each request waits for the
  * answer to the one before, then for a pause of the same length, and then for the shared {@link Pace}.
+ *
+ * <p>
+ * Each way to a whole slot leads through {@link #areEnough}, which also demands the {@link Proof}.
  */
 final class Stretch {
   private static final long LONGEST_REST_MILLIS = 1_000;
@@ -47,6 +52,10 @@ final class Stretch {
   /** The epoch by which the sources were chosen. */
   private final long epoch;
   private final Ended ended;
+  /** Whether the operator has accepted the loss, or the cluster's format lacks the means for that. */
+  private boolean isProofWaived;
+  /** The sources that have said in any answer that they may have lost synced writes. */
+  private final TreeSet<NodeId> lostSynced = new TreeSet<>();
   /** Null if the slots need no fence. */
   private Fencing fencing;
   private boolean withPromises;
@@ -75,7 +84,8 @@ final class Stretch {
   }
 
   /** @param stampMillis of the fence; empty if this node has all its votes and outcomes for the slots */
-  void begin(OptionalLong stampMillis, TaskContext context) {
+  void begin(OptionalLong stampMillis, boolean isLossAccepted, TaskContext context) {
+    isProofWaived = isLossAccepted || context.format() <= Format.FOURTH;
     withPromises = stampMillis.isPresent();
     // A slot that this node does not hold has no sources.
     if (stampMillis.isEmpty() || sources.groups().isEmpty()) {
@@ -85,7 +95,7 @@ final class Stretch {
     var begun = new Fencing(stampMillis.getAsLong());
     begun.begin(this, context, later -> {
       fencing = begun;
-      if (areEnough(source -> true, source -> false)) {
+      if (areEnough(source -> true, source -> false, later)) {
         bringRecords(later);
       } else {
         fail(later);
@@ -136,11 +146,19 @@ final class Stretch {
     return sources.all().stream().filter(source -> fencing == null || fencing.isFenced(source)).toList();
   }
 
-  /** As {@link Sources#areEnough}, among the sources that are fenced. */
-  boolean areEnough(Predicate<NodeId> hasAnswered, Predicate<NodeId> isCatchingUp) {
-    return fencing == null
-        ? sources.areEnough(hasAnswered, isCatchingUp)
-        : sources.areEnough(hasAnswered.and(fencing::isFenced), isCatchingUp.or(fencing::mayLackRows));
+  /** As {@link Sources#areEnough}, among the sources that are fenced, and only with proof. */
+  boolean areEnough(Predicate<NodeId> hasAnswered, Predicate<NodeId> isCatchingUp, TaskContext context) {
+    var counts = fencing == null ? hasAnswered : hasAnswered.and(fencing::isFenced);
+    Predicate<NodeId> lacksRows = source -> fencing != null && fencing.mayLackRows(source);
+    Predicate<NodeId> hasKept = node -> node.equals(context.self())
+        ? !wholeness.lacksPromises()
+        : counts.test(node) && !lacksRows.test(node) && !lostSynced.contains(node);
+    return sources.areEnough(counts, isCatchingUp.or(lacksRows))
+        && (isProofWaived || sources.proofs().stream().allMatch(proof -> proof.isGivenBy(hasKept)));
+  }
+
+  boolean hasLostSynced() {
+    return wholeness.lacksPromises();
   }
 
   /** How the keys are compared. Empty if they have different N, because then each N has its own tree. */
@@ -202,6 +220,9 @@ final class Stretch {
     }
     context.ask(node, step, config.timeoutMillis(), (answer, later) -> {
       isLost |= answer instanceof StoreAnswer.Failed failed && failed.cause() != StoreAnswer.Cause.DISK;
+      if (answer.hasLostSynced()) {
+        lostSynced.add(node);
+      }
       heard.on(answer);
       if (--waiting == 0) {
         onAllAnswered(later.now().steadyMillis());

@@ -4,6 +4,6 @@
  *
  * <p>
  * Start with {@link dev.torc.cluster.recovery.CatchUp}, which decides what to work on. {@code Sources} says which
- * replicas must answer, and {@code Stretch} is one unit of work.
+ * replicas must answer, and {@code Proof} when they hold all acknowledged writes.
  */
 package dev.torc.cluster.recovery;

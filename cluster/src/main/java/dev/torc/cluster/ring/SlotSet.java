@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.LongBinaryOperator;
 import java.util.stream.IntStream;
 
@@ -47,6 +48,10 @@ public final class SlotSet {
 
   public static SlotSet of(List<SlotRange> ranges) {
     return of(ranges.stream().flatMapToInt(range -> IntStream.rangeClosed(range.from(), range.to())).toArray());
+  }
+
+  public static SlotSet where(IntPredicate condition) {
+    return of(IntStream.range(0, Slot.COUNT).filter(condition).toArray());
   }
 
   private static SlotSet all() {

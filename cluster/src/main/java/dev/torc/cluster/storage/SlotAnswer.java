@@ -1,13 +1,16 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 
-/** The answers to a {@link SlotStep.Records}. */
+/** The answers to a {@link SlotStep}. */
 public sealed interface SlotAnswer extends StoreAnswer {
   record Records(List<Kept> records, ScanPoint next) implements SlotAnswer {}
+
+  record Lost(List<SlotRange> ranges) implements SlotAnswer {}
 
   /** @param record in its binary form, as on disk; the store does not need to decode it */
   record Kept(Key key, Bytes record) {}

@@ -3,6 +3,7 @@ package dev.torc.cluster.storage;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.Wholeness;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -29,14 +30,28 @@ public sealed interface SlotStep extends StoreStep {
    *   position are always on one page
    */
   record Records(SlotRange range, ScanPoint from, int maxBytes) implements SlotStep {
-    /**
-     * Whether the page is from a slot that may lack records.
-     *
-     * @param next where the page ended
-     */
-    public boolean isIncomplete(IntFunction<Wholeness> wholeness, ScanPoint next) {
-      return IntStream.rangeClosed(Math.max(range.from(), from.slot()), Math.min(range.to(), next.slot()))
-          .anyMatch(slot -> wholeness.apply(slot).hasForgotten());
+    /** The page, marked as partial if one of its slots may have lost records. */
+    public StoreAnswer marked(SlotAnswer.Records page, IntFunction<Wholeness> wholeness) {
+      return StoreAnswer.CatchingUp.ifAny(
+          IntStream.rangeClosed(Math.max(range.from(), from.slot()), Math.min(range.to(), page.next().slot()))
+              .mapToObj(wholeness).filter(Wholeness::hasForgotten),
+          page);
+    }
+  }
+
+  /**
+   * Asks for the slots that {@linkplain dev.torc.cluster.storage.slot.SlotStates#needsProof need proof}. Answered with
+   * {@link SlotAnswer.Lost}. From format 5 on.
+   */
+  record ReportLoss() implements SlotStep {}
+
+  /**
+   * The operator accepts what these slots have lost so far. They then catch up without proof. The store holds this in
+   * memory, until a slot is whole or loses data again. Answered with {@link StoreAnswer.Confirmed}. From format 5 on.
+   */
+  record AcceptLoss(List<SlotRange> ranges) implements SlotStep {
+    public IntStream slots() {
+      return ranges.stream().flatMapToInt(range -> IntStream.rangeClosed(range.from(), range.to()));
     }
   }
 

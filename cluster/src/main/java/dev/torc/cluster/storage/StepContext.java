@@ -29,12 +29,9 @@ public interface StepContext extends Stamper {
 
   Wholeness wholeness(int slot);
 
-  /**
-   * Whether a damaged database may still contain data of the slot
-   * ({@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}).
-   */
-  default boolean awaitsSalvage(int slot) {
-    return false;
+  /** Whether the slot may have lost synced writes. The doubt whether the database is an older copy does not count. */
+  default boolean hasLostSynced(int slot) {
+    return wholeness(slot).lacksPromises();
   }
 
   /**

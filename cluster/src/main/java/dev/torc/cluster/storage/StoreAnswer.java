@@ -4,10 +4,12 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The answers to a {@link StoreStep}. */
 public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVersion,
@@ -111,10 +113,10 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
    * The answer of a replica that is catching up. Its content is correct but may lack acknowledged writes, so it does
    * not count towards a quorum.
    *
-   * @param awaitsSalvage whether a damaged database of the replica may still contain more
-   *   ({@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}); a node that needs everything must ask again
+   * @param hasLostSynced whether the replica may have lost synced writes, too. Such an answer counts at no level, and
+   *   is no proof for catching up. A node of format 4 sets this only during a salvage
    */
-  record CatchingUp(StoreAnswer content, boolean awaitsSalvage) implements StoreAnswer {
+  record CatchingUp(StoreAnswer content, boolean hasLostSynced) implements StoreAnswer {
     public CatchingUp {
       if (content instanceof CatchingUp) {
         throw new IllegalArgumentException("an answer is marked as catching up twice");
@@ -127,8 +129,14 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
 
     public static StoreAnswer unless(int slot, StepContext context, StoreAnswer content) {
       return context.wholeness(slot).isCatchingUp()
-          ? new CatchingUp(content.content(), context.awaitsSalvage(slot))
+          ? new CatchingUp(content.content(), context.hasLostSynced(slot))
           : content;
+    }
+
+    /** @param lacking the states of those slots of the answer that lack records */
+    public static StoreAnswer ifAny(Stream<Wholeness> lacking, StoreAnswer content) {
+      return lacking.map(Wholeness::lacksPromises).reduce(Boolean::logicalOr)
+          .<StoreAnswer>map(hasLostSynced -> new CatchingUp(content, hasLostSynced)).orElse(content);
     }
   }
 
@@ -147,6 +155,11 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
   /** The answer itself, without a mark that the replica is catching up. */
   default StoreAnswer content() {
     return this;
+  }
+
+  /** As {@link CatchingUp#hasLostSynced}. */
+  default boolean hasLostSynced() {
+    return false;
   }
 
   /** The step was not performed, or not reliably. This never means "not found". */

@@ -135,7 +135,7 @@ public sealed interface StoreStep
       }
       // Locks are lost with the promises. Without them, the read could miss a batch that was committed.
       if (withLocks && context.wholeness(key.slot()).lacksPromises()) {
-        return new Applied(current, new StoreAnswer.CatchingUp(told, context.awaitsSalvage(key.slot())));
+        return new Applied(current, new StoreAnswer.CatchingUp(told, context.hasLostSynced(key.slot())));
       }
       return new Applied(current, StoreAnswer.CatchingUp.unless(key.slot(), context,
           told));

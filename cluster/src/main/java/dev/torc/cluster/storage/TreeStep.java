@@ -69,7 +69,7 @@ public sealed interface TreeStep extends StoreStep {
       var slots = !nodes.isEmpty() && isWithinSlots()
           ? nodes.stream().mapToInt(shown -> TreeNodes.firstSlot(shown.node())).distinct()
           : IntStream.range(0, Slot.COUNT);
-      return slots.anyMatch(slot -> wholeness.apply(slot).hasForgotten()) ? new StoreAnswer.CatchingUp(answer) : answer;
+      return StoreAnswer.CatchingUp.ifAny(slots.mapToObj(wholeness).filter(Wholeness::hasForgotten), answer);
     }
 
     public Compare among(SlotSet slots) {

@@ -13,6 +13,8 @@ import dev.torc.protocol.binary.MalformedException;
 final class SlotCodec {
   private static final int RECORDS = 1;
   private static final int IS_READY = 14;
+  private static final int LOSS = 15;
+  private static final int ACCEPT_LOSS = 16;
 
   private SlotCodec() {}
 
@@ -20,6 +22,8 @@ final class SlotCodec {
     switch (step) {
       case SlotStep.Records records -> writeListing(records, out.u8(RECORDS));
       case SlotStep.IsReady ready -> out.u8(IS_READY).u16(ready.slot()).varint(ready.since());
+      case SlotStep.ReportLoss report -> out.u8(LOSS);
+      case SlotStep.AcceptLoss accept -> StepCodec.writeRanges(accept.ranges(), out.u8(ACCEPT_LOSS));
       case SlotStep.Complete complete ->
         throw new IllegalArgumentException("a complete step is for a node's own store");
       case SlotStep.Gain gain -> throw new IllegalArgumentException("a gain is for a node's own store");
@@ -31,12 +35,15 @@ final class SlotCodec {
     return switch (kind) {
       case RECORDS -> new SlotStep.Records(readRange(in), StepCodec.readPoint(in), in.intVarint());
       case IS_READY -> new SlotStep.IsReady(slot(in.u16()), in.varint());
+      case LOSS -> new SlotStep.ReportLoss();
+      case ACCEPT_LOSS -> new SlotStep.AcceptLoss(StepCodec.readRanges(in));
       default -> throw new MalformedException("a step on slots of kind " + kind);
     };
   }
 
   static void write(SlotAnswer answer, ByteWriter out) {
     switch (answer) {
+      case SlotAnswer.Lost lost -> StepCodec.writeRanges(lost.ranges(), out.u8(LOSS));
       case SlotAnswer.Records records -> {
         StepCodec.writePoint(records.next(), out.u8(RECORDS)).varint(records.records().size());
         for (var kept : records.records()) {
@@ -48,6 +55,9 @@ final class SlotCodec {
 
   static SlotAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
+    if (kind == LOSS) {
+      return new SlotAnswer.Lost(StepCodec.readRanges(in));
+    }
     if (kind != RECORDS) {
       throw new MalformedException("an answer about slots of kind " + kind);
     }

@@ -249,7 +249,7 @@ final class StepCodec {
       case StoreAnswer.Confirmed confirmed -> out.u8(CONFIRMED).bool(confirmed.holds());
       case HintAnswer answered -> HintCodec.write(answered, out.u8(OF_HINTS));
       case StoreAnswer.CatchingUp catchingUp ->
-        write(catchingUp.content(), out.u8(CATCHING_UP).bool(catchingUp.awaitsSalvage()));
+        write(catchingUp.content(), out.u8(CATCHING_UP).bool(catchingUp.hasLostSynced()));
       case SlotAnswer slot -> SlotCodec.write(slot, out.u8(OF_SLOT));
       case BatchAnswer it -> BatchCodec.write(it, out.u8(OF_BATCH));
       case StoreAnswer.Locked locked ->
@@ -327,19 +327,19 @@ final class StepCodec {
   }
 
   private static StoreAnswer catchingUp(ByteReader in) {
-    boolean awaitsSalvage = in.bool();
+    boolean hasLostSynced = in.bool();
     if (in.peek() == CATCHING_UP || in.peek() == LOCKED) {
       throw new MalformedException("a catching-up answer inside another");
     }
-    return new StoreAnswer.CatchingUp(readAnswer(in), awaitsSalvage);
+    return new StoreAnswer.CatchingUp(readAnswer(in), hasLostSynced);
   }
 
-  private static void writeRanges(List<SlotRange> ranges, ByteWriter out) {
+  static void writeRanges(List<SlotRange> ranges, ByteWriter out) {
     out.varint(ranges.size());
     ranges.forEach(range -> out.u16(range.from()).u16(range.to()));
   }
 
-  private static List<SlotRange> readRanges(ByteReader in) {
+  static List<SlotRange> readRanges(ByteReader in) {
     int count = in.count(4);
     var ranges = new ArrayList<SlotRange>(count);
     int behind = -1;

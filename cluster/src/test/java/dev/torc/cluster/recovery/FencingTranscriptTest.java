@@ -78,6 +78,7 @@ class FencingTranscriptTest extends RecoveryTranscript {
 
   @Test
   void aSlotWhoseOutcomesAreNotAdoptedIsNotWhole() {
+    accepted.add(SLOT);
     start(ring(3, SELF), LACKS_ALL);
     says(tick(), store(0, new BatchStep.Adopt(RANGE, STAMP, List.of())));
     stores(0, failed());

@@ -69,6 +69,8 @@ abstract class RecoveryTranscript {
   final TreeMap<Integer, Wholeness> slots = new TreeMap<>();
   /** The slots whose data may still be in a damaged database. */
   final TreeSet<Integer> awaiting = new TreeSet<>();
+  /** The slots whose loss the operator has accepted. */
+  final TreeSet<Integer> accepted = new TreeSet<>();
   final MemoryTrees trees = new MemoryTrees();
   final List<CatchUpState> told = new ArrayList<>();
   List<Integer> replicas = List.of(0);
@@ -84,6 +86,11 @@ abstract class RecoveryTranscript {
     @Override
     public boolean awaitsSalvage(int slot) {
       return awaiting.contains(slot);
+    }
+
+    @Override
+    public boolean isLossAccepted(int slot) {
+      return accepted.contains(slot);
     }
 
     @Override

@@ -159,8 +159,8 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   @Override
-  public boolean awaitsSalvage(int slot) {
-    return slots.awaitsSalvage(slot);
+  public boolean isLossAccepted(int slot) {
+    return slots.isLossAccepted(slot);
   }
 
   @Override
@@ -200,6 +200,8 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case StoreStep.Count count ->
               slots.marked(new StoreAnswer.Counted(count(count)), count.ranges(), 0, Slot.COUNT);
             case SlotStep.Records listing -> slots.list(listing, records);
+            case SlotStep.ReportLoss report -> new SlotAnswer.Lost(slots.needingProof().ranges());
+            case SlotStep.AcceptLoss accept -> slots.accept(accept);
             case SlotStep.Complete complete -> slots.complete(complete);
             case SlotStep.Gain gain -> gain(gain);
             case SlotStep.IsReady ready -> ready.apply(slots.gainedIn(ready.slot()), slots.lacking(ready.slot()),

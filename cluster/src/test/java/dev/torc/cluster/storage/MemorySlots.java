@@ -12,11 +12,13 @@ import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToLongBiFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The state of the slots of the store in memory. */
@@ -26,6 +28,7 @@ final class MemorySlots implements SlotStates {
   private final TreeMap<Integer, Long> gained = new TreeMap<>();
   /** What an owner that stays still has to take from the others; null for a slot with nothing to take. */
   private final Wholeness[] wanted = new Wholeness[Slot.COUNT];
+  private final BitSet accepted = new BitSet();
   private int wantedSlots;
   private Wholeness others = Wholeness.WHOLE;
   private long notWhole;
@@ -45,6 +48,7 @@ final class MemorySlots implements SlotStates {
   }
 
   private void change(UnaryOperator<Wholeness> then) {
+    accepted.clear();
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       slots[slot] = slots[slot] == null ? null : then.apply(slots[slot]);
     }
@@ -96,12 +100,20 @@ final class MemorySlots implements SlotStates {
   }
 
   StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, int first, int last) {
-    for (int slot = first; slot <= Math.min(last, Slot.COUNT - 1) && isCatchingUp(); slot++) {
-      if (wholeness(slot).isCatchingUp() && MemoryReplicaStore.covers(ranges, slot)) {
-        return new StoreAnswer.CatchingUp(answer);
-      }
-    }
-    return answer;
+    return StoreAnswer.CatchingUp
+        .ifAny(IntStream.rangeClosed(first, isCatchingUp() ? Math.min(last, Slot.COUNT - 1) : -1)
+            .filter(slot -> wholeness(slot).isCatchingUp() && MemoryReplicaStore.covers(ranges, slot))
+            .mapToObj(this::wholeness), answer);
+  }
+
+  StoreAnswer accept(SlotStep.AcceptLoss accept) {
+    accept.slots().filter(slot -> !wholeness(slot).isWhole()).forEach(accepted::set);
+    return new StoreAnswer.Confirmed(true);
+  }
+
+  @Override
+  public boolean isLossAccepted(int slot) {
+    return accepted.get(slot);
   }
 
   StoreAnswer list(SlotStep.Records listing, TreeMap<Key, StoredRecord> records) {
@@ -111,7 +123,7 @@ final class MemorySlots implements SlotStates {
       return record.valueBytes();
     });
     var page = new SlotAnswer.Records(kept, next);
-    return listing.isIncomplete(this::wholeness, next) ? new StoreAnswer.CatchingUp(page) : page;
+    return listing.marked(page, this::wholeness);
   }
 
   private static <V> ScanPoint list(SlotStep.Records listing, TreeMap<Key, V> all, ToLongBiFunction<Key, V> taker) {
@@ -144,6 +156,7 @@ final class MemorySlots implements SlotStates {
   }
 
   private void become(int slot, Wholeness now) {
+    accepted.clear(slot);
     notWhole += (now.isWhole() ? 0 : 1) - (slots[slot] == null || slots[slot].isWhole() ? 0 : 1);
     slots[slot] = now;
   }

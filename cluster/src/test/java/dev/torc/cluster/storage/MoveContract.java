@@ -81,7 +81,7 @@ public abstract class MoveContract extends SlotContract {
     var store = store();
     var record = ((Stored) one(store, put("a", "1"))).record();
     assertThat(one(store, new SlotStep.Gain(SLOT, true, 5))).isEqualTo(new StoreAnswer.Confirmed(true));
-    assertThat(one(store, fetch("a"))).isEqualTo(new CatchingUp(new Held(record)));
+    assertThat(one(store, fetch("a"))).isEqualTo(new CatchingUp(new Held(record), true));
     assertThat(one(store, new SlotStep.IsReady(SLOT, 5))).isEqualTo(new Counted(1));
     complete(store, SLOT);
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(record));

@@ -38,7 +38,7 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
     one(store, new SlotStep.Gain(slot, true, 1));
     one(store, new SlotStep.Complete(slot, 1, false));
     assertThat(one(store, fetch("a"))).isEqualTo(absent);
-    assertThat(one(store, withLocks)).isEqualTo(new StoreAnswer.CatchingUp(absent));
+    assertThat(one(store, withLocks)).isEqualTo(new StoreAnswer.CatchingUp(absent, true));
     one(store, new SlotStep.Complete(slot, 1, true));
     assertThat(one(store, withLocks)).isEqualTo(absent);
   }
@@ -53,6 +53,32 @@ public abstract class SlotContract extends ReplicaStoreScanContract {
         .isEqualTo(new StoreAnswer.Confirmed(false));
     assertThat(one(store, new SlotStep.Complete(key("a").slot(), 2, false))).isEqualTo(new StoreAnswer.Confirmed(true));
     assertThat(one(store, fetch("a"))).isEqualTo(new Held(written.record()));
+  }
+
+  @Test
+  void aLossOfSyncedWritesIsReportedUntilItIsAcceptedAndTheNextLossIsReportedAgain() {
+    var store = store();
+    int slot = key("a").slot();
+    var range = new SlotRange(slot, slot);
+    var lost = new SlotAnswer.Lost(List.of(range));
+    one(store, new SlotStep.AcceptLoss(SlotRange.ALL));
+    one(store, new SlotStep.Gain(slot, true, 1));
+    assertThat(one(store, new SlotStep.ReportLoss())).isEqualTo(lost);
+    one(store, new SlotStep.AcceptLoss(List.of(range)));
+    assertThat(one(store, new SlotStep.ReportLoss())).isEqualTo(new SlotAnswer.Lost(List.of()));
+    for (var step : List.of(fetch("a"), new SlotStep.Records(range, new ScanPoint(slot, 0), 100),
+        new StoreStep.Count(0, SlotRange.ALL), new StoreStep.Scan(0, SlotRange.ALL, ScanPoint.START, 10))) {
+      assertThat(one(store, step).hasLostSynced()).as(step.toString()).isTrue();
+    }
+    one(store, new SlotStep.Complete(slot, 1, true));
+    one(store, new SlotStep.Gain(slot, true, 2));
+    assertThat(one(store, new SlotStep.ReportLoss())).isEqualTo(lost);
+  }
+
+  @Test
+  void aLossOfUnsyncedWritesNeedsNoProof() {
+    var store = afterForgetting(store());
+    assertThat(one(store, new SlotStep.ReportLoss())).isEqualTo(new SlotAnswer.Lost(List.of()));
   }
 
   @Test

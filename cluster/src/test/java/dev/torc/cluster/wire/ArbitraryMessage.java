@@ -141,9 +141,12 @@ final class ArbitraryMessage {
 
   private SlotStep slotStep() {
     int slot = random.nextInt(Slot.COUNT);
-    return random.nextBoolean()
-        ? new SlotStep.Records(new SlotRange(slot, slot), point(), random.nextInt(1 << 20))
-        : new SlotStep.IsReady(slot, number());
+    return switch (random.nextInt(4)) {
+      case 0 -> new SlotStep.Records(new SlotRange(slot, slot), point(), random.nextInt(1 << 20));
+      case 1 -> new SlotStep.ReportLoss();
+      case 2 -> new SlotStep.AcceptLoss(ranges());
+      default -> new SlotStep.IsReady(slot, number());
+    };
   }
 
   private StoredRecord counter() {
@@ -224,7 +227,9 @@ final class ArbitraryMessage {
     return switch (random.nextInt(17)) {
       case 16 -> seen();
       case 12 -> new StoreAnswer.Moved(number());
-      case 13 -> new SlotAnswer.Records(list(() -> new SlotAnswer.Kept(key(), bytes())), point());
+      case 13 -> random.nextBoolean()
+          ? new SlotAnswer.Lost(ranges())
+          : new SlotAnswer.Records(list(() -> new SlotAnswer.Kept(key(), bytes())), point());
       case 9 -> tally();
       case 10 -> reaped();
       case 11 -> new ArbitraryTrees(random).answer();

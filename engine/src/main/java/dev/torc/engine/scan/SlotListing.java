@@ -26,9 +26,7 @@ final class SlotListing {
   static StoreAnswer answer(SlotStep.Records listing, Tables tables, SlotBook book) throws RocksDBException {
     var records = new ArrayList<SlotAnswer.Kept>();
     var page = new SlotAnswer.Records(records, read(listing, tables, records));
-    return book.isCatchingUp() && listing.isIncomplete(book::wholeness, page.next())
-        ? new StoreAnswer.CatchingUp(page)
-        : page;
+    return book.isCatchingUp() ? listing.marked(page, book::wholeness) : page;
   }
 
   private static ScanPoint read(SlotStep.Records listing, Tables tables, List<SlotAnswer.Kept> into)

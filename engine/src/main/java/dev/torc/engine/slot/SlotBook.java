@@ -15,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -48,6 +49,8 @@ public final class SlotBook implements SlotStates {
   /** For each slot, the mark of what an owner that stays still has to take from the others. It is not on disk. */
   private final AtomicLongArray wanted = new AtomicLongArray(Slot.COUNT);
   private final AtomicInteger wanting = new AtomicInteger();
+  /** For each slot, the era of the loss that the operator has accepted; 0 if there is none. It is not on disk. */
+  private final AtomicLongArray accepted = new AtomicLongArray(Slot.COUNT);
 
   /**
    * Reads the state from the tables. No other thread may use this object meanwhile.
@@ -58,6 +61,7 @@ public final class SlotBook implements SlotStates {
     for (int slot = 0; slot < Slot.COUNT; slot++) {
       setMark(slot, WHOLE);
       gainedIn.set(slot, 0);
+      accepted.set(slot, 0);
       setWanted(slot, Wholeness.WHOLE);
     }
     awayEra = tables.metaNumber(MetaKey.AWAY.bytes(), 0);
@@ -115,6 +119,7 @@ public final class SlotBook implements SlotStates {
    * {@link #write(Tables, WriteBatch, int)}.
    */
   public void forget(int slot, long era) {
+    accepted.set(slot, 0);
     setMark(slot, forget(marks.get(slot), era, true));
   }
 
@@ -184,6 +189,18 @@ public final class SlotBook implements SlotStates {
   /** The slot is marked as one that this node gains. */
   public void onGained(int slot, long epoch) {
     gainedIn.set(slot, epoch);
+    accepted.set(slot, 0);
+  }
+
+  /** The operator accepts what the slot has lost so far. Any thread may call this. */
+  public void acceptLoss(int slot) {
+    accepted.set(slot, wholeness(slot).since());
+  }
+
+  @Override
+  public boolean isLossAccepted(int slot) {
+    long era = accepted.get(slot);
+    return era != 0 && era == wholeness(slot).since();
   }
 
   @Override
@@ -228,24 +245,14 @@ public final class SlotBook implements SlotStates {
     return records || promises ? new Wholeness(parse(mark).since(), records, promises) : Wholeness.WHOLE;
   }
 
-  /** Whether all slots in the ranges, from {@code first} to {@code last}, have their records. */
-  private boolean haveRecords(List<SlotRange> ranges, int first, int last) {
-    if (!isCatchingUp()) {
-      return true;
-    }
-    for (var range : ranges) {
-      for (int slot = Math.max(first, range.from()); slot <= Math.min(last, range.to()); slot++) {
-        if (wholeness(slot).isCatchingUp()) {
-          return false;
-        }
-      }
-    }
-    return true;
-  }
-
   /** The answer, marked as partial if one of these slots lacks records. */
   public StoreAnswer marked(StoreAnswer answer, List<SlotRange> ranges, ScanPoint from, ScanPoint to) {
-    return haveRecords(ranges, from.slot(), to.slot()) ? answer : new StoreAnswer.CatchingUp(answer);
+    if (!isCatchingUp()) {
+      return answer;
+    }
+    return StoreAnswer.CatchingUp.ifAny(ranges.stream()
+        .flatMapToInt(it -> IntStream.rangeClosed(Math.max(from.slot(), it.from()), Math.min(to.slot(), it.to())))
+        .mapToObj(this::wholeness).filter(Wholeness::isCatchingUp), answer);
   }
 
   /** Writes the state of a slot that does not wait for salvage, or no longer does. */

@@ -9,6 +9,7 @@ import dev.torc.cluster.storage.Loans;
 import dev.torc.cluster.storage.MigrationStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.ReplicaStore;
+import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -336,8 +337,8 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   }
 
   @Override
-  public boolean awaitsSalvage(int slot) {
-    return database.book().awaitsSalvage(slot);
+  public boolean hasLostSynced(int slot) {
+    return database.book().wholeness(slot).lacksPromises();
   }
 
   @Override
@@ -461,6 +462,11 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case Digests digests -> answers.add(listings.digests(digests, tables));
         case TreeStep.Divide divide -> answers.add(divide.apply(listings.digests(divide.part(), tables)));
         case SlotStep.Records listing -> answers.add(listings.slots(listing, tables));
+        case SlotStep.ReportLoss report -> answers.add(new SlotAnswer.Lost(database.book().needingProof().ranges()));
+        case SlotStep.AcceptLoss accept -> {
+          accept.slots().forEach(database.book()::acceptLoss);
+          answers.add(new StoreAnswer.Confirmed(true));
+        }
         case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
         case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);

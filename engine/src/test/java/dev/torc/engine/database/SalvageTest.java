@@ -81,13 +81,13 @@ class SalvageTest {
         assertThat(Scratch.one(store, step)).isInstanceOfSatisfying(StoreAnswer.Failed.class,
             failed -> assertThat(failed.cause()).isEqualTo(StoreAnswer.Cause.BUSY));
       }
-      assertThat(((StoreAnswer.CatchingUp) Scratch.one(store, Scratch.fetch("k1"))).awaitsSalvage()).isTrue();
+      assertThat(((StoreAnswer.CatchingUp) Scratch.one(store, Scratch.fetch("k1"))).hasLostSynced()).isTrue();
       database.onSecond();
       Rot.readAll(store);
       for (var step : steps) {
         assertThat(Scratch.one(store, step)).isInstanceOf(StoreAnswer.CatchingUp.class);
       }
-      assertThat(((StoreAnswer.CatchingUp) Scratch.one(store, Scratch.fetch("k1"))).awaitsSalvage()).isFalse();
+      assertThat(database.book().awaitsSalvage(slot)).isFalse();
     }
   }
 

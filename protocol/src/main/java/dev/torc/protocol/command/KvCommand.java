@@ -155,6 +155,8 @@ public sealed interface KvCommand extends Command {
     CANCEL,
     /** This node decides alone, because a majority of the council is lost for good. */
     RECOVER,
+    /** Says what the slots without proof have lost. If it is forced, they continue with what is left. */
+    ACCEPTLOSS,
     /** Asks whether nodes can stop without harm. It changes nothing. */
     CANSTOP
   }

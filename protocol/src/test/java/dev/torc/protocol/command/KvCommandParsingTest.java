@@ -120,6 +120,8 @@ class KvCommandParsingTest {
         of("kv.topology remove n4 force", topology(KvCommand.TopologyVerb.REMOVE, "n4", 0, true)),
         of("KV.TOPOLOGY CANCEL n4", topology(KvCommand.TopologyVerb.CANCEL, "n4", 0, false)),
         of("KV.TOPOLOGY RECOVER n1,n2", topology(KvCommand.TopologyVerb.RECOVER, "n1,n2", 0, false)),
+        of("KV.TOPOLOGY ACCEPTLOSS", topology(KvCommand.TopologyVerb.ACCEPTLOSS, "", 0, false)),
+        of("KV.TOPOLOGY acceptloss FORCE", topology(KvCommand.TopologyVerb.ACCEPTLOSS, "", 0, true)),
         of("KV.TOPOLOGY WEIGHT n4 16 FORCE", topology(KvCommand.TopologyVerb.WEIGHT, "n4", 16, true)),
         of("KV.TOPOLOGY REPLICAS 16", topology(KvCommand.TopologyVerb.REPLICAS, "", 16, false)),
         of("KV.TOPOLOGY REPLICAS 2 FORCE", topology(KvCommand.TopologyVerb.REPLICAS, "", 2, true)),

@@ -32,6 +32,7 @@ import dev.torc.verticles.client.command.ConnectionCommands;
 import dev.torc.verticles.client.command.ExplainCommand;
 import dev.torc.verticles.client.command.Invalidations;
 import dev.torc.verticles.client.command.KeyspaceCommands;
+import dev.torc.verticles.client.command.LossCommand;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.PubSubCommands;
@@ -91,7 +92,8 @@ public final class CommandRunner implements CommandHandler {
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
     this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
-    this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive);
+    this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
+        new LossCommand(node, shell));
     this.backups = new BackupCommands(vertx, node.backups());
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);

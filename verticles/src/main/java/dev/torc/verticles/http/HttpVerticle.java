@@ -1,7 +1,9 @@
 package dev.torc.verticles.http;
 
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.protocol.acl.User;
 import dev.torc.verticles.client.command.NodeState;
+import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.console.ConsoleRoutes;
 import dev.torc.verticles.security.RefusalLog;
 import io.vertx.core.Future;
@@ -110,8 +112,10 @@ public final class HttpVerticle extends VerticleBase {
     }
   }
 
-  private static void health(HttpServerRequest request, Optional<String> trouble) {
-    answer(request, trouble.isEmpty() ? 200 : 503, "text/plain; charset=utf-8", trouble.orElse("ready") + "\n");
+  /** All nodes know the slots without proof. If that made them unready, the other slots would have no node. */
+  private void health(HttpServerRequest request, Optional<String> trouble) {
+    answer(request, trouble.isEmpty() ? 200 : 503, "text/plain; charset=utf-8",
+        trouble.orElse("ready") + "\n" + Warnings.unproven(node).map(it -> it + "\n").orElse(""));
   }
 
   private Optional<String> trouble() {
@@ -129,6 +133,9 @@ public final class HttpVerticle extends VerticleBase {
     }
     if (!node.view().trustsClock()) {
       return Optional.of("this node's clock is too far from its peers'");
+    }
+    if (node.upkeep().proof().unproven().equals(SlotSet.ALL)) {
+      return Optional.of("no slot takes requests");
     }
     return node.view().whyUnready().map(reasons -> node.engine().refusal().map(why -> "writes are refused: " + why)
         .orElse("this node is not ready: " + reasons));

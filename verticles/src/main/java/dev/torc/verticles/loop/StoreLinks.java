@@ -73,6 +73,8 @@ final class StoreLinks {
       case TreeStep.Digests digests -> digests.from().slot();
       case TreeStep.Divide divide -> divide.part().from().slot();
       case SlotStep.Records listing -> listing.from().slot();
+      case SlotStep.ReportLoss report -> 0;
+      case SlotStep.AcceptLoss accept -> 0;
       case SlotStep.OnSlot step -> step.slot();
       case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);

@@ -2,11 +2,13 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.recovery.CatchUpState;
+import dev.torc.cluster.storage.slot.ProofState;
 
 /** The progress of a node's background work, as its tasks last reported it. Any thread may read it. */
 public final class UpkeepFigures {
   private volatile CatchUpState catchUp = CatchUpState.NONE;
   private volatile boolean knowsCatchUp;
+  private volatile ProofState proof = ProofState.NONE;
   private volatile AwaitedHints.State awaitedHints = AwaitedHints.State.UNKNOWN;
 
   public CatchUpState catchUp() {
@@ -21,6 +23,14 @@ public final class UpkeepFigures {
   /** False until the first report. */
   public boolean knowsCatchUp() {
     return knowsCatchUp;
+  }
+
+  public ProofState proof() {
+    return proof;
+  }
+
+  public void onProof(ProofState state) {
+    proof = state;
   }
 
   public AwaitedHints.State awaitedHints() {

@@ -1,19 +1,35 @@
 package dev.torc.verticles.metrics;
 
 import dev.torc.cluster.recovery.CatchUpState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.verticles.loop.UpkeepFigures;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the progress of catching up for INFO and metrics, and logs when it begins, waits and ends. */
+/** Records the progress of catching up for INFO and metrics, and logs when it begins, waits, lacks proof and ends. */
 public final class CatchUpReport implements Consumer<CatchUpState> {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUpReport.class);
 
   private final UpkeepFigures figures;
+  private final Function<NodeId, String> name;
+  private int loggedSoleSlots;
 
-  public CatchUpReport(UpkeepFigures figures) {
+  public CatchUpReport(UpkeepFigures figures, Function<NodeId, String> name) {
     this.figures = figures;
+    this.name = name;
+  }
+
+  public void onProof(ProofState now) {
+    var before = figures.proof();
+    if (now.unproven().size() > before.unproven().size()) {
+      LOG.error("{}", now.complaint(name));
+    } else if (before.hasUnproven() && !now.hasUnproven()) {
+      LOG.info("no slot waits for lost data any more");
+    }
+    figures.onProof(now);
   }
 
   @Override
@@ -27,7 +43,12 @@ public final class CatchUpReport implements Consumer<CatchUpState> {
     } else if (before.pending() > 0 && now.pending() == 0) {
       LOG.info("caught up: {} records were checked, and every slot counts in read quorums", now.records());
     }
-    if (now.isWaiting() && !before.isWaiting()) {
+    if (now.pending() == 0 && now.soleSlots() > loggedSoleSlots) {
+      LOG.warn("keys of prefixes with N 1 may be lost in {} slots, because this node was their only replica",
+          now.soleSlots() - loggedSoleSlots);
+      loggedSoleSlots = now.soleSlots();
+    }
+    if (now.isWaiting() && !before.isWaiting() && !figures.proof().hasUnproven()) {
       LOG.warn("catching up waits: too few of the other replicas can be reached");
     }
     figures.onCatchUp(now);

@@ -164,6 +164,8 @@ public final class NodeMetrics {
         state -> state.upkeep().catchUp().sinceMillis() / 1_000);
     gauge("torc.catchup.waiting", "1 while catching up waits for replicas that cannot be reached", node,
         state -> state.upkeep().catchUp().isWaiting() ? 1 : 0);
+    gauge("torc.slots.unproven", "slots that refuse requests until lost data is back or torc topology accept-loss runs",
+        node, state -> state.upkeep().proof().unproven().size());
     counter("torc.catchup.records", "records checked while catching up", node,
         state -> state.upkeep().catchUp().records());
     engineCounter("torc.damage.found", "reads that found a damaged block or value", node,

@@ -71,6 +71,8 @@ public final class CountCoordination extends Coordination {
       keys = 0;
       context.dropCalls(this);
       start(context);
+    } else if (Refusals.isOfLostData(answer, context)) {
+      finish(Refusals.lostData(), context);
     } else if (answer.content() instanceof StoreAnswer.Counted counted) {
       keys += counted.keys();
       if (openCalls() == 0) {

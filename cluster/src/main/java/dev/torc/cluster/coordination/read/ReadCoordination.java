@@ -52,7 +52,7 @@ import java.util.Optional;
  *
  * <p>
  * <b>A replica that is catching up</b> may lack writes that it acknowledged. Its answer is merged, but does not count
- * towards R. Below a majority it counts if no other replica is left.
+ * towards R. Below a majority it counts if no other replica is left, unless it may have lost synced writes.
  *
  * <p>
  * <b>Batches</b> may have locked the key. A replica then answers when they have ended. While the migration from format
@@ -274,6 +274,7 @@ public final class ReadCoordination extends Coordination {
     var source = sources.get(place);
     source.isFetching = false;
     source.isCatchingUp |= answer instanceof StoreAnswer.CatchingUp;
+    source.hasLostSynced |= Refusals.isOfLostData(answer, context);
     if (upToDate == null && answer instanceof StoreAnswer.Failed failed && failed.equals(MigrationStep.UNFINISHED)) {
       onUnfinished(place, context);
       return;
@@ -390,7 +391,7 @@ public final class ReadCoordination extends Coordination {
       return false;
     }
     for (int i = 0; i < sources.size(); i++) {
-      if (sources.get(i).isCatchingUp && sources.get(i).hasAnswered()) {
+      if (sources.get(i).isCatchingUp && !sources.get(i).hasLostSynced && sources.get(i).hasAnswered()) {
         answers.onSuccess(i);
       }
     }

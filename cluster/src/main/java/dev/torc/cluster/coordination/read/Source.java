@@ -21,6 +21,8 @@ final class Source {
   /** Whether the last fetch asked for the record whatever its size. */
   boolean wasAskedWhole;
   boolean isCatchingUp;
+  /** Whether it may have lost synced writes, too. Then it counts at no level. */
+  boolean hasLostSynced;
   /** The version of its record; null without an answer. */
   VersionVector version;
   /** Where only the latest sibling is kept, records of equal versions can differ in their number of siblings. */

@@ -1,5 +1,7 @@
 package dev.torc.cluster.storage.slot;
 
+import dev.torc.cluster.ring.SlotSet;
+
 /**
  * The state of a store's slots. Any thread may ask. The answer may be out of date: a slot that was whole a moment ago
  * may have lost data since.
@@ -29,6 +31,23 @@ public interface SlotStates {
    */
   default long gainedIn(int slot) {
     return 0;
+  }
+
+  /**
+   * Whether the operator has accepted the slot's present loss ({@link dev.torc.cluster.storage.SlotStep.AcceptLoss}).
+   */
+  default boolean isLossAccepted(int slot) {
+    return false;
+  }
+
+  /** Whether the slot may have lost synced writes, and only other replicas or the operator can end that state. */
+  default boolean needsProof(int slot) {
+    return isCatchingUp() && wholeness(slot).lacksPromises() && !awaitsSalvage(slot) && !isLossAccepted(slot);
+  }
+
+  /** All slots that {@link #needsProof need proof}. */
+  default SlotSet needingProof() {
+    return isCatchingUp() ? SlotSet.where(this::needsProof) : SlotSet.NONE;
   }
 
   /** Whether the slot may lack acknowledged writes. */

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
@@ -19,6 +20,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.time.ConfirmedTime;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.topology.Progress;
@@ -27,6 +29,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -133,6 +137,11 @@ public class Mutant {
   /** The ring by which requests choose their replicas. */
   public Ring coordinating(Ring ring) {
     return ring;
+  }
+
+  /** Connects a coordinator with what its node knows of lost writes. */
+  public void gate(Coordinator coordinator, IntPredicate needsProof, Supplier<ProofState> state) {
+    coordinator.onProof(needsProof, state);
   }
 
   /** The node follows a topology in which it may own other slots than before. */

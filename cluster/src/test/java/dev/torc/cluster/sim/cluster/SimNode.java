@@ -19,6 +19,7 @@ import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -71,6 +72,7 @@ public final class SimNode {
   private SimLoops loops;
   private SimWaiters waiters;
   private Upkeep upkeep;
+  private ProofState proof = ProofState.NONE;
 
   /** Null unless the run checks liveness. */
   private SimGossip gossip;
@@ -195,6 +197,7 @@ public final class SimNode {
   public void start() {
     up = true;
     isJoining = false;
+    proof = ProofState.NONE;
     startedAt = cluster.kernel().now();
     gossip = cluster.gossips() ? new SimGossip(this) : null;
     ring = cluster.moves() ? cluster.ringOf(topology.start()) : cluster.ring();
@@ -208,7 +211,7 @@ public final class SimNode {
         cluster.kernel().stream("loops", starts * 100 + index));
     waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
-        Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress).stream(),
+        Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress, state -> proof = state).stream(),
             Stream.ofNullable(gossip).map(SimGossip::awaitedHints)).toList());
     disk.store().trees().setComplete(cluster.compares());
     perform(loops.first(), upkeep.onRing(ring, moment()));
@@ -219,12 +222,17 @@ public final class SimNode {
     }
   }
 
+  public ProofState proof() {
+    return proof;
+  }
+
   private Loop newLoop(int number, long floor) {
     var clock = new HybridClock(floor, cluster.mutant().clockSkewMillis());
     var coordinator = new Coordinator(id, cluster.gossips() ? SimConfig.PROLONGING : cluster.mutant().config(), clock,
         cluster.mutant().coordinating(ring),
         cluster.mutant().ids(cluster.kernel().split()));
     coordinator.onSlots(disk.store()::isCatchingUp);
+    cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
     coordinator.onFormat(Format.CURRENT);
     return new Loop(number, coordinator, clock);
   }

@@ -8,7 +8,10 @@ import dev.torc.cluster.reaping.ElementSweep;
 import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.recovery.CatchUp;
 import dev.torc.cluster.recovery.CatchUpConfig;
+import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.topology.GivenSlots;
 import dev.torc.cluster.topology.MoveWatch;
 import dev.torc.cluster.topology.NewSlots;
@@ -29,14 +32,18 @@ final class SimTasks {
   /**
    * @param ceiling a clock reading that the node has not reached yet
    * @param progress gets what the node knows of slots that are moving
+   * @param proof gets what the node knows of slots that have lost synced writes
    */
-  static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress) {
+  static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress,
+      Consumer<ProofState> proof) {
     var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
     var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), state -> {});
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
         new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}),
+        new LossWatch(disk.store(), () -> List.of(0), peer -> hasLostSlots(cluster, peer),
+            proof.andThen(catchUp::onProof)),
         catchUp, new LedgerWatch(disk.ledger()),
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
     if (!cluster.oracle().followsAll()) {
@@ -50,5 +57,13 @@ final class SimTasks {
           new MoveWatch(counts, SimLinks.NOTICE_MILLIS, cluster.mutant().watch(progress))));
     }
     return tasks;
+  }
+
+  /** Stands for the fitness that gossip spreads. */
+  private static boolean hasLostSlots(SimCluster cluster, NodeId peer) {
+    var node = cluster.node(cluster.indexOf(peer));
+    var store = node.disk().store();
+    return store != null && store.isCatchingUp() && cluster.oracle().slots().stream()
+        .anyMatch(slot -> store.needsProof(slot) && cluster.ring().preferenceList(slot).isOwner(peer));
   }
 }

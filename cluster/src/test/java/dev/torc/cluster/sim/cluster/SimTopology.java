@@ -1,12 +1,14 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.TopologyMessage;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -163,8 +165,8 @@ public final class SimTopology {
         }
         case TopologyEffect.Ended ended -> {
         }
-        case TopologyEffect.Recovered recovered -> {
-        }
+        case TopologyEffect.Recovered recovered ->
+          node.onRequest(Clients.NO_CLIENT, new Request.AcceptLoss(SlotRange.ALL));
       }
     }
   }

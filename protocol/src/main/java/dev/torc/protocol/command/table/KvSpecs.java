@@ -34,7 +34,7 @@ final class KvSpecs {
     clients(group);
     group.row(
         "KV.TOPOLOGY [LEAVE node | REMOVE node | WEIGHT node weight | REPLICAS [data-centre] n | PACE bytes-per-second"
-            + " | PLACEMENT placement | CANCEL node | RECOVER [lost-nodes] | CANSTOP nodes] [FORCE]",
+            + " | PLACEMENT placement | CANCEL node | RECOVER [lost-nodes] | ACCEPTLOSS | CANSTOP nodes] [FORCE]",
         -1, "admin tip:nondeterministic_output", KeyRange.NONE, SINCE,
         "O(1)",
         "Returns the nodes of the cluster and the changes in progress, or changes them.", TopologyParsing::parse);

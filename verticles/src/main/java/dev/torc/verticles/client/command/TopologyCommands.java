@@ -9,6 +9,7 @@ import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.cluster.topology.Precautions;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
@@ -31,9 +32,12 @@ public final class TopologyCommands {
   private final Context context;
   private final long bytesPerSecond;
   private final Predicate<NodeId> isConnected;
+  private final LossCommand loss;
 
   /** @param bytesPerSecond how much a node copies at most, as configured */
-  public TopologyCommands(SharedView shared, Context context, long bytesPerSecond, Predicate<NodeId> isConnected) {
+  public TopologyCommands(SharedView shared, Context context, long bytesPerSecond, Predicate<NodeId> isConnected,
+      LossCommand loss) {
+    this.loss = loss;
     this.isConnected = isConnected;
     this.shared = shared;
     this.context = context;
@@ -43,8 +47,14 @@ public final class TopologyCommands {
   public void run(KvCommand.Topology command, Consumer<RespValue> reply) {
     if (command.verb() == KvCommand.TopologyVerb.SHOW) {
       reply.accept(new RespValue.Verbatim(TopologyText.of(shared.current(), shared.councilTrouble(), bytesPerSecond)));
-      return;
+    } else if (command.verb() == KvCommand.TopologyVerb.ACCEPTLOSS) {
+      loss.run(command.isForced(), reply);
+    } else {
+      runOnTopology(command, reply);
     }
+  }
+
+  private void runOnTopology(KvCommand.Topology command, Consumer<RespValue> reply) {
     var topology = shared.current().ring().topology();
     if (topology.isEmpty()) {
       reply.accept(ErrorCode.ERR.error("the topology cannot change yet: " + shared.current().whyUnchangeable()));
@@ -69,7 +79,7 @@ public final class TopologyCommands {
     if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
       reply.accept(canStop(nodes, shared.current()));
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
-      shared.recover(nodes, context, Scopes.nextStep(result -> reply.accept(reply(result, ""))));
+      shared.recover(nodes, context, Scopes.nextStep(result -> conclude(result, true, "", reply)));
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
     }
@@ -108,8 +118,19 @@ public final class TopologyCommands {
 
   private void make(OperatorChange change, boolean isForced, Consumer<RespValue> reply) {
     var remedy = isForced ? "" : ". With FORCE the change is made all the same";
+    boolean acceptsLoss = isForced
+        && (Precautions.deadNode(change).isPresent() || change instanceof OperatorChange.Replicate it && it.isLost());
     shared.change(TopologyRequest.of(change, isForced), context,
-        Scopes.nextStep(result -> reply.accept(reply(result, remedy))));
+        Scopes.nextStep(result -> conclude(result, acceptsLoss, remedy, reply)));
+  }
+
+  private void conclude(TopologyRequest.Result result, boolean acceptsLoss, String remedy, Consumer<RespValue> reply) {
+    if (acceptsLoss
+        && (result instanceof TopologyRequest.Result.Made || result instanceof TopologyRequest.Result.Recovered)) {
+      loss.acceptAll(reply(result, remedy), reply);
+    } else {
+      reply.accept(reply(result, remedy));
+    }
   }
 
   private void arrange(KvCommand.Topology command, Topology topology, Consumer<RespValue> reply) {
@@ -160,7 +181,7 @@ public final class TopologyCommands {
       case CANCEL -> OperatorChange.Restore.cancelling(topology.member(node).orElseThrow());
       case WEIGHT -> new OperatorChange.Weigh(node, (int) command.number());
       case PACE -> new OperatorChange.Limit(command.number());
-      case SHOW, REPLICAS, PLACEMENT, RECOVER, CANSTOP -> throw new IllegalArgumentException("no change");
+      case SHOW, REPLICAS, PLACEMENT, RECOVER, ACCEPTLOSS, CANSTOP -> throw new IllegalArgumentException("no change");
     };
   }
 

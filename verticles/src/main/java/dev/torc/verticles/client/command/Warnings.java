@@ -2,6 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.membership.KeySpread;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.security.Certificates;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** What an operator should know about the safety of a node. The log at the start, INFO and torc status show it. */
 public final class Warnings {
@@ -38,10 +40,11 @@ public final class Warnings {
     return warnings;
   }
 
-  /** What passes by itself: unfit nodes, and commands that merge. */
+  /** The present troubles: slots without proof, unfit nodes, and commands that merge. */
   public static List<String> ofTheMoment(NodeState node) {
     var view = node.view();
     var warnings = new ArrayList<String>();
+    unproven(node).ifPresent(warnings::add);
     view.ringMembers().stream().filter(member -> view.isFormed() && view.isAlive(member.id()))
         .forEach(member -> view.fitness(member).complaint().ifPresent(it -> warnings.add(member.name() + " " + it)));
     node.backups().warning().ifPresent(warnings::add);
@@ -51,6 +54,12 @@ public final class Warnings {
               + " replicas of their keys could not be reached; they were not atomic");
     }
     return warnings;
+  }
+
+  /** About the slots that refuse requests, because most of their replicas have lost their data. */
+  public static Optional<String> unproven(NodeState node) {
+    return Optional.of(node.upkeep().proof()).filter(ProofState::hasUnproven)
+        .map(proof -> proof.complaint(node.view()::name));
   }
 
   private static String awaited(List<Member> members) {

@@ -331,6 +331,7 @@ public final class InfoReport {
     line(text, "fsync", config.engine().fsync().name().toLowerCase(Locale.ROOT));
     line(text, "disk", node.engine().refusal().orElse("ok"));
     line(text, "catching_up", catchingUp());
+    line(text, "slots_unproven", node.upkeep().proof().unproven().size());
     line(text, "salvage", salvage());
     line(text, "backup_age_s", node.backups().ageSeconds().orElse(-1));
     line(text, "http_port", config.httpPort());
@@ -375,7 +376,13 @@ public final class InfoReport {
         : state.pending() + " of " + state.slots() + " slots left after "
             + Math.max(0, SystemClock.wallMillis() - state.sinceMillis()) / 1000 + " s, " + state.records()
             + " records so far"
-            + (state.isWaiting() ? ", waiting: too few of the other replicas can be reached" : "");
+            + (state.isWaiting() ? ", waiting: " + whyWaiting() : "");
+  }
+
+  private String whyWaiting() {
+    return node.upkeep().proof().hasUnproven()
+        ? "too few replicas have kept their data"
+        : "too few of the other replicas can be reached";
   }
 
   private String salvage() {

@@ -22,7 +22,7 @@ public final class TopologyParsing {
     var rest = words.subList(2, words.size());
     var verb = verb(words.get(1));
     int expected = switch (verb) {
-      case SHOW -> 0;
+      case SHOW, ACCEPTLOSS -> 0;
       case WEIGHT -> 2;
       case REPLICAS -> rest.size() > 1 && !rest.get(1).isWord("FORCE") ? 2 : 1;
       case RECOVER -> rest.isEmpty() ? 0 : 1;
@@ -35,6 +35,7 @@ public final class TopologyParsing {
     }
     return switch (verb) {
       case SHOW -> new Topology(verb, Bytes.EMPTY, 0, false);
+      case ACCEPTLOSS -> new Topology(verb, Bytes.EMPTY, 0, isForced);
       case RECOVER -> new Topology(verb, expected == 0 ? Bytes.EMPTY : rest.getFirst(), 0, isForced);
       case LEAVE, REMOVE, CANCEL, PLACEMENT, CANSTOP -> new Topology(verb, rest.getFirst(), 0, isForced);
       case WEIGHT ->

@@ -1,0 +1,186 @@
+package dev.torc.cluster.recovery;
+
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.SlotAnswer;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.storage.slot.SlotStates;
+import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.upkeep.TaskContext;
+import java.util.BitSet;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Finds the slots of the cluster that cannot have {@link Proof}, so that this node refuses their requests and reports
+ * them. It asks the nodes that are catching up which slots they have lost. A node that has lost slots itself asks all
+ * peers. A healthy cluster sends nothing.
+ *
+ * <p>
+ * The result may be a second old. So no slot becomes whole by it: a {@link Stretch} takes its proof from the answers
+ * that carry the records.
+ */
+public final class LossWatch implements BackgroundTask {
+  private final SlotStates slots;
+  private final Supplier<List<Integer>> replicas;
+  private final Predicate<NodeId> isCatchingUp;
+  private final Consumer<ProofState> listener;
+  /** The last report of each node that has lost slots. It stays while the node is down. */
+  private final TreeMap<NodeId, SlotSet> lost = new TreeMap<>();
+  /** The peers that have reported since they are up, and since this node has lost slots. */
+  private final TreeSet<NodeId> heard = new TreeSet<>();
+  private final TreeSet<NodeId> asked = new TreeSet<>();
+  private ProofState state = ProofState.NONE;
+  private boolean wasCatchingUp;
+  private boolean isOutdated;
+  private long nextLookMillis;
+
+  /**
+   * @param slots of this node's store
+   * @param replicas every N that keys may have; 0 is the ring's
+   * @param isCatchingUp whether gossip says that a peer is catching up
+   * @param listener gets each new state
+   */
+  public LossWatch(SlotStates slots, Supplier<List<Integer>> replicas, Predicate<NodeId> isCatchingUp,
+      Consumer<ProofState> listener) {
+    this.slots = slots;
+    this.replicas = replicas;
+    this.isCatchingUp = isCatchingUp;
+    this.listener = listener;
+  }
+
+  @Override
+  public void onTick(TaskContext context) {
+    if (context.ring().isEmpty() || context.format() <= Format.FOURTH) {
+      return;
+    }
+    long now = context.now().steadyMillis();
+    if (now >= nextLookMillis || wasCatchingUp != slots.isCatchingUp()) {
+      nextLookMillis = now + CatchUp.LOOK_MILLIS;
+      wasCatchingUp = slots.isCatchingUp();
+      look(context);
+    }
+    if (isOutdated) {
+      isOutdated = false;
+      var next = lost.isEmpty() ? ProofState.NONE : judge(context);
+      if (!next.equals(state)) {
+        state = next;
+        listener.accept(next);
+      }
+    }
+  }
+
+  @Override
+  public void onRing(TaskContext context) {
+    lost.keySet().retainAll(context.ring().members().stream().map(RingMember::id).toList());
+    isOutdated = true;
+  }
+
+  @Override
+  public void onPeerUp(NodeId peer, TaskContext context) {
+    if (!lost.isEmpty()) {
+      ask(peer, context);
+    }
+  }
+
+  /** The peer may return with another disk. */
+  @Override
+  public void onPeerDown(NodeId peer, TaskContext context) {
+    isOutdated |= heard.remove(peer);
+  }
+
+  private void look(TaskContext context) {
+    note(context.self(), slots.needingProof());
+    var own = lost.get(context.self());
+    boolean asksAll = own != null && ownsAny(own, context);
+    if (!asksAll) {
+      heard.clear();
+    }
+    for (var member : context.ring().members()) {
+      var peer = member.id();
+      if (!peer.equals(context.self()) && context.isLive(peer)
+          && (asksAll || lost.containsKey(peer) || isCatchingUp.test(peer))) {
+        ask(peer, context);
+      }
+    }
+  }
+
+  /** The slots that this node is only to own are no loss. */
+  private boolean ownsAny(SlotSet some, TaskContext context) {
+    var factors = replicas.get();
+    return some.ranges().stream().anyMatch(range -> {
+      int slot = range.from();
+      while (slot <= range.to() && !CatchUp.isOwned(slot, factors, context)) {
+        slot = context.ring().endOfRun(slot);
+      }
+      return slot <= range.to();
+    });
+  }
+
+  private void ask(NodeId peer, TaskContext context) {
+    if (asked.add(peer)) {
+      context.ask(peer, new SlotStep.ReportLoss(), CatchUp.LOOK_MILLIS, (answer, later) -> {
+        asked.remove(peer);
+        if (answer instanceof SlotAnswer.Lost report) {
+          heard.add(peer);
+          note(peer, SlotSet.of(report.ranges()));
+        }
+      });
+    }
+  }
+
+  private void note(NodeId node, SlotSet some) {
+    lost.compute(node, (same, before) -> some.isEmpty() ? null : some);
+    isOutdated = true;
+  }
+
+  private boolean hasLost(NodeId node, int slot) {
+    return lost.getOrDefault(node, SlotSet.NONE).contains(slot);
+  }
+
+  private ProofState judge(TaskContext context) {
+    var unproven = new BitSet();
+    var withoutCopy = new BitSet();
+    var proven = new BitSet();
+    var nodes = new TreeSet<NodeId>();
+    var factors = replicas.get();
+    for (int from = 0, end; from < Slot.COUNT; from = end) {
+      end = endOfRun(from, context);
+      int slot = from;
+      var proofs = Proof.of(slot, context.ring(), factors);
+      for (var proof : proofs) {
+        if (!proof.isGivenBy(node -> !hasLost(node, slot))) {
+          var emptied = proof.living().stream().filter(node -> hasLost(node, slot)).toList();
+          unproven.set(from, end);
+          withoutCopy.set(from, end, withoutCopy.get(from) || emptied.size() == proof.living().size());
+          nodes.addAll(emptied);
+        }
+      }
+      proven.set(from, end, hasLost(context.self(), slot)
+          && proofs.stream().allMatch(it -> it.isGivenBy(node -> heard.contains(node) && !hasLost(node, slot))));
+    }
+    return new ProofState(SlotSet.where(unproven::get), withoutCopy.cardinality(), List.copyOf(nodes),
+        SlotSet.where(proven::get));
+  }
+
+  /** The first slot behind this one that may have other owners or other losses. */
+  private int endOfRun(int from, TaskContext context) {
+    int end = context.ring().endOfRun(from);
+    for (var some : lost.values()) {
+      int slot = from + 1;
+      while (slot < end && some.contains(slot) == some.contains(from)) {
+        slot++;
+      }
+      end = slot;
+    }
+    return end;
+  }
+}
