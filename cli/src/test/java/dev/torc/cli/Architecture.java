@@ -212,6 +212,14 @@ record Architecture(String root) {
         .resideInAPackage("org.rocksdb..");
   }
 
+  /** RocksDB's iterators and its reads of several keys return an error as an end or as an absent value. */
+  ArchRule noReadTakesAnErrorForAbsence() {
+    return noClasses().that().doNotHaveFullyQualifiedName(root + ".engine.table.TableCursor")
+        .should()
+        .accessTargetWhere(target("a read that hides its error", (owner, name) -> owner.startsWith("org.rocksdb.")
+            && (owner.contains("Iterator") || name.matches("newIterators?|getIterator|multiGet.*|key(May)?Exists?"))));
+  }
+
   ArchRule onlyTheSystemClockReadsTime() {
     return noClasses().that().doNotHaveFullyQualifiedName(root + ".verticles.time.SystemClock")
         .should().accessTargetWhere(target("a clock", (owner, name) -> switch (owner) {

@@ -73,6 +73,8 @@ class ArchitectureTest {
         law("only the verticles and the command line know Vert.x", Architecture::onlyTheVerticlesKnowVertx,
             "KnowsVertx"),
         law("only the engine knows RocksDB", Architecture::onlyTheEngineKnowsRocks, "KnowsRocks"),
+        law("no read takes an error for absence", Architecture::noReadTakesAnErrorForAbsence, "IteratesByItself",
+            "ReadsSeveralKeys"),
         law("only SystemClock reads time", Architecture::onlyTheSystemClockReadsTime, "ReadsTheClock",
             "ReadsTheClockToo"),
         law("only HostNames gives names to sockets", Architecture::onlyHostNamesGivesNamesToSockets,

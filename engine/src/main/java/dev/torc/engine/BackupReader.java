@@ -16,6 +16,7 @@ import dev.torc.engine.table.HintOwners;
 import dev.torc.engine.table.Journal;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
+import dev.torc.engine.table.TableCursor;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
  * The databases of several nodes, as a backup has them. They are read together, in the order of the keys, so the memory
@@ -50,7 +50,7 @@ public final class BackupReader implements AutoCloseable {
     for (var backup : backups) {
       try {
         var tables = Tables.openForReading(backup.database(),
-            EngineConfig.of(backup.directory(), memoryBytes / backups.size()), false);
+            EngineConfig.of(backup.directory(), memoryBytes / backups.size()));
         var slots = new SlotBook();
         reader.copies.add(new Copy(backup, tables, slots));
         tables.verify();
@@ -151,7 +151,7 @@ public final class BackupReader implements AutoCloseable {
     /** The bytes before the {@link DiskKey}. */
     private final byte[] prefix;
     private final Journal.Values values;
-    private final RocksIterator entries;
+    private final TableCursor entries;
     private byte[] key;
 
     private Cursor(Copy copy, Table table, byte[] prefix) {
@@ -163,18 +163,20 @@ public final class BackupReader implements AutoCloseable {
     }
 
     private boolean begin() {
-      entries.seek(prefix);
-      return isValid();
+      return move(true);
     }
 
     private boolean next() {
-      entries.next();
-      return isValid();
+      return move(false);
     }
 
-    private boolean isValid() {
+    private boolean move(boolean toFirst) {
       try {
-        entries.status();
+        if (toFirst) {
+          entries.seek(prefix);
+        } else {
+          entries.next();
+        }
       } catch (RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }

@@ -25,9 +25,11 @@ final class NodeMetadata {
     try {
       var found = open == null ? null : open.meta(MetaKey.blob(name));
       return found != null ? Optional.of(found) : backup.read(name);
-    } catch (IOException | RocksDBException cause) {
+    } catch (RocksDBException cause) {
       database.damage().note("the metadata " + name, cause);
-      throw new EngineException("the metadata " + name + " cannot be read: " + EngineException.line(cause), cause);
+      return Optional.of(backup.read(name).orElseThrow(
+          () -> new EngineException("the metadata " + name + " cannot be read: " + EngineException.line(cause),
+              cause)));
     } finally {
       database.leave();
     }

@@ -16,17 +16,15 @@ import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.database.MetadataCopies;
 import dev.torc.engine.database.OutdatedDatabase;
 import dev.torc.engine.database.SetAside;
 import dev.torc.engine.database.SyncTimes;
 import dev.torc.engine.files.DatabaseIds;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DisksFile;
-import dev.torc.engine.files.ForgottenMark;
 import dev.torc.engine.files.LeftFiles;
-import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NodeIdentity;
-import dev.torc.engine.files.SyncedFile;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.slot.Expiries;
 import dev.torc.engine.slot.SlotCounts;
@@ -89,6 +87,7 @@ public final class RocksEngine implements AutoCloseable {
   public static RocksEngine open(EngineConfig config, EngineHost host) {
     var lock = DirectoryLock.take(config.directory());
     try {
+      LeftFiles.goOn(config.directory());
       DatabaseIds.requireOne(config.directory().resolve(Tables.DIRECTORY));
       var engine = new RocksEngine(lock, Database.open(config, host), host);
       engine.ledger.start();
@@ -111,15 +110,7 @@ public final class RocksEngine implements AutoCloseable {
    * @throws EngineException if it cannot be renamed
    */
   public static Path setAside(Path directory, String suffix) {
-    return locked(directory, "the database", () -> {
-      var aside = SetAside.named(suffix, SetAside.UNCERTAIN, directory);
-      if (SyncedFile.exists(directory.resolve(Tables.DIRECTORY))) {
-        aside.take(directory);
-      } else {
-        ForgottenMark.write(directory, "there was no database to set aside");
-      }
-      return aside.in(directory);
-    });
+    return locked(directory, "the database", () -> SetAside.byOperator(suffix, directory));
   }
 
   /**
@@ -194,7 +185,7 @@ public final class RocksEngine implements AutoCloseable {
   /** The value that {@link #save} stored under the name, in a directory that is not open. */
   public static Optional<byte[]> kept(Path directory, String name) {
     try {
-      return new MetadataBackup(directory).read(name);
+      return MetadataCopies.read(directory, name);
     } catch (IOException cause) {
       throw new EngineException("the metadata " + name + " cannot be read: " + cause, cause);
     }
@@ -376,11 +367,16 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
+  /** The work of the upkeep thread. */
+  synchronized void onSecond() {
+    database.onSecond();
+    shards.forEach(StorageShard::readAgain);
+  }
+
   private void keepUp(EngineHost host) {
     try {
       while (!stopping.await(1, TimeUnit.SECONDS)) {
-        database.onSecond();
-        shards.forEach(StorageShard::readAgain);
+        onSecond();
       }
     } catch (RuntimeException | Error | InterruptedException broken) {
       LOG.error("the upkeep thread of the disk failed, and the node stops", broken);

@@ -56,7 +56,6 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
           for (all.seekToFirst(); all.isValid(); all.next()) {
             rows.accept(Bytes.of(all.key()), Bytes.of(all.value()));
           }
-          all.status();
         }
       }
       opening = tables == null ? opening : database.opening();
@@ -152,6 +151,11 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   @Override
   public Wholeness wholeness(int slot) {
     return database.book().believed(slot, database.incarnation().era());
+  }
+
+  @Override
+  public boolean awaitsSalvage(int slot) {
+    return database.book().awaitsSalvage(slot);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.torc.engine;
 import static dev.torc.engine.Scratch.BOOT;
 import static dev.torc.engine.Scratch.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
@@ -17,7 +16,6 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.config.EngineConfig;
-import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.WriteSync;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.StoreMeters;
@@ -128,7 +126,7 @@ class JournalTest {
   void aCleanStopLeavesNoEntry() throws Exception {
     var database = open(BOOT);
     database.close(new long[] {overwrite(database).clock().last()});
-    try (var tables = Tables.openForReading(directory.resolve(Tables.DIRECTORY), config(), false)) {
+    try (var tables = Tables.openForReading(directory.resolve(Tables.DIRECTORY), config())) {
       assertThat(journalBytes(tables)).isZero();
       assertThat(text(tables.record(disk("k1")))).isEqualTo("second");
     }
@@ -209,13 +207,12 @@ class JournalTest {
       database.damage().note("a record", new MalformedException("rot"));
       database.onSecond();
       database.onSecond();
-      assertThat(database.salvage().tables()).isNotNull();
-      assertThat(database.salvage().isTrusted()).isFalse();
+      assertThat(database.salvage().databases().getFirst().book()).isEmpty();
     }
   }
 
   @Test
-  void aNodeDoesNotStartWithoutAnEntry() throws Exception {
+  void aDatabaseIsNotUsedWithoutAnEntry() throws Exception {
     try (var database = open(BOOT)) {
       overwrite(database);
       database.write(Tables::flush);
@@ -226,7 +223,9 @@ class JournalTest {
       bytes[bytes.length / 2] ^= 1;
       Files.write(file, bytes);
     }
-    assertThatThrownBy(() -> open(BOOT)).isInstanceOf(EngineException.class).hasMessageContaining("--recover");
+    try (var database = open(BOOT)) {
+      assertThat(database.salvage().databases().getFirst().book()).isEmpty();
+    }
   }
 
   @Test
@@ -275,6 +274,8 @@ class JournalTest {
     try (var records = database.enter().iterate(Table.RECORDS)) {
       records.seek(disk(key));
       return text(records.value());
+    } catch (RocksDBException unreadable) {
+      throw new AssertionError(unreadable);
     } finally {
       database.leave();
     }
@@ -297,7 +298,6 @@ class JournalTest {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         bytes += entries.value().length;
       }
-      entries.status();
     }
     return bytes;
   }

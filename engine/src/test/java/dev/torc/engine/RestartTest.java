@@ -260,8 +260,12 @@ class RestartTest {
   }
 
   @Test
-  void aDatabaseThatIsNoneIsRefusedInOneLine() throws Exception {
-    writeThenStop("a", true);
+  void aDiskThatDamagesEachNewDatabaseIsRefusedInOneLine() throws Exception {
+    for (int setAside = 0; setAside < 3; setAside++) {
+      Scratch.database(directory, BOOT).close();
+      Files.writeString(directory.resolve("rocksdb/CURRENT"), "nonsense");
+    }
+    Scratch.database(directory, BOOT).close();
     Files.writeString(directory.resolve("rocksdb/CURRENT"), "nonsense");
     assertThatThrownBy(() -> Scratch.database(directory, BOOT)).isInstanceOf(EngineException.class)
         .hasMessageContaining("cannot be opened").message().doesNotContain("\n");

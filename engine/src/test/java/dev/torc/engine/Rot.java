@@ -1,6 +1,11 @@
 package dev.torc.engine;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.engine.database.Database;
 import dev.torc.engine.store.RocksReplicaStore;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
@@ -13,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDB;
@@ -52,6 +58,21 @@ public final class Rot {
   public static void readAll(RocksReplicaStore store) {
     while (store.readOn(READ_AT_ONCE)) {
     }
+  }
+
+  /** What the operator's command does at one store. */
+  public static void acceptLoss(Database database, RocksReplicaStore store) {
+    Scratch.one(store, new SlotStep.AcceptLoss(SlotRange.ALL));
+    readAll(store);
+    database.onSecond();
+  }
+
+  /** What the catching up does last. */
+  public static void complete(Database database, RocksReplicaStore store) {
+    store.perform(IntStream.range(0, Slot.COUNT)
+        .<StoreStep>mapToObj(slot -> new SlotStep.Complete(slot, database.book().wholeness(slot).since(), true))
+        .toList(), Scratch.NOW);
+    database.onSecond();
   }
 
   public static int slot(String key) {

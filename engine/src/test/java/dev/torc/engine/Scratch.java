@@ -85,6 +85,8 @@ public final class Scratch {
     try (var entries = database.enter().iterate(table)) {
       entries.seekToFirst();
       return !entries.isValid();
+    } catch (RocksDBException unreadable) {
+      throw new AssertionError(unreadable);
     } finally {
       database.leave();
     }

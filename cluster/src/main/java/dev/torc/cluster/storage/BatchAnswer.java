@@ -50,8 +50,16 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /** The replica knows the outcome. */
   record Decided(Verdict verdict) implements BatchAnswer {}
 
-  /** The node takes no part in the decision: it has lost what it has promised, or was no replica. */
-  record Outside() implements BatchAnswer {}
+  /**
+   * The node takes no part in the decision: it has lost what it has promised, or was no replica.
+   *
+   * @param hasVotedYes whether it can still read its yes. Sent from format 5 on
+   */
+  record Outside(boolean hasVotedYes) implements BatchAnswer {
+    public Outside() {
+      this(false);
+    }
+  }
 
   /**
    * @param overdue the batches whose locks are older than their patience

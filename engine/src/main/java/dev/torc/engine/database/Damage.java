@@ -3,6 +3,7 @@ package dev.torc.engine.database;
 import dev.torc.engine.config.EngineException;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 import org.slf4j.Logger;
@@ -16,6 +17,10 @@ import org.slf4j.LoggerFactory;
 public final class Damage {
   private static final Logger LOG = LoggerFactory.getLogger(Damage.class);
 
+  /** RocksDB gives the cause of an I/O error only as text. */
+  private static final Pattern UNUSABLE_FILE = Pattern
+      .compile("No such file or directory|While (pread|reading file).*Input/output error");
+
   private final LongAdder found = new LongAdder();
   private volatile String line;
   private volatile Unread unread;
@@ -24,6 +29,18 @@ public final class Damage {
   static boolean isOne(Exception cause) {
     return cause instanceof MalformedException || cause instanceof RocksDBException refused
         && refused.getStatus() != null && refused.getStatus().getCode() == Status.Code.Corruption;
+  }
+
+  /**
+   * Whether an opening has failed because a file is damaged, missing or unreadable. A full disk, a missing permission
+   * or the database of a later release are no damage.
+   */
+  static boolean preventsOpening(RocksDBException cause) {
+    return isOne(cause) || UNUSABLE_FILE.matcher(String.valueOf(cause.getMessage())).find();
+  }
+
+  static RocksDBException of(String what) {
+    return new RocksDBException(what, new Status(Status.Code.Corruption, Status.SubCode.None, what));
   }
 
   /**

@@ -2,10 +2,15 @@ package dev.torc.engine.database;
 
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineConfig;
+import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.Forgotten;
 import dev.torc.engine.files.BootMark;
+import dev.torc.engine.files.DatabaseFiles;
+import dev.torc.engine.files.DirectoryTree;
+import dev.torc.engine.files.DiskSpace;
 import dev.torc.engine.files.ForgottenMark;
+import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.engine.files.WrittenMark;
@@ -16,7 +21,6 @@ import dev.torc.engine.slot.SlotKnowledge;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Tables;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Supplier;
@@ -25,13 +29,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The current database in a node's data directory, and the last one that was set aside, if it is still read. One thread
- * at a time opens and closes them, while no other thread uses the tables.
+ * The current database in a node's data directory, and those that were set aside and are still read. One thread at a
+ * time opens and closes them, while no other thread uses the tables.
  */
 final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
 
+  /** With so many databases that are still read, the disk is bad, and the operator decides on the next one. */
+  private static final int MAX_UNREAD = 3;
+
   private final EngineConfig config;
+  private final DatabaseFiles files;
   private final Path directory;
   private final BootMark boot;
   private final Attendance attendance;
@@ -46,6 +54,7 @@ final class DataDirectory implements AutoCloseable {
   DataDirectory(EngineConfig config, EngineHost host) {
     this.config = config;
     this.directory = config.directory();
+    this.files = new DatabaseFiles(directory.resolve(Tables.DIRECTORY));
     NativeLibrary.load(directory);
     this.boot = new BootMark(directory, host.boot(), config.writeSync());
     this.attendance = new Attendance(host.time(), config.maxAbsenceMillis());
@@ -79,68 +88,107 @@ final class DataDirectory implements AutoCloseable {
     return incarnation;
   }
 
-  /** The database that was set aside; null if it is not read any more. Called by any thread. */
+  /** The databases that were set aside; null if none is read any more. Called by any thread. */
   Salvage salvage() {
     return salvage;
   }
 
   /**
    * Opens the database, or creates an empty one. If the previous process stopped while it set a database aside, that is
-   * completed first.
+   * completed first. A database that is damaged is set aside.
    *
    * @param known loss of data, in addition to what the directory shows
    */
   void open(Forgotten known) throws IOException, RocksDBException {
-    SetAside.goOn(directory);
-    Files.createDirectories(directory.resolve(Tables.DIRECTORY));
-    var before = ForgottenMark.of(directory, Tables.DIRECTORY);
-    var lost = openTables(known, before);
+    SetAside.goOn(Files.createDirectories(directory), suffix());
+    try {
+      openPresent(known);
+    } catch (RocksDBException cause) {
+      if (!Damage.preventsOpening(cause) || !files.holdData() || SetAside.unread(directory).size() >= MAX_UNREAD) {
+        throw cause;
+      }
+      new DiskSpace(directory).probe();
+      var aside = SetAside.ofPresent(suffix(), directory, boot);
+      LOG.error(
+          "the database cannot be opened: {}. It is set aside as {}. Its readable records are kept, and the rest is"
+              + " fetched from the other replicas. Until then answers of this node do not count in read quorums",
+          EngineException.line(cause), aside.in(directory));
+      take(aside);
+      openPresent(Forgotten.WRITES);
+    }
+  }
+
+  private void openPresent(Forgotten known) throws IOException, RocksDBException {
+    tables = files.holdData() ? new LogRecovery(config, boot, written).open() : create();
     tables.tell(boot.begin());
-    var aside = SetAside.of(directory);
-    var marked = ForgottenMark.isThere(directory) ? Forgotten.EVERYTHING : before;
-    var forgotten = marked.compareTo(lost) > 0 ? marked : lost;
     try {
       tables.journal().load();
       tables.journal().empty();
+      MetadataCopies.repair(tables, directory);
+      TornLog.copyVotes(tables, config, suffix());
+      var unread = SetAside.unread(directory);
+      salvage = salvage != null || unread.isEmpty() ? salvage : new Salvage(unread, config);
       long after = incarnation == null ? 0 : incarnation.era();
-      incarnation = Incarnation.begin(tables, boot, forgotten, attendance, after, aside.isPresent(),
-          slots);
+      incarnation = Incarnation.begin(tables, boot, forgotten(known), attendance, after, salvage != null, slots);
       tables.hints().load(tables);
-      book.load(tables, aside.isPresent());
+      book.load(tables, salvage != null);
       ForgottenMark.remove(directory);
-      noteWritten(tables);
+      note(tables, false);
     } catch (IOException | RocksDBException failed) {
       boot.giveUp();
       closeTables();
       throw failed;
     }
-    if (aside.isPresent() && salvage == null) {
-      salvage = new Salvage(aside.get(), directory);
+    if (book.awaiting() > 0) {
+      salvage.begin();
     }
     slots.counts().replaceBy(incarnation.counts().orElse(null));
   }
 
-  /** The loss of data that the log shows. */
-  private Forgotten openTables(Forgotten known, Forgotten before) throws IOException, RocksDBException {
-    var recovery = new LogRecovery(config, boot, written, time);
-    if (known != Forgotten.NOTHING) {
-      tables = Tables.open(directory.resolve(Tables.DIRECTORY), config);
-      return known;
+  /** Unless the node is new, the mark of its loss is on disk before the database has a file. */
+  private Tables create() throws IOException, RocksDBException {
+    if (boot.exists() || written.exists()) {
+      LOG.error("the database in {} is gone; its records are fetched from the other replicas", directory);
+      SetAside.breakChain(directory);
     }
-    if (before != Forgotten.NOTHING || !boot.exists()) {
-      tables = recovery.openWhatIsLeft();
-      return Forgotten.NOTHING;
+    boolean isNew = !boot.exists() && !written.exists() && new MetadataBackup(directory).names().isEmpty();
+    if (!isNew && SetAside.unread(directory).isEmpty()) {
+      ForgottenMark.write(directory, "the database was gone");
     }
-    var opened = recovery.open();
-    tables = opened.tables();
-    return opened.lost();
+    written.remove();
+    boot.remove();
+    DirectoryTree.empty(files.place());
+    return Tables.open(files.place(), config);
+  }
+
+  /**
+   * What the database may lack. A new one first gets the votes of those that were set aside. Its loss is then what
+   * remains if all their records can be read.
+   */
+  private Forgotten forgotten(Forgotten known) throws IOException, RocksDBException {
+    if (salvage == null || tables.meta(MetaKey.ERA.bytes()) != null) {
+      return ForgottenMark.isThere(directory) ? Forgotten.EVERYTHING : known;
+    }
+    // The notes of these databases are the mark.
+    ForgottenMark.remove(directory);
+    if (!salvage.copyVotes(tables)) {
+      return Forgotten.EVERYTHING;
+    }
+    // Only the process that has closed a database knows that it has all its writes.
+    return incarnation == null ? Forgotten.WRITES : known;
   }
 
   /** Called once a second while the tables are open. */
   void noteWritten(Tables open) {
+    if (written.isBehind(open.reach())) {
+      note(open, false);
+    }
+  }
+
+  private void note(Tables open, boolean syncs) {
     try {
-      written.note(open.reach());
-    } catch (IOException full) {
+      written.note(open.reach(), open.manifest(), syncs);
+    } catch (IOException | RocksDBException full) {
       LOG.debug("torc.written cannot be written", full);
     }
   }
@@ -153,31 +201,53 @@ final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Closes the database and sets it aside.
+   * Closes the database, sets it aside, and opens an empty one.
    *
    * @param isIntact whether it contains all acknowledged data, as far as it can be read
    */
-  SetAside setAside(boolean isIntact, Healing healing) throws IOException {
-    long sequence = isIntact && tables != null ? tables.sequence() : SetAside.UNCERTAIN;
+  SetAside replace(boolean isIntact, Damage damage) throws IOException, RocksDBException {
+    long last = isIntact && tables != null ? tables.sequence() : SetAside.UNCERTAIN;
+    if (tables != null) {
+      noteWritten(tables);
+    }
     closeTables();
-    written.remove();
-    var aside = healing.place(isLogOnDisk() ? sequence : SetAside.UNCERTAIN);
-    healing.damage().onSetAside();
-    aside.take(directory);
+    boolean hasAll = last != SetAside.UNCERTAIN && isLogOnDisk();
+    var aside = hasAll ? SetAside.named(suffix(), last, directory) : SetAside.ofPresent(suffix(), directory, boot);
+    damage.onSetAside();
+    take(aside);
+    open(hasAll ? Forgotten.NOTHING : Forgotten.WRITES);
     return aside;
   }
 
-  /**
-   * Called once a second. If true, nothing more can be read from the database that was set aside, and
-   * {@link #endSalvage} follows.
-   */
-  boolean isSalvageOver() { return salvage != null && salvage.isOver(config, book); }
+  private void take(SetAside aside) throws IOException {
+    closeSalvage();
+    aside.take(directory);
+  }
+
+  /** Called once a second. If true, nothing more is read from what was set aside, and {@link #endSalvage} follows. */
+  boolean isSalvageOver() {
+    return salvage != null && salvage.isOver(book);
+  }
 
   void endSalvage() throws IOException {
-    book.giveUpSalvage();
-    salvage.close();
-    salvage = null;
-    SetAside.end(directory);
+    if (isSalvageOver()) {
+      var ended = salvage;
+      closeSalvage();
+      book.onSalvageEnded();
+      SetAside.end(directory);
+      ended.onEnded();
+    }
+  }
+
+  private void closeSalvage() {
+    if (salvage != null) {
+      salvage.close();
+      salvage = null;
+    }
+  }
+
+  private String suffix() {
+    return SetAside.suffix(time.get().wallMillis());
   }
 
   @Override
@@ -186,15 +256,13 @@ final class DataDirectory implements AutoCloseable {
       noteCleanStop();
     }
     closeTables();
-    if (salvage != null) {
-      salvage.close();
-    }
+    closeSalvage();
   }
 
   private void noteCleanStop() {
     try {
       if (tables.meta(MetaKey.CLEAN.bytes()) != null) {
-        noteWritten(tables);
+        note(tables, true);
         boot.onCleanStop();
       }
     } catch (IOException | RocksDBException unknown) {
@@ -203,12 +271,12 @@ final class DataDirectory implements AutoCloseable {
   }
 
   private boolean isLogOnDisk() {
-    try (var logs = Files.newDirectoryStream(directory.resolve(Tables.DIRECTORY), "*.log")) {
-      for (var log : logs) {
+    try {
+      for (var log : files.logs()) {
         SyncedFile.sync(log);
       }
       return true;
-    } catch (IOException | DirectoryIteratorException unknown) {
+    } catch (IOException unknown) {
       return false;
     }
   }

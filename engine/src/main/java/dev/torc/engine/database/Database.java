@@ -84,7 +84,8 @@ public final class Database implements AutoCloseable {
       database.directory.close();
       throw new EngineException(
           "the database in " + config.directory() + " cannot be opened: " + EngineException.line(cause)
-              + ". Start the node with --recover to set it aside and fetch its records from the other replicas",
+              + ". If the disk works, start the node with --recover to set it aside and fetch its records from the other"
+              + " replicas",
           cause);
     }
   }
@@ -160,7 +161,7 @@ public final class Database implements AutoCloseable {
     return directory.attendance();
   }
 
-  /** The database that was set aside; null if it is not read any more. */
+  /** The databases that were set aside; null if none is read any more. */
   public Salvage salvage() {
     return directory.salvage();
   }
@@ -282,7 +283,7 @@ public final class Database implements AutoCloseable {
 
   /** Called once a second. Syncs the latest writes, checks the disk, and opens the database again after a failure. */
   public void onSecond() {
-    if (healing.isDue(salvage() != null)) {
+    if (healing.isDue(book().awaiting() > 0)) {
       heal();
     }
     if (state() == DiskState.FAILED) {
@@ -370,9 +371,21 @@ public final class Database implements AutoCloseable {
       if (clocks != null && directory.tables() != null && state() != DiskState.FAILED) {
         directory.tables().journal().empty();
         Incarnation.end(directory.tables(), slots(), clocks);
+        flush();
       }
     } catch (RocksDBException cause) {
       fail(cause);
+    }
+  }
+
+  /** A damaged block of a table file loses its own records, but one of the log makes all records uncertain. */
+  private void flush() {
+    try {
+      if (state() == DiskState.OK) {
+        directory.tables().flush();
+      }
+    } catch (RocksDBException cause) {
+      LOG.warn("the last writes stay in the write-ahead log: {}", EngineException.line(cause));
     }
   }
 
@@ -430,12 +443,12 @@ public final class Database implements AutoCloseable {
     }, notYet -> LOG.debug("the disk does not work yet, damaged: {}", damage().note("a file", notYet), notYet));
   }
 
-  /** Sets a damaged database aside and opens an empty one, as for a replica that may have lost all its data. */
+  /** Sets a damaged database aside and opens an empty one, which is filled from it and from the other replicas. */
   private void heal() {
     alone(() -> {
       space.probe();
-      var aside = directory.setAside(state() != DiskState.FAILED || isFailedByReading, healing);
-      open(Forgotten.EVERYTHING);
+      var aside = directory.replace(state() != DiskState.FAILED || isFailedByReading, damage());
+      opening++;
       refusal.end();
       healing.onDone(aside);
     }, this::fail);
@@ -456,7 +469,7 @@ public final class Database implements AutoCloseable {
 
   private void endSalvage() {
     alone(directory::endSalvage,
-        cause -> LOG.warn("torc.salvage cannot be removed; the next start reads the old database again", cause));
+        cause -> LOG.warn("the end of the salvage cannot be written; the next start repeats it", cause));
   }
 
   /** Makes the change while no other thread uses the tables. */

@@ -76,7 +76,6 @@ public final class FormerStates {
     try (var states = tables.keys(Table.ACCEPTORS)) {
       states.seek(ScanPoint.START);
       isEmpty = !states.isValid();
-      states.status();
     } catch (RocksDBException damaged) {
       database.damage().note("the states of acceptors", damaged);
       isEmpty = false;
@@ -138,7 +137,6 @@ public final class FormerStates {
       if (states.isValid()) {
         tables.deleteSlot(batch, Table.ACCEPTORS, slot);
       }
-      states.status();
     }
   }
 
@@ -166,7 +164,6 @@ public final class FormerStates {
         note(key, decode(states.value()).isOpen(record(key, tables)));
         states.next();
       }
-      states.status();
       reached = states.isValid() ? states.point() : reached;
     }
     read.set(slot, reached.slot());
@@ -227,7 +224,6 @@ public final class FormerStates {
         tables.delete(batch, Table.ACCEPTORS, DiskKey.of(states.key()));
         tables.delete(batch, Table.LEFTOVERS, promised(states.key()));
       }
-      states.status();
       if (!states.isValid()) {
         deleteMeta(MetaKey.FLOOR, tables, batch);
         deleteMeta(MetaKey.UNSETTLED, tables, batch);
@@ -253,7 +249,6 @@ public final class FormerStates {
       for (all.seek(prefix.bytes()); all.isValid() && MetaKey.startsWith(all.key(), prefix.bytes()); all.next()) {
         tables.delete(batch, Table.META, all.key());
       }
-      all.status();
     }
   }
 

@@ -60,11 +60,6 @@ final class Healing {
     return !isTooSoon && hasRoom();
   }
 
-  /** The name and the state under which the damaged database is set aside. */
-  SetAside place(long sequence) throws IOException {
-    return SetAside.at(time.get().wallMillis(), sequence, config.directory());
-  }
-
   void onDone(SetAside aside) {
     isDone = true;
     said = null;

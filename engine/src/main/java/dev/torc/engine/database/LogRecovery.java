@@ -1,167 +1,103 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.EngineConfig;
-import dev.torc.engine.config.EngineException;
-import dev.torc.engine.config.Forgotten;
 import dev.torc.engine.files.BootMark;
+import dev.torc.engine.files.DatabaseFiles;
+import dev.torc.engine.files.LogFile;
 import dev.torc.engine.files.LogReach;
+import dev.torc.engine.files.WriteAheadLog;
 import dev.torc.engine.files.WrittenMark;
 import dev.torc.engine.table.Tables;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the database after a process has ended, and determines which writes its write-ahead log lacks. There are three
- * cases:
+ * Opens the database after a process has ended. It first inspects the manifest and the write-ahead log without changing
+ * them, because RocksDB deletes what it cannot use. There are three cases:
+ *
  * <ul>
- * <li>The machine was not restarted, and the log holds all acknowledged writes. Nothing is lost.
- * <li>The log lacks only writes that were not synced. The cause is a power cut, or a volume that lost the file system's
- * cache. The last writes are lost, but no promise.
- * <li>The log lacks writes that were synced. The disk has damaged it, and any data may be lost.
+ * <li>The log holds all acknowledged writes. Nothing is lost.
+ * <li>The log may lack writes that were not synced. The cause is a power cut, or a volume that lost the file system's
+ * cache. Its end may be cut, zeroed or torn. The last writes are lost, but no promise.
+ * <li>The log or the manifest lacks something that was synced. That is damage, and the database is not opened.
  * </ul>
  */
 final class LogRecovery {
-  /** @param lost the loss that the log shows, beside that of the directory's marks. */
-  record Opened(Tables tables, Forgotten lost) {}
-
   private static final Logger LOG = LoggerFactory.getLogger(LogRecovery.class);
 
   private final EngineConfig config;
-  private final Path directory;
-  private final Path place;
+  private final DatabaseFiles files;
   private final BootMark boot;
   private final WrittenMark written;
-  private final Supplier<Moment> time;
 
-  LogRecovery(EngineConfig config, BootMark boot, WrittenMark written, Supplier<Moment> time) {
+  LogRecovery(EngineConfig config, BootMark boot, WrittenMark written) {
     this.config = config;
-    this.directory = config.directory();
-    this.place = directory.resolve(Tables.DIRECTORY);
+    this.files = new DatabaseFiles(config.directory().resolve(Tables.DIRECTORY));
     this.boot = boot;
     this.written = written;
-    this.time = time;
   }
 
-  Opened open() throws IOException, RocksDBException {
+  /** If writes may be lost, the {@link BootMark} is removed first. So each later opening begins a new era. */
+  Tables open() throws IOException, RocksDBException {
+    if (files.current().isEmpty() || !files.have(written.manifest())) {
+      throw Damage.of("its manifest or the file CURRENT is missing or incomplete");
+    }
     if (!boot.isOfThisBoot()) {
-      return openAfterPowerCut();
+      files.cutTornManifest();
     }
-    long noted = written.read(boot.opening());
-    return openAfterKill(boot.reach().orElse(new LogReach.Least(noted, noted)));
-  }
-
-  /** The kernel holds all writes of the process, unless the volume has lost them or the disk has changed them. */
-  private Opened openAfterKill(LogReach.Least least) throws IOException, RocksDBException {
-    try {
-      var tables = Tables.openWithWholeLog(place, config);
-      long last = tables.sequence();
-      if (last >= least.written()) {
-        return new Opened(tables, Forgotten.NOTHING);
+    var least = boot.least(written);
+    var log = WriteAheadLog.inspect(files);
+    // A killed process may leave one incomplete entry.
+    boolean isWhole = log.isUnbroken() && (!log.isCutShort() || boot.isOfThisBoot());
+    if (isWhole && log.last() >= least.written()) {
+      try {
+        return Tables.openWithWholeLog(files.place(), config);
+      } catch (RocksDBException refused) {
+        if (!Damage.isOne(refused)) {
+          throw refused;
+        }
+        isWhole = false;
       }
-      if (last >= least.synced()) {
-        return withoutCache(tables, least);
-      }
-      tables.close();
-      return new Opened(openAnew(lacks(least.synced() - last)), Forgotten.EVERYTHING);
-    } catch (RocksDBException damaged) {
-      if (!Damage.isOne(damaged)) {
-        throw damaged;
-      }
-      requireReadable(damaged);
-      return holdsBeforeDamage(least)
-          ? withoutCache(Tables.open(place, config), least)
-          : new Opened(openAnew(EngineException.line(damaged)), Forgotten.EVERYTHING);
+    }
+    return openAfterInspection(log, least, isWhole);
+  }
+
+  private Tables openAfterInspection(WriteAheadLog log, LogReach.Least least, boolean isWhole)
+      throws IOException, RocksDBException {
+    long last;
+    try (var readable = Tables.openForReading(files.place(), config)) {
+      last = log.reliable(readable.sequence());
+    }
+    if (last < least.synced()) {
+      throw Damage.of(lacks(least.synced() - last));
+    }
+    if (last < least.written()) {
+      LOG.warn("the file system has lost the last {} writes, although the machine was not restarted. That happens if a"
+          + " volume is detached. All slots are fetched from the other replicas", least.written() - last);
+      boot.remove();
+    } else if (!isWhole && !boot.isOfThisBoot()) {
+      LOG.warn("the write-ahead log is not whole behind its last write that is known to be synced, as after a power"
+          + " cut. All slots are fetched from the other replicas");
+      boot.remove();
+    }
+    if (log.last() > last) {
+      TornLog.keep(files, config.directory());
+      cutAtHole(log, last);
+    }
+    return Tables.open(files.place(), config);
+  }
+
+  /** RocksDB may pass a hole without an error. */
+  private static void cutAtHole(WriteAheadLog log, long last) throws IOException {
+    var hole = log.hole().filter(it -> it.lastBefore() == last);
+    if (hole.isPresent()) {
+      LogFile.cut(hole.get().file(), hole.get().offset());
     }
   }
 
-  private Opened withoutCache(Tables tables, LogReach.Least least) throws IOException {
-    LOG.warn("the file system has lost the last {} writes, although the machine was not restarted. That happens if a"
-        + " volume is detached. All slots are fetched from the other replicas", least.written() - tables.sequence());
-    // The mark is removed before the first write. After that write the next start would find the log whole.
-    boot.remove();
-    return new Opened(tables, Forgotten.WRITES);
-  }
-
-  /** Whether the damage in the log affects only writes that were not synced. */
-  private boolean holdsBeforeDamage(LogReach.Least least) {
-    if (least.written() == least.synced()) {
-      return false;
-    }
-    try (var readable = Tables.openForReading(place, config, false)) {
-      return readable.sequence() >= least.synced();
-    } catch (RocksDBException unreadable) {
-      return false;
-    }
-  }
-
-  /** If every write was synced before its answer, the log holds all of them, unless the disk has damaged it. */
-  private Opened openAfterPowerCut() throws IOException, RocksDBException {
-    boolean isAllSynced = boot.isOfSyncedWrites();
-    // An earlier release also counted writes that were not synced.
-    long synced = isAllSynced || boot.opening().isPresent() ? written.read(boot.opening()) : 0;
-    Tables tables = null;
-    String why;
-    try {
-      tables = isAllSynced ? Tables.openWithWholeLog(place, config) : Tables.open(place, config);
-      if (tables.sequence() >= synced) {
-        return new Opened(tables, Forgotten.NOTHING);
-      }
-      why = lacks(synced - tables.sequence());
-    } catch (RocksDBException damaged) {
-      if (!Damage.isOne(damaged)) {
-        throw damaged;
-      }
-      requireReadable(damaged);
-      why = EngineException.line(damaged);
-    }
-    LOG.warn("the write-ahead log is not whole: {}. All slots are fetched from the other replicas", why);
-    boot.remove();
-    return new Opened(tables == null ? openWhatIsLeft() : tables, Forgotten.EVERYTHING);
-  }
-
-  /**
-   * Opens with the part of the log before the damage. If the tables contain later writes than that part, the database
-   * is set aside.
-   */
-  Tables openWhatIsLeft() throws IOException, RocksDBException {
-    try {
-      return Tables.open(place, config);
-    } catch (RocksDBException damaged) {
-      if (!Damage.isOne(damaged)) {
-        throw damaged;
-      }
-      requireReadable(damaged);
-      return openAnew(EngineException.line(damaged));
-    }
-  }
-
-  private static String lacks(long writes) {
-    return "it lacks the last " + writes + " writes or more, which were on the disk";
-  }
-
-  /** If more than the log is damaged, an operator must decide, and nothing is changed. */
-  private void requireReadable(RocksDBException damaged) throws RocksDBException {
-    try {
-      Tables.openForReading(place, config, true).close();
-    } catch (RocksDBException notOnlyTheLog) {
-      throw damaged;
-    }
-  }
-
-  private Tables openAnew(String why) throws IOException, RocksDBException {
-    var aside = SetAside.at(time.get().wallMillis(), SetAside.UNCERTAIN, directory);
-    LOG.error("the write-ahead log is damaged on the disk: {}. The database is set aside as {}. Its readable records"
-        + " are kept, and the rest is fetched from the other replicas. Until then answers of this node do not count"
-        + " in read quorums", why, aside.in(directory));
-    aside.take(directory);
-    written.remove();
-    Files.createDirectories(place);
-    return Tables.open(place, config);
+  static String lacks(long writes) {
+    return "the write-ahead log is damaged on the disk: it lacks " + writes + " writes or more, which were synced";
   }
 }

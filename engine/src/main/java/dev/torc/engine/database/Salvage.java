@@ -1,67 +1,64 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.HintAnswer;
-import dev.torc.cluster.storage.HintAnswer.Owed;
+import dev.torc.cluster.key.Slot;
 import dev.torc.engine.config.EngineConfig;
-import dev.torc.engine.config.EngineException;
 import dev.torc.engine.slot.SlotBook;
-import dev.torc.engine.table.HintKey;
-import dev.torc.engine.table.HintOwners;
-import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
-import java.nio.file.Path;
+import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A database that was set aside and is still read. The disk's thread opens it for reading only. Each shard copies the
- * records of its own slots ({@code SalvageRun}), within the gate, as for the current tables.
+ * The databases that were set aside and may still be read. Their votes are copied at the first opening of the new
+ * database. Then each shard copies the records of its own slots ({@code SalvageRun}), within the gate, as for the
+ * current tables.
  *
  * <p>
- * If all records of a slot can be read, the slot has lost nothing. That requires that the database held all
- * acknowledged writes when it was closed. Missing records are fetched from the other replicas, as after any loss.
+ * The salvage lasts until no slot lacks synced writes. If the operator accepts a loss, the uncertain records are the
+ * best that is left.
  */
 public final class Salvage implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Salvage.class);
 
-  private final SetAside aside;
-  private final Path directory;
-  private final SlotBook book = new SlotBook();
+  private final List<AsideDatabase> databases;
   private final LongAdder records = new LongAdder();
   private final LongAdder torn = new LongAdder();
   private final LongAdder tornHints = new LongAdder();
-  private volatile Tables tables;
   private volatile long oldestHintMillis;
-  private List<NodeId> owners = List.of();
-  private boolean isTrusted;
+  private boolean isIncomplete;
+  private boolean isAnnounced;
 
-  Salvage(SetAside aside, Path directory) {
-    this.aside = aside;
-    this.directory = directory;
+  Salvage(List<SetAside> asides, EngineConfig config) {
+    this.databases = asides.stream().map(aside -> new AsideDatabase(aside, config)).toList();
   }
 
-  /** Null until the database is open. */
-  public Tables tables() {
-    return tables;
+  /** The latest comes first. */
+  public List<AsideDatabase> databases() {
+    return databases;
   }
 
-  /** The state of its slots; valid if {@link #isTrusted}. */
-  public SlotBook book() {
-    return book;
+  /** Returns whether no synced vote is lost. A database that has served holds the votes of those before it. */
+  boolean copyVotes(Tables into) throws RocksDBException {
+    boolean areAll = true;
+    for (var database : databases) {
+      boolean isWhole = SalvagedVotes.copy(database, into);
+      areAll &= isWhole;
+      if (isWhole && database.hasServed()) {
+        return areAll;
+      }
+    }
+    return false;
   }
 
-  /** The owners of its hints. */
-  public List<NodeId> owners() {
-    return owners;
-  }
-
-  /** Whether its records and hints are all that this replica ever acknowledged. */
-  public boolean isTrusted() {
-    return isTrusted;
+  /** Opens the databases, so that no shard waits for that. */
+  void begin() {
+    oldestHintMillis = databases.stream().mapToLong(AsideDatabase::oldestHintMillis).min().orElseThrow();
+    databases.forEach(AsideDatabase::owners);
+    LOG.info("copying the readable records from {}", places());
   }
 
   /** The earliest possible begin of a hint that is not copied yet; {@link HintAnswer.Tally#NONE} if there is none. */
@@ -85,6 +82,16 @@ public final class Salvage implements AutoCloseable {
     }
   }
 
+  /** Called before a slot ends whose lost data no other replica replaces. */
+  public synchronized void onLostForGood() throws IOException {
+    if (!isIncomplete) {
+      for (var database : databases) {
+        database.markIncomplete();
+      }
+      isIncomplete = true;
+    }
+  }
+
   /** The number of slots with lost hints. */
   public long tornHints() {
     return tornHints.sum();
@@ -96,97 +103,45 @@ public final class Salvage implements AutoCloseable {
   }
 
   /**
-   * Called once a second. Opens the database on the first call.
+   * Called once a second.
    *
    * @param present the state of the slots in the current tables
-   * @return whether nothing more can be read
+   * @return whether nothing more will be read
    */
-  boolean isOver(EngineConfig config, SlotBook present) {
-    if (tables == null) {
-      return present.awaiting() == 0 || !isOpened(config);
-    }
+  boolean isOver(SlotBook present) {
     if (present.awaiting() > 0) {
       return false;
     }
-    LOG.warn("taken over {} records of {}; {} slots could not be read completely, and their records are fetched"
-        + " from the other replicas. The directory is not needed any more and may be removed",
-        records.sum(), aside.in(directory), torn.sum());
+    long lacking = IntStream.range(0, Slot.COUNT).filter(slot -> present.wholeness(slot).lacksPromises()).count();
+    if (lacking > 0 && !isAnnounced) {
+      isAnnounced = true;
+      LOG.warn("{} slots may lack synced writes, and wait for the other replicas. Keep {}: if the other replicas lack"
+          + " these writes too, it holds what is left of them", lacking, places());
+    }
+    return lacking == 0;
+  }
+
+  /** Called when the directories are not read again. */
+  void onEnded() throws IOException {
+    for (var database : databases) {
+      LOG.warn("taken over {} records of {}; {} slots could not be read completely. {}", records.sum(),
+          database.place(), torn.sum(), database.isIncomplete()
+              ? "Some of its data was neither read nor fetched. The node does not use the directory any more; keep"
+                  + " it if the lost data matters"
+              : "All its data was read or fetched, and the directory may be removed");
+    }
     if (tornHints() > 0) {
       LOG.warn("{} slots have hints that could not be read; the owners of these hints are informed, and compare their"
           + " records with the other replicas", tornHints());
     }
-    return true;
   }
 
   @Override
   public void close() {
-    if (tables != null) {
-      tables.close();
-      tables = null;
-    }
+    databases.forEach(AsideDatabase::close);
   }
 
-  private boolean isOpened(EngineConfig config) {
-    boolean isCertain = aside.sequence() != SetAside.UNCERTAIN;
-    Tables opened;
-    try {
-      opened = Tables.openForReading(aside.in(directory), config, !isCertain);
-    } catch (RocksDBException cause) {
-      LOG.error("{} cannot be read ({}); all its records are fetched from the other replicas", aside.in(directory),
-          EngineException.line(cause));
-      return false;
-    }
-    boolean isKnown = isKnown(opened);
-    isTrusted = hasJournal(opened) && isKnown && isCertain && opened.sequence() >= aside.sequence()
-        && !hasLedger(opened);
-    owners = isKnown ? opened.hints().owners().stream().map(Owed::owner).toList() : List.copyOf(HintOwners.in(opened));
-    oldestHintMillis = oldest(opened);
-    tables = opened;
-    LOG.info("copying the readable records from {}", aside.in(directory));
-    return true;
-  }
-
-  /** If not, any record may be older than the one that was acknowledged. */
-  private static boolean hasJournal(Tables opened) {
-    try {
-      opened.journal().load();
-      return true;
-    } catch (RocksDBException unreadable) {
-      return false;
-    }
-  }
-
-  /** The ledger is not copied. Its locks may hold acknowledged writes, and batches may count on its votes. */
-  private static boolean hasLedger(Tables opened) {
-    if (!opened.has(Table.LEDGER)) {
-      return false;
-    }
-    try (var rows = opened.iterate(Table.LEDGER)) {
-      rows.seekToFirst();
-      rows.status();
-      return rows.isValid();
-    } catch (RocksDBException unreadable) {
-      return true;
-    }
-  }
-
-  private boolean isKnown(Tables opened) {
-    try {
-      book.load(opened, false);
-      opened.hints().load(opened);
-      return true;
-    } catch (RocksDBException unreadable) {
-      return false;
-    }
-  }
-
-  private static long oldest(Tables opened) {
-    try (var ages = opened.iterate(Table.HINT_AGES)) {
-      ages.seekToFirst();
-      ages.status();
-      return ages.isValid() ? HintKey.age(ages.key()) : HintAnswer.Tally.NONE;
-    } catch (RocksDBException unreadable) {
-      return 0;
-    }
+  private String places() {
+    return String.join(" and ", databases.stream().map(it -> it.place().toString()).toList());
   }
 }

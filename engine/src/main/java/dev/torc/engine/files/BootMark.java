@@ -4,10 +4,8 @@ import dev.torc.engine.config.Boot;
 import dev.torc.engine.config.WriteSync;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -61,17 +59,32 @@ public final class BootMark {
   /** The number of the opening; empty if an older release without this number wrote the mark. */
   public OptionalLong opening() throws IOException {
     var number = line(2);
-    return number.isEmpty() ? OptionalLong.empty() : OptionalLong.of(HexFormat.fromHexDigitsToLong(number));
+    if (number.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    // No opening has the number of a damaged line.
+    return OptionalLong.of(number.matches("\\p{XDigit}{16}") ? HexFormat.fromHexDigitsToLong(number) : 0);
+  }
+
+  /** The writes that the log of the marked opening must hold. */
+  public LogReach.Least least(WrittenMark written) throws IOException {
+    // The first release also noted writes that were not synced.
+    boolean isSynced = isOfThisBoot() || isOfSyncedWrites() || opening().isPresent();
+    long noted = Math.max(written.readChecked(), isSynced ? written.read(opening()) : 0);
+    var reached = (isOfThisBoot() ? reach() : Optional.<LogReach.Least>empty()).orElse(new LogReach.Least(0, 0));
+    return new LogReach.Least(Math.max(noted, reached.written()), Math.max(noted, reached.synced()));
   }
 
   /** How far the log had come; empty if the boot's memory does not hold this any more. */
-  public Optional<LogReach.Least> reach() throws IOException {
+  private Optional<LogReach.Least> reach() throws IOException {
     var opening = opening();
     return opening.isEmpty() ? Optional.empty() : LogReach.of(boot, opening.getAsLong());
   }
 
+  /** A file that cannot be read says nothing, and the start then assumes a power cut. */
   private String line(int number) throws IOException {
-    var lines = exists() ? Files.readString(file, StandardCharsets.ISO_8859_1).lines().toList() : List.<String>of();
+    var content = exists() ? SyncedFile.readable(file).orElse(new byte[0]) : new byte[0];
+    var lines = new String(content, StandardCharsets.ISO_8859_1).lines().toList();
     return number < lines.size() ? lines.get(number).strip() : "";
   }
 
@@ -112,8 +125,6 @@ public final class BootMark {
   /** The removal is on disk when this returns. */
   public void remove() throws IOException {
     onCleanStop();
-    if (Files.deleteIfExists(file)) {
-      SyncedFile.sync(file.getParent());
-    }
+    SyncedFile.delete(file);
   }
 }

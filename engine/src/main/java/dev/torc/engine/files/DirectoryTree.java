@@ -9,6 +9,16 @@ import java.util.Comparator;
 public final class DirectoryTree {
   private DirectoryTree() {}
 
+  /** Creates the directory, or deletes its files. It may be a link or a mount point. */
+  public static void empty(Path directory) throws IOException {
+    try (var files = Files.list(Files.createDirectories(directory))) {
+      for (var file : files.filter(Files::isRegularFile).toList()) {
+        Files.delete(file);
+      }
+    }
+    SyncedFile.sync(directory.toAbsolutePath().getParent());
+  }
+
   /** Does nothing if the directory does not exist. */
   public static void delete(Path directory) throws IOException {
     if (!SyncedFile.exists(directory)) {

@@ -1,6 +1,5 @@
 package dev.torc.engine.files;
 
-import dev.torc.engine.config.Forgotten;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,18 +19,11 @@ public final class ForgottenMark {
     SyncedFile.write(directory.resolve(FILE), (why + "\n").getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Also finds the loss if the database is gone but the files of {@link MetadataBackup} remain. */
-  public static Forgotten of(Path directory, String database) throws IOException {
-    boolean isGone = !SyncedFile.exists(directory.resolve(database).resolve("CURRENT"))
-        && new MetadataBackup(directory).areThere();
-    return isGone || isThere(directory) ? Forgotten.EVERYTHING : Forgotten.NOTHING;
-  }
-
   public static boolean isThere(Path directory) throws IOException {
     return SyncedFile.exists(directory.resolve(FILE));
   }
 
   public static void remove(Path directory) throws IOException {
-    Files.deleteIfExists(directory.resolve(FILE));
+    SyncedFile.delete(directory.resolve(FILE));
   }
 }

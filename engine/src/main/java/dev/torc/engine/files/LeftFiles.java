@@ -2,7 +2,9 @@ package dev.torc.engine.files;
 
 import dev.torc.engine.config.EngineException;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
@@ -14,6 +16,7 @@ import java.util.Optional;
  */
 public final class LeftFiles {
   private static final String PREFIX = "removed.";
+  private static final String UNFINISHED = ".part";
   private static final String OWN = "torc.";
   private static final String DATABASE = "rocksdb";
   /** The operator's files, and the lock of the directory. */
@@ -23,15 +26,45 @@ public final class LeftFiles {
 
   /** The lock of the directory must be held. Returns the new place of the files. */
   public static Path setAside(Path directory, String suffix) throws IOException {
-    var aside = directory.resolve(PREFIX + suffix);
+    goOn(directory);
+    return complete(directory, Files.createDirectories(directory.resolve(PREFIX + suffix + UNFINISHED)));
+  }
+
+  /**
+   * Completes an interrupted {@link #setAside}, before the directory gets another identity or database. If no file was
+   * moved yet, the node is still what it was.
+   */
+  public static void goOn(Path directory) {
+    try (var begun = Files.newDirectoryStream(directory, PREFIX + "*" + UNFINISHED)) {
+      for (var draft : begun) {
+        if (!draft.toFile().delete()) {
+          complete(directory, draft);
+        }
+      }
+    } catch (NoSuchFileException absent) {
+      // A new node.
+    } catch (IOException | DirectoryIteratorException cause) {
+      throw new EngineException("the files of a removed node in " + directory + " cannot be moved: " + cause, cause);
+    }
+  }
+
+  private static Path complete(Path directory, Path draft) throws IOException {
     try (var files = Files.list(directory)) {
-      Files.createDirectories(aside);
       // The identity goes first. Without it, the next start does not continue as the former member.
       for (var file : files.filter(LeftFiles::isOwn).sorted((a, b) -> order(a) - order(b)).toList()) {
-        Files.move(file, aside.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(file, draft.resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        SyncedFile.sync(draft);
+        SyncedFile.sync(directory);
       }
-      return aside;
     }
+    var name = draft.getFileName().toString().replace(UNFINISHED, "");
+    var aside = directory.resolve(name);
+    for (int number = 2; SyncedFile.exists(aside); number++) {
+      aside = directory.resolve(name + "-" + number);
+    }
+    Files.move(draft, aside);
+    SyncedFile.sync(directory);
+    return aside;
   }
 
   private static int order(Path file) {

@@ -1,17 +1,26 @@
 package dev.torc.engine.files;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /**
  * A second copy of the node's metadata, as small files beside the database. If the database is set aside or gone, the
  * node still knows its cluster. If these files exist without a database, the database was lost with all its records.
+ *
+ * <p>
+ * The checksum of each copy is in a file of its own, because format 4 reads the whole copy as the value.
  */
 public final class MetadataBackup {
   private static final String PREFIX = "torc.kept.";
+  private static final String CHECKSUM = "torc.sum.";
 
   private final Path directory;
 
@@ -20,19 +29,41 @@ public final class MetadataBackup {
   }
 
   public void write(String name, byte[] value) throws IOException {
+    Files.deleteIfExists(directory.resolve(CHECKSUM + name));
     SyncedFile.write(directory.resolve(PREFIX + name), value);
+    SyncedFile.write(directory.resolve(CHECKSUM + name), checksum(value));
   }
 
-  public Optional<byte[]> read(String name) throws IOException {
-    var file = directory.resolve(PREFIX + name);
-    return SyncedFile.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
+  /** Empty if there is no copy, or if it {@linkplain #isDamaged is damaged}. */
+  public Optional<byte[]> read(String name) {
+    var checksum = SyncedFile.readable(directory.resolve(CHECKSUM + name));
+    return SyncedFile.readable(directory.resolve(PREFIX + name))
+        .filter(value -> checksum.isEmpty() || Arrays.equals(checksum.get(), checksum(value)));
   }
 
-  boolean areThere() throws IOException {
+  /** Whether a copy was written, and is gone or may have changed. */
+  public boolean isDamaged(String name) throws IOException {
+    return read(name).isEmpty() && (SyncedFile.exists(directory.resolve(PREFIX + name)) || hasChecksum(name));
+  }
+
+  public boolean hasChecksum(String name) throws IOException {
+    return SyncedFile.exists(directory.resolve(CHECKSUM + name));
+  }
+
+  /** The names of all copies. */
+  public List<String> names() throws IOException {
+    var names = new ArrayList<String>();
     try (var files = Files.newDirectoryStream(directory, PREFIX + "*")) {
-      return files.iterator().hasNext();
+      files.forEach(file -> names.add(file.getFileName().toString().substring(PREFIX.length())));
     } catch (DirectoryIteratorException unreadable) {
       throw unreadable.getCause();
     }
+    return names.stream().filter(name -> !name.endsWith(".tmp")).toList();
+  }
+
+  private static byte[] checksum(byte[] value) {
+    var crc = new CRC32C();
+    crc.update(value);
+    return ByteBuffer.allocate(Integer.BYTES).putInt((int) crc.getValue()).array();
   }
 }

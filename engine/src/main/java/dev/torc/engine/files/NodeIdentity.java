@@ -30,6 +30,7 @@ public record NodeIdentity(NodeId id, long generation) {
       if (SyncedFile.exists(file)) {
         return inDirectory(directory);
       }
+      LeftFiles.goOn(directory);
       Files.createDirectories(directory);
       var fresh = new NodeIdentity(new NodeId(random.nextLong()), 0);
       SyncedFile.write(file, fresh.line().getBytes(StandardCharsets.US_ASCII));
@@ -76,7 +77,8 @@ public record NodeIdentity(NodeId id, long generation) {
    */
   public static void comeBack(Path directory, NodeId id, long generation, String name, byte[] members) {
     try {
-      Files.createDirectories(directory);
+      LeftFiles.goOn(directory);
+      ForgottenMark.write(directory, "the node came back without its data");
       new MetadataBackup(directory).write(name, members);
       SyncedFile.write(directory.resolve(FILE),
           new NodeIdentity(id, generation).line().getBytes(StandardCharsets.US_ASCII));

@@ -11,6 +11,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,6 +32,22 @@ public final class SyncedFile {
       return true;
     } catch (NoSuchFileException absent) {
       return false;
+    }
+  }
+
+  /** The content of a file whose loss the caller can bear; empty if it is missing or cannot be read. */
+  public static Optional<byte[]> readable(Path file) {
+    try {
+      return Optional.of(Files.readAllBytes(file));
+    } catch (IOException lost) {
+      return Optional.empty();
+    }
+  }
+
+  /** The removal is on disk when this returns. */
+  public static void delete(Path file) throws IOException {
+    if (Files.deleteIfExists(file)) {
+      sync(file.getParent());
     }
   }
 

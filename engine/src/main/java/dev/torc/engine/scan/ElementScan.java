@@ -38,7 +38,6 @@ public final class ElementScan {
           return true;
         }
       }
-      records.status();
       return false;
     }
   }
@@ -71,7 +70,6 @@ public final class ElementScan {
           wantsMore = visitor.take(key, new Element(id, RecordCodec.decode(value)));
         }
       }
-      records.status();
       return Key.LAST_PLACE;
     }
   }

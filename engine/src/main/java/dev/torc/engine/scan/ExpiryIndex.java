@@ -170,7 +170,6 @@ public final class ExpiryIndex {
           entries.next();
           entry = entries.isValid() ? entries.key() : null;
         }
-        entries.status();
         boolean more = entry != null && entry[0] == bucket;
         emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
         reached[bucket] = more ? entry : null;

@@ -36,7 +36,6 @@ final class HintScan {
           take(all.key(), all.value());
         }
       }
-      all.status();
     }
     return new Listed(hints, true);
   }
@@ -55,7 +54,6 @@ final class HintScan {
           take(key, found);
         }
       }
-      ages.status();
     }
     return new Listed(hints, true);
   }
@@ -66,7 +64,6 @@ final class HintScan {
     try (var ages = tables.iterate(Table.HINT_AGES)) {
       ages.seek(HintKey.from(from));
       long oldest = ages.isValid() ? HintKey.age(ages.key()) : Tally.NONE;
-      ages.status();
       tables.hints().endLook(oldest);
       return new Tally(tables.hints().owners(), oldest, tables.hints().missed(), strays);
     }

@@ -34,7 +34,6 @@ final class LeafScan {
           keys.add(new TreeAnswer.Digest(key, RecordHash.of(key, RecordCodec.decode(records.value()))));
         }
       }
-      records.status();
       return new TreeAnswer.Digested(keys, ScanPoint.END);
     }
   }

@@ -88,7 +88,6 @@ final class LeftoverScan {
           entries.next();
         }
       }
-      entries.status();
     }
     return end;
   }

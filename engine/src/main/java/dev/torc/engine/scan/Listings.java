@@ -158,7 +158,7 @@ public final class Listings {
   private Tally tally(Tables tables) throws RocksDBException {
     var tally = new HintScan(tables).tally(database.strays());
     var salvage = database.salvage();
-    return salvage == null
+    return salvage == null || database.book().awaiting() == 0
         ? tally
         : new Tally(tally.owners(), Math.min(tally.oldestMillis(), salvage.oldestHintMillis()), tally.missed(),
             tally.strays());
@@ -167,7 +167,7 @@ public final class Listings {
   /** A store refuses hints from the time when the cluster has format 3, which the table of summaries records. */
   private Reported report(Tables tables) throws RocksDBException {
     var ring = database.ring();
-    boolean refuses = tables.has(Table.SUMMARIES) && !ring.isEmpty() && database.salvage() == null;
+    boolean refuses = tables.has(Table.SUMMARIES) && !ring.isEmpty() && database.book().awaiting() == 0;
     return new Reported(tally(tables), refuses ? ring.epoch() : Reported.NO_EPOCH,
         database.formerStates().isEmpty() ? tables.watermarks().take() : Reported.NO_WATERMARK);
   }

@@ -4,6 +4,7 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.Dot;
 import dev.torc.engine.table.OrderKey;
 import dev.torc.engine.table.Table;
+import dev.torc.engine.table.TableCursor;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /** Walks over the orders of one collection between two bounds: in memory if they are known, else in the index. */
@@ -120,7 +120,7 @@ abstract class OrderCursor implements AutoCloseable {
     private final Slice lower;
     private final Slice upper;
     private final ReadOptions options;
-    private final RocksIterator entries;
+    private final TableCursor entries;
     private boolean hasBegun;
 
     private InIndex(CollectionCount count, ValueType type, Bytes from, Bytes to, boolean isReversed, Tables tables) {
@@ -147,11 +147,7 @@ abstract class OrderCursor implements AutoCloseable {
         entries.seekToFirst();
       }
       hasBegun = true;
-      boolean isValid = entries.isValid();
-      if (!isValid) {
-        entries.status();
-      }
-      return isValid;
+      return entries.isValid();
     }
 
     @Override

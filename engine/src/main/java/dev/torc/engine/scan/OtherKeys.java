@@ -4,11 +4,11 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Table;
+import dev.torc.engine.table.TableCursor;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
 import java.nio.ByteBuffer;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -21,7 +21,7 @@ public final class OtherKeys implements AutoCloseable {
   private final int database;
   private final Tables tables;
   /** Opened when it is needed. */
-  private RocksIterator entries;
+  private TableCursor entries;
 
   OtherKeys(int database, Tables tables) {
     this.database = database;
@@ -48,7 +48,6 @@ public final class OtherKeys implements AutoCloseable {
     }
     entries = entries == null ? tables.iterate(Table.OTHER_KEYS) : entries;
     entries.seek(entry(database, DiskKey.of(new Key(Bytes.EMPTY, from.slot(), from.position(), database))));
-    entries.status();
     var found = entries.isValid() ? entries.key() : null;
     return found == null || found[0] != database
         ? ScanPoint.END

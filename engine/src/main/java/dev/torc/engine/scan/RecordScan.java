@@ -58,7 +58,6 @@ final class RecordScan {
           return new Page(keys, stop);
         }
       }
-      records.status();
       return new Page(keys, ScanPoint.END);
     }
   }

@@ -49,7 +49,6 @@ final class SlotListing {
         bytes += HEAD + key.bytes().size() + value.length;
         last = here;
       }
-      all.status();
       return ScanPoint.END;
     }
   }

@@ -77,7 +77,6 @@ public final class Summarizing {
       OtherKeys.write(tables, batch, key, true);
       records.next();
     }
-    records.status();
     return ScanPoint.END;
   }
 }

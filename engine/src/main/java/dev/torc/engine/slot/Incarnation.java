@@ -39,7 +39,7 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
   private static final long FIRST_ERA = 1;
 
   /**
-   * @param forgotten the loss that is known before the tables are read
+   * @param forgotten the loss that is known before the tables are read; for new tables, that which their salvage leaves
    * @param attendance knows whether the node was absent for longer than the others keep hints
    * @param after the era of the previous opening in this process; 0 at its start
    * @param salvage whether the new tables are filled from a database that was set aside
@@ -71,8 +71,10 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       tables.delete(batch, Table.META, MetaKey.DATABASES.bytes());
       SlotExpiries.remove(tables, batch);
       removeSizes(tables, batch);
-      if (fresh ? forgotten != Forgotten.NOTHING : !kept) {
-        SlotBook.forgetAll(tables, batch, era, forgotten == Forgotten.EVERYTHING, fresh && salvage, wasAway);
+      if (fresh && salvage) {
+        SlotBook.awaitSalvage(tables, batch, era, forgotten);
+      } else if (fresh ? forgotten != Forgotten.NOTHING : !kept) {
+        SlotBook.forgetAll(tables, batch, era, forgotten == Forgotten.EVERYTHING);
         SlotBook.writeAway(tables, batch, era, hasAll);
       }
       tables.writeSynced(batch);
@@ -123,7 +125,6 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       for (all.seek(prefix); all.isValid() && MetaKey.startsWith(all.key(), prefix); all.next()) {
         tables.delete(batch, Table.META, all.key());
       }
-      all.status();
     }
   }
 }

@@ -7,6 +7,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.engine.config.Forgotten;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.MetaKey;
 import dev.torc.engine.table.Table;
@@ -14,6 +15,7 @@ import dev.torc.engine.table.Tables;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
 import org.rocksdb.RocksDBException;
@@ -41,6 +43,8 @@ public final class SlotBook implements SlotStates {
   private final AtomicLongArray marks = new AtomicLongArray(Slot.COUNT);
   private final AtomicInteger catchingUp = new AtomicInteger();
   private final AtomicInteger awaiting = new AtomicInteger();
+  private final AtomicLong acceptedLosses = new AtomicLong();
+  private volatile boolean hasSalvage;
   private volatile boolean isInDoubt;
   /** The era since which slots lack only the writes that this node missed while it was absent; 0 if there is none. */
   private volatile long awayEra;
@@ -65,6 +69,7 @@ public final class SlotBook implements SlotStates {
       setWanted(slot, Wholeness.WHOLE);
     }
     awayEra = tables.metaNumber(MetaKey.AWAY.bytes(), 0);
+    this.hasSalvage = hasSalvage;
     long kept = hasSalvage ? -1 : ~SALVAGE;
     each(tables, MetaKey.CATCHING_UP.bytes(), (slot, value) -> setMark(slot, value.getLong() & kept));
   }
@@ -72,19 +77,25 @@ public final class SlotBook implements SlotStates {
   /**
    * Adds to the batch that every slot is catching up since this era. Slots that may have lost promises before keep that
    * mark.
-   *
-   * @param salvage whether every slot waits for salvage from a database that was set aside; if false, only those that
-   *   did before
-   * @param wasAway whether the node was absent, so that the other database lacks writes too
    */
-  static void forgetAll(Tables tables, WriteBatch batch, long era, boolean promises, boolean salvage,
-      boolean wasAway)
-      throws RocksDBException {
+  static void forgetAll(Tables tables, WriteBatch batch, long era, boolean promises) throws RocksDBException {
     var before = new long[Slot.COUNT];
     each(tables, MetaKey.CATCHING_UP.bytes(), (slot, value) -> before[slot] = value.getLong());
-    long awaits = salvage ? AWAITS_SALVAGE | (wasAway ? LOST_RECORDS : 0) : 0;
     for (int slot = 0; slot < Slot.COUNT; slot++) {
-      put(tables, batch, slot, forget(before[slot], era, promises) | awaits);
+      put(tables, batch, slot, forget(before[slot], era, promises));
+    }
+  }
+
+  /**
+   * Adds to the batch that every slot of a new database waits for salvage.
+   *
+   * @param lost what the databases that were set aside lack in any case
+   */
+  static void awaitSalvage(Tables tables, WriteBatch batch, long era, Forgotten lost) throws RocksDBException {
+    long mark = mark(Wholeness.WHOLE.forget(era, true)) | AWAITS_SALVAGE
+        | (lost == Forgotten.NOTHING ? 0 : LOST_RECORDS) | (lost == Forgotten.EVERYTHING ? LOST_PROMISES : 0);
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      put(tables, batch, slot, mark);
     }
   }
 
@@ -195,6 +206,7 @@ public final class SlotBook implements SlotStates {
   /** The operator accepts what the slot has lost so far. Any thread may call this. */
   public void acceptLoss(int slot) {
     accepted.set(slot, wholeness(slot).since());
+    awaitUncertain(slot);
   }
 
   @Override
@@ -225,10 +237,22 @@ public final class SlotBook implements SlotStates {
     return awaiting.get();
   }
 
-  /** Called if no more data can be read from the database that was set aside. */
-  public void giveUpSalvage() {
-    for (int slot = 0; slot < Slot.COUNT; slot++) {
-      setMark(slot, marks.get(slot) & ~SALVAGE);
+  /** Called when no database that was set aside is read any more. */
+  public void onSalvageEnded() {
+    hasSalvage = false;
+  }
+
+  /** Rises whenever a slot waits for salvage again, because its loss was accepted. */
+  public long acceptedLosses() {
+    return acceptedLosses.get();
+  }
+
+  /** The uncertain records of a database that was set aside are better than none. They come before the catching up. */
+  private void awaitUncertain(int slot) {
+    long mark = marks.get(slot);
+    if (hasSalvage && mark > 0 && parse(mark).lacksPromises() && marks.compareAndSet(slot, mark, mark | SALVAGE)) {
+      awaiting.incrementAndGet();
+      acceptedLosses.incrementAndGet();
     }
   }
 
@@ -308,7 +332,6 @@ public final class SlotBook implements SlotStates {
       for (all.seek(prefix); all.isValid() && MetaKey.startsWith(all.key(), prefix); all.next()) {
         entry.on(DiskKey.slot(all.key(), prefix.length), ByteBuffer.wrap(all.value()));
       }
-      all.status();
     }
   }
 }

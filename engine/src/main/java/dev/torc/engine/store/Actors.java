@@ -79,7 +79,6 @@ final class Actors {
         }
         all.next();
       }
-      all.status();
     }
   }
 

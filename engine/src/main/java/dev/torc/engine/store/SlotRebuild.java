@@ -136,7 +136,6 @@ public final class SlotRebuild {
       var budget = new Budget(looks);
       while (!isDone() && !budget.isSpent()) {
         if (!records.isValid()) {
-          records.status();
           finishSlotsBefore(Slot.COUNT);
         } else if (records.slot() != next.slot()) {
           finishSlotsBefore(records.slot());
@@ -181,7 +180,7 @@ public final class SlotRebuild {
     return record.siblings().isEmpty() || record.ranked().getLast().content().isTombstone() ? 0 : 1;
   }
 
-  private void seekOwn(KeyCursor records, Budget budget) {
+  private void seekOwn(KeyCursor records, Budget budget) throws RocksDBException {
     if (!isDone() && records.slot() < next.slot()) {
       records.seek(next);
       budget.spend(0);

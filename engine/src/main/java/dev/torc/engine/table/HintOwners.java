@@ -58,7 +58,6 @@ public final class HintOwners {
   private BigInteger take(BigInteger place) throws RocksDBException {
     try (var hints = tables.iterate(Table.HINTS)) {
       hints.seek(bytes(place));
-      hints.status();
       if (!hints.isValid()) {
         return END;
       }

@@ -118,7 +118,6 @@ public final class HintTally {
         parts.put(new Place(place.getShort(), new NodeId(place.getLong())),
             new Part(part.getLong(), part.getLong(), part.getLong()));
       }
-      all.status();
     }
   }
 

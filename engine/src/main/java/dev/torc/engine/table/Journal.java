@@ -7,7 +7,6 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
 
@@ -54,7 +53,7 @@ public final class Journal {
      *
      * @param key at which the iterator is
      */
-    public byte[] of(byte[] key, RocksIterator iterator) throws RocksDBException {
+    public byte[] of(byte[] key, TableCursor iterator) throws RocksDBException {
       var page = areRecords ? pages.get(DiskKey.slot(key, 0)) : null;
       var later = page == null ? null : page.find(key);
       if (later == null && page != null && page.wasWrittenBackAfter(writtenBackBefore)) {
@@ -122,7 +121,6 @@ public final class Journal {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         replay(new ByteReader(entries.value()));
       }
-      entries.status();
     } catch (MalformedException damaged) {
       var why = "an entry of the journal is damaged: " + damaged.getMessage();
       throw new RocksDBException(why, new Status(Status.Code.Corruption, Status.SubCode.None, why));
@@ -155,7 +153,6 @@ public final class Journal {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         tables.delete(batch, Table.JOURNAL, entries.key());
       }
-      entries.status();
       tables.writeSynced(batch);
     }
     for (int slot = 0; slot < Slot.COUNT; slot++) {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
 /**
@@ -35,12 +34,14 @@ public final class KeyCursor implements AutoCloseable {
     current = groups.getFirst();
   }
 
-  public void seek(ScanPoint point) {
-    groups.forEach(group -> group.seek(point));
+  public void seek(ScanPoint point) throws RocksDBException {
+    for (var group : groups) {
+      group.seek(point);
+    }
     choose();
   }
 
-  public void next() {
+  public void next() throws RocksDBException {
     current.next();
     choose();
   }
@@ -67,13 +68,6 @@ public final class KeyCursor implements AutoCloseable {
     return values.of(current.key, current.entries);
   }
 
-  /** @throws RocksDBException if the cursor is at its end because an entry cannot be read */
-  public void status() throws RocksDBException {
-    for (var group : groups) {
-      group.entries.status();
-    }
-  }
-
   @Override
   public void close() {
     groups.forEach(Group::close);
@@ -92,7 +86,7 @@ public final class KeyCursor implements AutoCloseable {
     private final boolean isOutside;
     private final Slice end;
     private final ReadOptions options;
-    private final RocksIterator entries;
+    private final TableCursor entries;
     /** Null behind the last entry. */
     private byte[] key;
 
@@ -103,12 +97,12 @@ public final class KeyCursor implements AutoCloseable {
       this.entries = tables.iterate(table, options);
     }
 
-    private void seek(ScanPoint point) {
+    private void seek(ScanPoint point) throws RocksDBException {
       entries.seek(DiskKey.of(point, isOutside));
       read();
     }
 
-    private void next() {
+    private void next() throws RocksDBException {
       entries.next();
       read();
     }

@@ -4,6 +4,7 @@ import dev.torc.cluster.storage.StoreStep.Scan;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.WriteSync;
+import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.LogReach;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -14,16 +15,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.PerfLevel;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
@@ -98,17 +100,16 @@ public final class Tables implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens for reading only, and changes no file.
-   *
-   * @param beyondDamage whether entries of the log behind a damaged one are read too. Then the caller cannot see that
-   *   entries are missing
-   */
-  public static Tables openForReading(Path directory, EngineConfig config, boolean beyondDamage)
-      throws RocksDBException {
-    var tuning = new Tuning(config, !beyondDamage);
-    tuning.options().setWalRecoveryMode(
-        beyondDamage ? WALRecoveryMode.SkipAnyCorruptedRecords : WALRecoveryMode.PointInTimeRecovery);
+  /** Opens for reading only, and changes no file. The log is read up to its first incomplete entry. */
+  public static Tables openForReading(Path directory, EngineConfig config) throws RocksDBException {
+    return openForReading(directory, config, true, options -> {});
+  }
+
+  /** @param verifiesLogs whether it notices a log that is missing or ends early */
+  public static Tables openForReading(Path directory, EngineConfig config, boolean verifiesLogs,
+      Consumer<DBOptions> changes) throws RocksDBException {
+    var tuning = new Tuning(config, verifiesLogs);
+    changes.accept(tuning.options().setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery));
     try {
       var tables = Tuning.tables(directory);
       var handles = new ArrayList<ColumnFamilyHandle>();
@@ -127,7 +128,6 @@ public final class Tables implements AutoCloseable {
         try (var entries = iterate(table)) {
           entries.seek(DiskKey.of(ScanPoint.START, true));
           hasOthers |= entries.isValid();
-          entries.status();
         } catch (RocksDBException damaged) {
           hasOthers = true;
         }
@@ -155,6 +155,13 @@ public final class Tables implements AutoCloseable {
     return db.getLatestSequenceNumber();
   }
 
+  /** The present manifest, with the length that is on disk. */
+  public DatabaseFiles.Manifest manifest() throws RocksDBException {
+    var live = db.getLiveFiles(false);
+    var name = live.files.stream().filter(file -> file.contains(DatabaseFiles.MANIFEST)).findAny().orElseThrow();
+    return new DatabaseFiles.Manifest(DatabaseFiles.number(Path.of(name)), live.manifestFileSize);
+  }
+
   /** Null if the database has no record. An error is thrown, so it never looks like an absent record. */
   public byte[] record(byte[] key) throws RocksDBException {
     var later = journal.find(key);
@@ -165,7 +172,6 @@ public final class Tables implements AutoCloseable {
   public boolean hasNoRecord() {
     try (var records = iterate(Table.RECORDS)) {
       records.seekToFirst();
-      records.status();
       return !records.isValid();
     } catch (RocksDBException damaged) {
       return false;
@@ -221,14 +227,14 @@ public final class Tables implements AutoCloseable {
     return found == null ? absent : ByteBuffer.wrap(found).getLong();
   }
 
-  /** The caller closes the iterator before this object, and checks its status at the end. */
-  public RocksIterator iterate(Table table) {
-    return db.newIterator(handle(table), scans);
+  /** The caller closes the iterator before this object. */
+  public TableCursor iterate(Table table) {
+    return iterate(table, scans);
   }
 
   /** As {@link #iterate(Table)}, with options that the caller closes after the iterator. */
-  public RocksIterator iterate(Table table, ReadOptions options) {
-    return db.newIterator(handle(table), options);
+  public TableCursor iterate(Table table, ReadOptions options) {
+    return new TableCursor(db, handle(table), options);
   }
 
   /** By default RocksDB counts each comparison of keys, in a variable of the thread. This ends that for the caller. */

@@ -1,44 +1,50 @@
 package dev.torc.engine.table;
 
+import dev.torc.cluster.key.Slot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 
 /**
- * Reads the keys of one slot in a table that may be damaged, a limited number at a time. It reads forwards until a
- * block cannot be read. Then a bisection finds the end of the damage, and reading continues there. One damaged block
- * loses only its own entries. Between two damaged blocks, further entries may be lost.
+ * Reads a range of a table that may be damaged, slot by slot and a limited number of entries at a time. It reads
+ * forwards until a block cannot be read. Then a search finds the end of the damage, and reading continues there. One
+ * damaged block loses only its own entries. Between two damaged blocks, further entries may be lost.
+ *
+ * <p>
+ * A <em>place</em> is the first 8 bytes of a key behind the prefix, counted from the begin of the range.
  */
 public final class TornRange {
   public record Entry(byte[] key, byte[] value) {}
 
   private static final long ENOUGH_BYTES = 4 << 20;
-  /** The bisection stops at this distance between two positions. */
+  private static final int POSITION_BITS = 48;
+  private static final long END = (long) Slot.COUNT << POSITION_BITS;
+
+  /** The search stops at this distance between two places. */
   private static final long FINE = 1 << 16;
 
   private final Table table;
-  /** The bytes before slot and position. */
   private final byte[] prefix;
-  /** Everything before this point is read or lost. Slot and position are one number. */
-  private long low;
-  /** Everything from this point on is read or lost. */
-  private long high;
-  /** Where the current forward read began. */
-  private long begun;
+  private final long base;
+
+  /** The entries before this key are read or lost. */
   private byte[] next;
-  private boolean isDone;
+
+  /** The end of the last damage. */
+  private long lostBefore;
+
+  /** The end of what is being read. */
+  private long end;
+
   private boolean isTorn;
 
-  /** @param slot as on disk, with its upper bits */
-  private TornRange(Table table, byte[] prefix, int slot) {
+  private TornRange(Table table, byte[] prefix, long base) {
     this.table = table;
     this.prefix = prefix;
-    this.low = (long) slot << 48;
-    this.high = (long) slot + 1 << 48;
-    begin(low);
+    this.base = base;
+    this.next = key(0);
   }
 
   /**
@@ -46,8 +52,16 @@ public final class TornRange {
    *
    * @param prefix the bytes before the {@link DiskKey}
    */
-  public static List<TornRange> of(Table table, byte[] prefix, int slot) {
-    return List.of(new TornRange(table, prefix, slot), new TornRange(table, prefix, DiskKey.OUTSIDE | slot));
+  public static List<TornRange> of(Table table, byte[] prefix) {
+    return List.of(new TornRange(table, prefix, 0),
+        new TornRange(table, prefix, (long) DiskKey.OUTSIDE << POSITION_BITS));
+  }
+
+  /** All rows of the ledger. Their names begin with a letter. */
+  public static TornRange ofLedger() {
+    var rows = new TornRange(Table.LEDGER, new byte[0], END);
+    rows.end = END;
+    return rows;
   }
 
   public Table table() {
@@ -58,10 +72,18 @@ public final class TornRange {
     return prefix;
   }
 
-  /** Whether no further entry can be read. */
-  public boolean isDone() { return isDone; }
+  /** Begins a slot that lies behind the last one. */
+  public void begin(int slot) {
+    long from = (long) slot << POSITION_BITS;
+    end = (slot + 1L) << POSITION_BITS;
+    isTorn = lostBefore > from;
+    next = place(next) < from ? key(from) : next;
+  }
 
-  /** Whether an entry could not be read. */
+  /** Whether no further entry of the slot can be read. */
+  public boolean isDone() { return place(next) >= end; }
+
+  /** Whether an entry of the slot could not be read. */
   public boolean isTorn() { return isTorn; }
 
   /** Called if a value cannot be decoded. */
@@ -71,55 +93,67 @@ public final class TornRange {
 
   /** The next entries. The list may be empty although more entries follow. */
   public List<Entry> read(Tables tables, int limit) {
+    if (isDone()) {
+      return List.of();
+    }
     var entries = new ArrayList<Entry>();
     var values = tables.journal().values(table);
+    long bytes = 0;
     try (var all = tables.iterate(table)) {
-      if (readForwards(all, values, entries, limit)) {
-        high = begun;
-        isDone = !isTorn || high == low;
-        probe();
+      for (all.seek(next); all.isValid(); all.next()) {
+        next = all.key();
+        if (isDone() || entries.size() >= limit || bytes >= ENOUGH_BYTES) {
+          return entries;
+        }
+        entries.add(new Entry(next, values.of(next, all)));
+        bytes += entries.getLast().value.length;
+        next = Arrays.copyOf(next, next.length + 1);
       }
+      next = key(END);
     } catch (RocksDBException damaged) {
       isTorn = true;
-      low = Math.max(begun, head(next));
-      probe();
+      lostBefore = readableAfter(tables, place(next));
+      next = key(lostBefore);
     }
     return entries;
   }
 
-  /** Whether the read reached the end of the range. */
-  private boolean readForwards(RocksIterator all, Journal.Values values, List<Entry> entries, int limit)
-      throws RocksDBException {
-    var end = place(high);
-    long bytes = 0;
-    for (all.seek(next); all.isValid() && Arrays.compareUnsigned(all.key(), end) < 0; all.next()) {
-      if (entries.size() >= limit || bytes >= ENOUGH_BYTES) {
-        return false;
-      }
-      var entry = new Entry(all.key(), values.of(all.key(), all));
-      entries.add(entry);
-      bytes += entry.value.length;
-      next = Arrays.copyOf(entry.key, entry.key.length + 1);
+  /** Doubles its steps until one has passed the damage, and then bisects that step. */
+  private long readableAfter(Tables tables, long unreadable) {
+    long low = unreadable;
+    long high = Math.min(END, low + FINE);
+    while (high < END && !isReadable(tables, high)) {
+      low = high;
+      high += Math.min(END - high, high - unreadable);
     }
-    all.status();
-    return true;
+    while (high - low > FINE) {
+      long middle = low + (high - low) / 2;
+      if (isReadable(tables, middle)) {
+        high = middle;
+      } else {
+        low = middle;
+      }
+    }
+    return high;
   }
 
-  private void probe() {
-    isDone |= high - low < FINE;
-    begin(low + (high - low) / 2);
+  private boolean isReadable(Tables tables, long place) {
+    try (var all = tables.iterate(table)) {
+      all.seek(key(place));
+      return true;
+    } catch (RocksDBException damaged) {
+      return false;
+    }
   }
 
-  private void begin(long place) {
-    begun = place;
-    next = place(place);
+  private byte[] key(long place) {
+    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(base + place).array();
   }
 
-  private byte[] place(long head) {
-    return ByteBuffer.allocate(prefix.length + Long.BYTES).put(prefix).putLong(head).array();
-  }
-
-  private long head(byte[] key) {
-    return ByteBuffer.wrap(key).getLong(prefix.length);
+  /** {@link #END} for a key behind the range. */
+  private long place(byte[] key) {
+    var head = key.length < prefix.length + Long.BYTES ? Arrays.copyOf(key, prefix.length + Long.BYTES) : key;
+    long place = ByteBuffer.wrap(head).getLong(prefix.length) - base;
+    return MetaKey.startsWith(key, prefix) && place >= 0 ? Math.min(place, END) : END;
   }
 }

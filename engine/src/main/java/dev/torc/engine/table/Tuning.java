@@ -2,6 +2,7 @@ package dev.torc.engine.table;
 
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.OpenFiles;
+import dev.torc.engine.files.DatabaseFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.Status;
 import org.rocksdb.TablePropertiesCollectorFactory;
 
 /** The options of RocksDB and their native memory, which is freed after the database is closed. */
@@ -108,9 +110,13 @@ public final class Tuning implements AutoCloseable {
   /** The tables to open in this directory: the optional ones that it has, and all others. */
   public static List<Table> tables(Path directory) throws RocksDBException {
     try (var any = new Options()) {
-      var names = Files.exists(directory.resolve("CURRENT"))
-          ? RocksDB.listColumnFamilies(any, directory.toString())
-          : List.<byte[]>of();
+      boolean isNew = Files.notExists(directory.resolve(DatabaseFiles.CURRENT));
+      var names = isNew ? List.<byte[]>of() : RocksDB.listColumnFamilies(any, directory.toString());
+      if (!isNew && names.isEmpty()) {
+        // RocksDB returns no error. A database that is opened for reading would lack its optional tables.
+        var why = "the manifest in " + directory + " cannot be read";
+        throw new RocksDBException(why, new Status(Status.Code.Corruption, Status.SubCode.None, why));
+      }
       return Arrays.stream(Table.values())
           .filter(it -> !it.isOptional() || names.stream().anyMatch(name -> Arrays.equals(name, it.familyName())))
           .toList();

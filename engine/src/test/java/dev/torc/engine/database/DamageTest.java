@@ -73,10 +73,12 @@ class DamageTest {
       for (int i = 0; i < KEYS; i++) {
         assertThat(Scratch.read(store, "k" + i)).isEqualTo(unreadable.contains(i) ? null : values[i]);
         if (unreadable.contains(i)) {
-          assertThat(database.book().wholeness(Rot.slot("k" + i))).isEqualTo(new Wholeness(2, true, false));
+          assertThat(database.book().wholeness(Rot.slot("k" + i))).isEqualTo(new Wholeness(2, true, true));
         }
       }
       assertThat(lacking(database)).isLessThan(Slot.COUNT / 20);
+      assertThat(directory.resolve("torc.salvage")).exists();
+      Rot.complete(database, store);
       assertThat(actors(store)).doesNotContainAnyElementsOf(before);
       assertThat(Scratch.write(store, "new", "v").dot().actor()).isEqualTo(store.actor(Rot.slot("new")));
     }
@@ -167,12 +169,12 @@ class DamageTest {
   }
 
   @Test
-  void aReplicaWhoseLedgerHadRowsLacksItsPromisesAfterTheHealing() throws Exception {
+  void aReplicaWhoseLedgerHasADamagedRowLacksItsPromisesAfterTheHealing() throws Exception {
     var values = Rot.fill(directory);
     try (var database = Scratch.database(directory, BOOT); var batch = new WriteBatch()) {
       var store = Scratch.store(database, 2);
       database.write(tables -> {
-        tables.put(batch, Table.LEDGER, new byte[] {1}, new byte[] {2});
+        tables.put(batch, Table.LEDGER, new byte[] {'b'}, new byte[] {2});
         tables.write(batch);
       });
       database.fail(new RocksDBException("block checksum mismatch",
@@ -265,6 +267,7 @@ class DamageTest {
       var store = Scratch.store(database, 2);
       Rot.readEverything(store);
       heal(database, store);
+      Rot.complete(database, store);
       database.damage().note("another record", new MalformedException("no record"));
       database.onSecond();
       database.onSecond();
@@ -304,7 +307,7 @@ class DamageTest {
     Rot.readAll(store);
     assertThat(database.book().awaiting()).isZero();
     database.onSecond();
-    assertThat(database.salvage()).isNull();
+    assertThat(database.salvage() != null).isEqualTo(!database.book().needingProof().isEmpty());
   }
 
   private static TreeSet<Long> actors(RocksReplicaStore store) {

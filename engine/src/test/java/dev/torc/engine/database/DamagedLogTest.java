@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -117,8 +118,8 @@ class DamagedLogTest {
     }
     Scratch.database(directory, "another boot").close();
     try (var database = Scratch.database(directory, "another boot")) {
-      assertThat(database.salvage()).isNull();
-      assertThat(database.book().wholeness(Rot.slot("k1"))).isEqualTo(new Wholeness(2, true, true));
+      assertThat(database.salvage()).isNotNull();
+      assertThat(database.book().wholeness(Rot.slot("k1"))).isEqualTo(new Wholeness(1, true, true));
     }
   }
 
@@ -149,7 +150,7 @@ class DamagedLogTest {
     }
   }
 
-  /** All readable records are there, but do not count before the replica has caught up with the others. */
+  /** The readable records are uncertain. They are used only if the operator accepts the loss. */
   private void assertIsHealed(int leastRead) {
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 2);
@@ -157,6 +158,8 @@ class DamagedLogTest {
       assertThat(Scratch.write(store, "{k1}new", "v").dot().actor()).isNotEqualTo(actor);
       database.onSecond();
       Rot.readAll(store);
+      assertThat(IntStream.range(0, KEYS)).allMatch(i -> Scratch.read(store, "k" + i) == null);
+      Rot.acceptLoss(database, store);
       int read = 0;
       for (int i = 0; i < KEYS; i++) {
         read += values[i].equals(Scratch.read(store, "k" + i)) ? 1 : 0;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Which data a replica may have lost in a power cut, depending on when its writes were synced. */
 class PowerCutTest {
   private static final String NEXT_BOOT = "the boot after the power cut";
-  private static final Wholeness LACKING = new Wholeness(2, true, true);
+  private static final Wholeness LACKING = new Wholeness(1, true, true);
   private static final int SLOT = Rot.slot("k1");
 
   @TempDir
@@ -87,7 +87,7 @@ class PowerCutTest {
   private void assertHasLost(boolean something) {
     try (var database = database(NEXT_BOOT, WriteSync.ALWAYS)) {
       assertThat(database.book().wholeness(SLOT)).isEqualTo(something ? LACKING : Wholeness.WHOLE);
-      assertThat(database.salvage()).isNull();
+      assertThat(database.salvage() != null).isEqualTo(something);
       var stamped = Scratch.write(Scratch.store(database, 2), "k1", "later").dot().actor();
       assertThat(stamped == actor).isEqualTo(!something);
     }

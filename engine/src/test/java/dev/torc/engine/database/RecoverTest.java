@@ -48,18 +48,16 @@ class RecoverTest {
   }
 
   @Test
-  void whatCannotBeOpenedIsSetAsideAndEverythingCountsAsForgotten() throws Exception {
+  void whatCannotBeOpenedIsSetAsideWithoutAnOperator() throws Exception {
     try (var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
       engine.save("members", new byte[] {1, 2, 3});
     }
     Files.writeString(directory.resolve("rocksdb").resolve("CURRENT"), "nonsense");
-    assertThatThrownBy(() -> RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1)))
-        .isInstanceOf(EngineException.class).hasMessageContaining("--recover");
-    var aside = RocksEngine.setAside(directory, "then");
-    assertThat(aside.resolve("CURRENT")).hasContent("nonsense");
+    RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1)).close();
+    assertThat(directory.resolve("rocksdb.20270115-080000/CURRENT")).hasContent("nonsense");
     try (var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
       assertThat(engine.load("members")).hasValue(new byte[] {1, 2, 3});
-      assertThat(engine.slots().wholeness(SLOT)).isEqualTo(new Wholeness(1, true, true));
+      assertThat(engine.slots().wholeness(SLOT).hasForgotten()).isTrue();
     }
     assertThat(directory.resolve("torc.forgotten")).doesNotExist();
   }
@@ -75,7 +73,7 @@ class RecoverTest {
 
   @Test
   void ifTheDiskDoesNotTellWhetherAPlaceIsFreeTheDatabaseStaysWhereItIs() throws Exception {
-    Files.createDirectory(directory.resolve("rocksdb"));
+    Scratch.database(directory, BOOT).close();
     var taken = directory.resolve("rocksdb.then");
     Files.createSymbolicLink(taken, taken);
     assertThatThrownBy(() -> RocksEngine.setAside(directory, "then")).isInstanceOf(EngineException.class);

@@ -28,8 +28,6 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The records of a database that was set aside are copied once, whatever happens meanwhile. */
 class SalvageTest {
@@ -54,7 +52,7 @@ class SalvageTest {
       store.perform(List.of(new HintStep.Keep(owner, Key.of(Bytes.of("hint")), Scratch.foreign("w", 2))),
           later);
       Rot.readAll(store);
-      database.onSecond();
+      Rot.complete(database, store);
       assertThat(database.salvage()).isNull();
       assertThat(oldestHint(store, later)).isEqualTo(Scratch.NOW.wallMillis());
       var listed = (HintAnswer.Listed) Scratch.one(store, new HintStep.ListOldest(0, 10));
@@ -102,7 +100,7 @@ class SalvageTest {
       int slot = Rot.slot("k1");
       var complete = new SlotStep.Complete(slot, database.book().wholeness(slot).since(), false);
       assertThat(Scratch.one(store, complete)).isEqualTo(new StoreAnswer.Confirmed(false));
-      database.book().giveUpSalvage();
+      Rot.readAll(store);
       assertThat(Scratch.one(store, complete)).isEqualTo(new StoreAnswer.Confirmed(true));
     }
   }
@@ -113,12 +111,11 @@ class SalvageTest {
     RocksEngine.setAside(directory, "then");
     try (var database = Scratch.database(directory, BOOT)) {
       var store = Scratch.store(database, 2);
-      assertThat(oldestHint(store, Scratch.NOW)).isZero();
       database.onSecond();
       Rot.readAll(store);
       for (int i = 0; i < Rot.KEYS; i++) {
         assertThat(Scratch.read(store, "k" + i)).isEqualTo(values[i]);
-        assertThat(database.book().wholeness(Rot.slot("k" + i))).isEqualTo(new Wholeness(1, true, true));
+        assertThat(database.book().wholeness(Rot.slot("k" + i))).isEqualTo(new Wholeness(1, true, false));
       }
     }
   }
@@ -156,29 +153,6 @@ class SalvageTest {
       assertThat(database.book().awaiting()).isPositive();
       assertThat(database.salvage()).isNotNull();
     }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {0, 1, 2, 3})
-  void aProcessThatDiesBetweenTwoStepsLeavesADirectoryThatStarts(int taken) throws Exception {
-    var values = Rot.fill(directory);
-    var aside = SetAside.at(Scratch.NOW.wallMillis(), SetAside.UNCERTAIN, directory);
-    for (var step : aside.steps(directory).subList(0, taken)) {
-      step.take();
-    }
-    try (var database = Scratch.database(directory, BOOT)) {
-      var store = Scratch.store(database, 2);
-      assertThat(database.book().wholeness(Rot.slot("k1")).lacksPromises()).isEqualTo(taken > 0);
-      assertThat(database.salvage() != null).isEqualTo(taken >= 2);
-      database.onSecond();
-      Rot.readAll(store);
-      for (int i = 0; i < Rot.KEYS; i++) {
-        assertThat(Scratch.read(store, "k" + i)).isEqualTo(values[i]);
-      }
-      database.onSecond();
-    }
-    assertThat(directory.resolve("torc.salvage")).doesNotExist();
-    assertThat(directory.resolve("torc.forgotten")).doesNotExist();
   }
 
   @Test

@@ -5,7 +5,6 @@ import static dev.torc.engine.Scratch.NOW;
 import static dev.torc.engine.Scratch.foreign;
 import static dev.torc.engine.Scratch.one;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
@@ -14,7 +13,6 @@ import dev.torc.cluster.storage.HintStep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
-import dev.torc.engine.config.EngineException;
 import dev.torc.engine.table.Table;
 import dev.torc.protocol.Bytes;
 import java.nio.file.Path;
@@ -38,7 +36,6 @@ class SalvagedHintsTest {
   void allAreTakenOverThoughWhatWasKnownOfThemIsDamaged() throws Exception {
     keep();
     Rot.damageFirst(directory, Table.META);
-    assertThatThrownBy(() -> Scratch.database(directory, BOOT)).isInstanceOf(EngineException.class);
     assertThat(takenOver()).containsExactly(HINTS, 1L);
   }
 

@@ -146,7 +146,6 @@ class ReapDiskTest {
       for (entries.seekToFirst(); entries.isValid(); entries.next()) {
         listed++;
       }
-      entries.status();
     } finally {
       database.leave();
     }

@@ -31,7 +31,8 @@ import java.util.TreeSet;
  * </ol>
  *
  * <p>
- * If so many replicas have lost their disks that a majority is gone for good, all remaining ones decide together.
+ * If so many replicas have lost their disks that a majority is gone for good, all remaining ones decide together. A yes
+ * that was salvaged from such a disk still counts then, because its batch may be acknowledged.
  */
 final class Recovery {
   private static final long ROUND_MILLIS = 2_000;
@@ -70,6 +71,7 @@ final class Recovery {
 
     /** The nodes that take no part, now and later. */
     private final Set<NodeId> outside = new TreeSet<>();
+    private final Set<NodeId> votedOutside = new TreeSet<>();
     private final Set<NodeId> accepted = new TreeSet<>();
     private boolean hasProposed;
     private boolean hasEnded;
@@ -98,7 +100,12 @@ final class Recovery {
     private void onPromise(NodeId node, StoreAnswer answer, TaskContext context) {
       switch (answer) {
         case BatchAnswer.Promised promised -> promises.put(node, promised);
-        case BatchAnswer.Outside none -> outside.add(node);
+        case BatchAnswer.Outside none -> {
+          outside.add(node);
+          if (none.hasVotedYes()) {
+            votedOutside.add(node);
+          }
+        }
         default -> onOther(answer, context);
       }
       if (!hasProposed && !hasEnded && (promises.containsKey(context.self()) || outside.contains(context.self()))) {
@@ -128,6 +135,9 @@ final class Recovery {
       if (latest.isPresent()) {
         return latest.map(Proposal::verdict);
       }
+      if (!header.home().hasMajority(promises::containsKey) && header.hasMajorities(this::hasVotedYes)) {
+        return Optional.of(Verdict.COMMITTED);
+      }
       if (promises.isEmpty()
           ? haveAllAnswered
           : !promises.values().stream().allMatch(BatchAnswer.Promised::hasVotedYes)) {
@@ -136,6 +146,10 @@ final class Recovery {
       return haveAllAnswered || header.hasMajorities(promises::containsKey)
           ? Optional.of(Verdict.COMMITTED)
           : Optional.empty();
+    }
+
+    private boolean hasVotedYes(NodeId node) {
+      return votedOutside.contains(node) || promises.containsKey(node) && promises.get(node).hasVotedYes();
     }
 
     private void propose(Verdict verdict, TaskContext context) {

@@ -138,6 +138,10 @@ final class Entries {
     this.locks = locks;
   }
 
+  static boolean isBatch(Bytes name) {
+    return name.size() > 0 && name.at(0) == BATCH;
+  }
+
   /** @throws MalformedException if the row is damaged */
   void load(Bytes name, Bytes value, Moment now) {
     var in = new ByteReader(name.array());

@@ -36,6 +36,11 @@ record Entry(Batch batch, boolean hasVotedYes, long promised, Optional<Proposal>
 
   boolean isLocking() { return hasVotedYes && verdict.isEmpty(); }
 
+  /** Whether the replica has voted yes, and has accepted no abort. */
+  boolean standsForCommit() {
+    return hasVotedYes && accepted.stream().noneMatch(it -> it.verdict() == Verdict.ABORTED);
+  }
+
   boolean isCommitted() { return verdict.isPresent() && verdict.get() == Verdict.COMMITTED; }
 
   Entry promising(long ballot) {

@@ -320,8 +320,10 @@ public final class Ledger<T> {
     if (known != null && known.verdict.isPresent()) {
       return Optional.of(new BatchAnswer.Decided(known.verdict.get()));
     }
-    if (isOver(untilMillis, now) || store.isInDoubt()) {
-      return Optional.of(store.isInDoubt() ? INCOMPLETE : LATE);
+    // Only the end of a salvage shows whether the rows are complete.
+    boolean isUnsure = store.isInDoubt() || header.places().stream().anyMatch(it -> store.awaitsSalvage(it.slot()));
+    if (isOver(untilMillis, now) || isUnsure) {
+      return Optional.of(isUnsure ? INCOMPLETE : LATE);
     }
     if (untilMillis > header.keepMillis()) {
       forgetting.onRound(header.id(), untilMillis);
@@ -340,10 +342,11 @@ public final class Ledger<T> {
       hasRows |= wasReplica && !lacksRows
           && store.ring().preferenceList(place.slot(), place.replicas()).contains(store.self());
     }
-    // A lost disk concerns all slots. So a replica that has the rows of one of them only copies the others as their
-    // next
-    // owner. It must take part, or a recovery could commit without a majority of that slot.
-    return isReplica && (hasRows || !hasLost) ? Optional.empty() : Optional.of(new BatchAnswer.Outside());
+    // Lost rows concern all slots. So a replica that has the rows of one slot has all. It must take part, or a recovery
+    // could commit without a majority of another slot.
+    return isReplica && (hasRows || !hasLost)
+        ? Optional.empty()
+        : Optional.of(new BatchAnswer.Outside(known != null && known.open.standsForCommit()));
   }
 
   /**

@@ -43,6 +43,11 @@ public interface LedgerStore {
 
   Wholeness wholeness(int slot);
 
+  /** As {@link dev.torc.cluster.storage.slot.SlotStates#awaitsSalvage}. */
+  default boolean awaitsSalvage(int slot) {
+    return false;
+  }
+
   /** Whether the rows may be those of an older copy of the disk. */
   boolean isInDoubt();
 

@@ -1,0 +1,60 @@
+package dev.torc.engine.database;
+
+import dev.torc.engine.config.EngineConfig;
+import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.MetadataBackup;
+import dev.torc.engine.files.NativeLibrary;
+import dev.torc.engine.table.MetaKey;
+import dev.torc.engine.table.Table;
+import dev.torc.engine.table.Tables;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Optional;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Replaces a lost copy of the node's metadata by the other one: that in the database, or the file beside it. */
+public final class MetadataCopies {
+  private static final Logger LOG = LoggerFactory.getLogger(MetadataCopies.class);
+
+  private MetadataCopies() {}
+
+  /** The value in a directory that is not open. Empty if there is none, or if both copies are lost. */
+  public static Optional<byte[]> read(Path directory, String name) throws IOException {
+    var files = new MetadataBackup(directory);
+    if (!files.isDamaged(name)) {
+      return files.read(name);
+    }
+    NativeLibrary.load(directory);
+    try (var tables = Tables.openForReading(directory.resolve(Tables.DIRECTORY), EngineConfig.of(directory, 0))) {
+      return Optional.ofNullable(tables.meta(MetaKey.blob(name)));
+    } catch (RocksDBException lost) {
+      LOG.error("the metadata {} is damaged, and its copy in the database cannot be read: {}", name,
+          EngineException.line(lost));
+      return Optional.empty();
+    }
+  }
+
+  /** Called at each opening. The value in the database is written first, so it is never the older one. */
+  static void repair(Tables tables, Path directory) throws IOException, RocksDBException {
+    var files = new MetadataBackup(directory);
+    for (var name : files.names()) {
+      var value = files.read(name);
+      if (value.isPresent() && tables.meta(MetaKey.blob(name)) == null) {
+        tables.putMeta(MetaKey.blob(name), value.get());
+      }
+    }
+    var prefix = MetaKey.blob("");
+    try (var all = tables.iterate(Table.META)) {
+      for (all.seek(prefix); all.isValid() && MetaKey.startsWith(all.key(), prefix); all.next()) {
+        var name = new String(all.key(), StandardCharsets.UTF_8).substring(prefix.length);
+        if (!files.hasChecksum(name) || !Arrays.equals(all.value(), files.read(name).orElse(null))) {
+          files.write(name, all.value());
+        }
+      }
+    }
+  }
+}
