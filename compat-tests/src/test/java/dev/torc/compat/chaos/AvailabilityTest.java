@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Torc;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("alone")
 @Tag("long")
+@OnEightCores
 class AvailabilityTest {
   private static final Duration TIME = Duration
       .ofSeconds(Integer.getInteger("availability.seconds", TestSize.of(60, 600)));

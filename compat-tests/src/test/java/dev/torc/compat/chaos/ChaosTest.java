@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.compat.history.Outcomes;
+import dev.torc.compat.process.OnEightCores;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("alone")
 @Tag("system")
+@OnEightCores
 class ChaosTest {
   private static final long ALWAYS_THE_SAME = 20261130;
   private static final Duration TIME = Duration.ofSeconds(Math.round(60 * Double.parseDouble(

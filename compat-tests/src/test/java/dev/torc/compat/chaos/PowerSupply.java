@@ -14,12 +14,13 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.UUID;
 
 /**
- * A machine whose power can be cut. Each file keeps only the part that was synced, and the node then sees another boot
- * id. Two effects are not simulated: files that are missing because their directory was not synced, and old bytes in
- * the middle of a file.
+ * A machine whose power can be cut. Each file keeps the part that was synced, and a {@link Tear} damages the rest. The
+ * node then sees another boot id. Two effects are not simulated: files that are missing because their directory was not
+ * synced, and the loss of bytes that were overwritten in place.
  */
 final class PowerSupply {
   private static final String SYNCED = "torc.synced";
@@ -28,11 +29,13 @@ final class PowerSupply {
   private final NetworkedCluster cluster;
   private final int node;
   private final Path bootId;
+  private final Random random;
 
   private PowerSupply(NetworkedCluster cluster, int node) {
     this.cluster = cluster;
     this.node = node;
     this.bootId = cluster.home(node).resolveSibling("boot_id");
+    this.random = new Random(node);
   }
 
   static PowerSupply of(NetworkedCluster cluster, int node, String... settings) {
@@ -59,12 +62,12 @@ final class PowerSupply {
   }
 
   /** Returns the number of bytes that the write-ahead log of the node lost. */
-  long cut() {
+  long cut(Tear tear) {
     cluster.kill(node);
     boot();
     long lost = 0;
     for (var file : files()) {
-      long bytes = cutToSynced(file);
+      long bytes = damage(file, tear, random);
       lost += isLogOfWrites(file) ? bytes : 0;
     }
     return lost;
@@ -84,7 +87,7 @@ final class PowerSupply {
   }
 
   /** The number of bytes of the log that a cut would remove now. */
-  private long unsynced() throws IOException {
+  long unsynced() throws IOException {
     long bytes = 0;
     for (var file : files()) {
       bytes += isLogOfWrites(file) ? Files.size(file) - synced(file) : 0;
@@ -105,12 +108,14 @@ final class PowerSupply {
     }
   }
 
-  /** Returns the number of bytes that were removed. */
-  static long cutToSynced(Path file) {
+  /** Returns the number of bytes that were not synced. What is left of them is on the disk for the next cut. */
+  static long damage(Path file, Tear tear, Random random) {
     try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      long before = channel.size();
-      channel.truncate(synced(file));
-      return before - channel.size();
+      long unsynced = Math.max(0, channel.size() - synced(file));
+      tear.apply(channel, synced(file), random);
+      Files.getFileAttributeView(file, UserDefinedFileAttributeView.class).write(SYNCED,
+          StandardCharsets.US_ASCII.encode(Long.toString(channel.size())));
+      return unsynced;
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }

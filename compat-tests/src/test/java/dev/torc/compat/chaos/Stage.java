@@ -42,6 +42,7 @@ final class Stage implements AutoCloseable {
   private PowerSupply power;
   private WrongClock clock;
   private int replaced;
+  private int cuts;
 
   private final boolean losesLastSecond;
 
@@ -291,12 +292,13 @@ final class Stage implements AutoCloseable {
         return power.suspendWithUnsyncedWrites();
       });
     }
-    long bytes = power.cut();
+    var tear = Tear.values()[cuts++ % Tear.values().length];
+    long bytes = power.cut(tear);
     if (losesLastSecond) {
       powerCuts.add(begin.get(), System.nanoTime());
     }
     lost += bytes;
-    System.out.println("chaos: the power cut took " + bytes + " bytes of the log of writes");
+    System.out.println("chaos: the power cut took " + bytes + " bytes of the log of writes: " + tear);
   }
 
   @Override

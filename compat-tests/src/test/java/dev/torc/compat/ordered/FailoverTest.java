@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Torc;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 @Tag("alone")
 @Tag("system")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@OnEightCores
 class FailoverTest {
   private static final long MOST_WAIT_MILLIS = 500;
   private static final int CLIENTS = 6;

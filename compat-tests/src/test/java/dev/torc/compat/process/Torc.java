@@ -84,9 +84,9 @@ public final class Torc {
     return line;
   }
 
-  /** The option of Java with which a node sees as many cores as {@code -Dnodes.cores} says; empty without that. */
+  /** The options of Java with which a node sees other cores than the machine has; empty if it sees those. */
   static String cores() {
-    return Integer.getInteger("nodes.cores") instanceof Integer count ? " -XX:ActiveProcessorCount=" + count : "";
+    return OnEightCores.Cores.options();
   }
 
   /**
