@@ -41,7 +41,7 @@ class FormatThreeDataTest {
         client -> assertThat(restored.keys()).isEqualTo(keys(client)));
   }
 
-  private static long keys(RespClient client) {
+  static long keys(RespClient client) {
     return IntStream.range(0, 16)
         .mapToLong(database -> Long.parseLong(
             client.askAll("SELECT " + database, "DBSIZE", "SELECT 0").get(1).substring(1)))
@@ -49,9 +49,12 @@ class FormatThreeDataTest {
   }
 
   private static void assertIsWhole(Path data) throws InterruptedException {
-    FormatTwoDataTest.assertIsWhole(data,
-        client -> assertThat(client.askAll("XRANGE log - +", "XPENDING log workers", "HPEXPIRETIME fields FIELDS 1 f"))
-            .containsExactly("[['2-1', ['f', 'b']], ['3-1', ['f', 'c']]]", "[:1, '2-1', '2-1', [['ann', '1']]]",
-                "[:4102444800000]"));
+    FormatTwoDataTest.assertIsWhole(data, FormatThreeDataTest::assertHasStreamAndField);
+  }
+
+  static void assertHasStreamAndField(RespClient client) {
+    assertThat(client.askAll("XRANGE log - +", "XPENDING log workers", "HPEXPIRETIME fields FIELDS 1 f"))
+        .containsExactly("[['2-1', ['f', 'b']], ['3-1', ['f', 'c']]]", "[:1, '2-1', '2-1', [['ann', '1']]]",
+            "[:4102444800000]");
   }
 }

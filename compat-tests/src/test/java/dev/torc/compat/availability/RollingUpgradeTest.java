@@ -1,237 +1,192 @@
 package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
-import dev.torc.compat.process.Cluster;
+import dev.torc.cluster.environment.TestSize;
+import dev.torc.cluster.message.Format;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;
 import dev.torc.compat.process.Load;
+import dev.torc.compat.process.OnEightCores;
+import dev.torc.compat.process.Program;
 import dev.torc.compat.process.SingleNodes;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.RespSocket;
-import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
-/** Three nodes of an earlier release are upgraded one after another. Then the cluster changes its nodes. */
+/**
+ * Four nodes of the former release, with three replicas of each key, are upgraded one after another. Then they return
+ * to that release by the steps of the manual. Each test continues where the one before has ended.
+ */
 @Tag("quiet")
-@Timeout(1200)
-@Tag("long")
+@Tag("system")
+@Timeout(600)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@OnEightCores
 class RollingUpgradeTest {
+  private static final Path PAGE = Path.of("").toAbsolutePath().resolveSibling("docs/operate/upgrade.md");
+  private static final String DATA_ON_THE_PAGE = "/var/lib/torc";
   private static final Duration LIMIT = Duration.ofSeconds(120);
-  private static final int KEYS = 500;
-  private static final int COUNTERS = 10;
-  private static final int CLIENTS = 18;
-  private static final String PASSWORD = "the-password-of-the-cluster";
+  private static final int NODES = 4;
+  private static final int KEYS = 100;
+  private static final String RISEN = "the cluster's format is " + Format.CURRENT;
 
-  private final SingleNodes nodes = new SingleNodes("upgrade", 4);
+  private static FormerRelease former;
+  private static SingleNodes nodes;
 
+  @BeforeAll
+  static void startTheFormerRelease() {
+    former = FormerRelease.of(FormerRelease.FORMAT_4);
+    nodes = new SingleNodes("upgrade", NODES);
+    startAll(former::start);
+    for (int i = 0; i < KEYS; i++) {
+      assertThat(nodes.ask(i % NODES, "SET", "plain:" + i, "value " + i)).isEqualTo("OK");
+      assertThat(nodes.ask(i % NODES, "HSET", "hash:" + i, "kept", "" + i, "gone", "")).isEqualTo("2");
+      assertThat(nodes.ask(i % NODES, "HDEL", "hash:" + i, "gone")).isEqualTo("1");
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    if (nodes != null) {
+      nodes.close();
+    }
+  }
+
+  /** The first node starts three times after its copy, and the later copies know of that. */
   @Test
-  void aClusterOfTheFirstFormatRefusesASingleNewNodeAndIsUpgradedAsAWhole() {
-    var former = FormerRelease.of(FormerRelease.FORMAT_1);
-    try (nodes) {
-      startThree(former::start);
-      write();
-      nodes.stop("n1");
-      nodes.start("n1", server(0));
-      Eventually.that("n1 names the reason", LIMIT, () -> nodes.log("n1").contains("Stop all nodes, upgrade them"));
-      IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
-      startThree(Torc::start);
-      awaitMigration();
-      try (var load = Load.lightlyThrough("upgrade", nodes.ports())) {
-        nodes.awaitSettled(0, load, "n1", "n2", "n3");
-
-        nodes.start("n4", "join", "127.0.0.1:" + nodes.port(0), "--name", "n4", "--port", "" + nodes.port(3));
-        nodes.awaitSettled(0, load, "n1", "n2", "n3", "n4");
-        assertThat(nodes.ask(1, "KV.TOPOLOGY", "LEAVE", "n1")).isEqualTo("OK");
-        assertThat(nodes.assertEnds("n1")).isZero();
-        load.awaitProgress(100);
-
-        var written = load.stop();
-        assertThat(load.failures()).isEmpty();
-        written.forEach((key, value) -> assertThat(nodes.ask(3, "GET", key)).as(key).isEqualTo(value));
-      }
-      assertHasWhatTheFormerReleaseWrote();
-    }
-  }
-
-  @Test
-  void transactionsThatAKillHasInterruptedAreWholeAfterTheUpgrade() {
-    var former = FormerRelease.of(FormerRelease.FORMAT_2);
-    var acknowledged = new AtomicIntegerArray(CLIENTS);
-    try (nodes) {
-      startThree(former::start);
-      var clients = IntStream.range(0, CLIENTS)
-          .mapToObj(client -> CompletableFuture.runAsync(() -> count(client, acknowledged), Thread::startVirtualThread))
-          .toList();
-      Eventually.that("each client has had some transactions", LIMIT,
-          () -> IntStream.range(0, CLIENTS).allMatch(client -> acknowledged.get(client) >= 3));
-      IntStream.range(0, 3).forEach(node -> nodes.kill(name(node)));
-      clients.forEach(client -> client.exceptionally(closed -> null).join());
-      startThree(Torc::start);
-      for (int client = 0; client < CLIENTS; client++) {
-        var count = nodes.ask(0, "GET", "a" + client);
-        assertThat(Integer.parseInt(count) - acknowledged.get(client)).isBetween(0, 1);
-        assertThat(nodes.ask(1, "INCRBY", "b" + client, "0")).isEqualTo(count);
-        assertThat(nodes.ask(2, "HGET", "hash" + client, "count")).isEqualTo(count);
-        assertThat(nodes.ask(0, "LLEN", "list" + client)).isEqualTo(count);
-      }
-      awaitMigration();
-    }
-  }
-
-  /** Counts in four keys at once, until a transaction fails. */
-  private void count(int client, AtomicIntegerArray acknowledged) {
-    var script = "redis.call('INCR', KEYS[1]) redis.call('INCR', KEYS[2]) redis.call('HINCRBY', KEYS[3], 'count', 1) "
-        + "return redis.call('RPUSH', KEYS[4], 'item')";
-    try (var socket = RespSocket.connect(nodes.port(client % 3))) {
-      while (socket.call("EVAL", script, "4", "a" + client, "b" + client, "hash" + client,
-          "list" + client) instanceof Long) {
-        acknowledged.incrementAndGet(client);
-      }
-    }
-  }
-
-  private void startThree(SingleNodes.Launcher release) {
-    IntStream.range(0, 3).forEach(node -> nodes.start(release, name(node), server(node)));
-    awaitThreeNodes();
-  }
-
-  private void awaitMigration() {
-    Eventually.that("all nodes have migrated", LIMIT, () -> IntStream.range(0, 3)
-        .allMatch(node -> nodes.log(name(node)).contains("the migration to format 3 is complete")));
-  }
-
-  /** The password is in no configuration, so the nodes know only its hash. */
-  @Test
-  void aClusterOfTheSecondFormatIsUpgradedAsAWholeAndThenDemandsItsKeyWithoutANewSetting() throws IOException {
-    var former = FormerRelease.of(FormerRelease.FORMAT_2);
-    var file = Files.writeString(Cluster.fresh("upgrade-password").resolve("password"), PASSWORD);
-    try (nodes) {
-      startThree(former::start);
-      assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("1");
-      Eventually.that("the password is set", LIMIT,
-          () -> nodes.ask(0, "CONFIG", "SET", "requirepass", PASSWORD).equals("OK"));
-      nodes.logInWith(PASSWORD);
-      Eventually.that("all ask for it", LIMIT,
-          () -> IntStream.range(1, 3).allMatch(node -> nodes.ask(node, "AUTH", PASSWORD).equals("OK")));
-      IntStream.range(0, 3).forEach(node -> nodes.stop(name(node)));
-      startThree(Torc::start);
-      try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3), PASSWORD)) {
-        awaitMigration();
-        assertThat(nodes.ask(0, "INCR", "ordered")).isEqualTo("2");
-        Eventually.that("all demand the key", LIMIT,
-            () -> IntStream.range(0, 3).allMatch(it -> nodes.ask(it, "INFO", "torc").contains("cluster_key:demanded")));
-        assertThat(nodes.ask(0, "INFO", "torc")).doesNotContain("any node can join");
-        assertOnlyThePasswordJoins(former, file);
-        load.awaitProgress(30);
-        var written = load.stop();
-        assertThat(load.failures()).isEmpty();
-        written.forEach((key, value) -> assertThat(nodes.ask(3, "GET", key)).as(key).isEqualTo(value));
-      }
-    }
-  }
-
-  @Test
-  void allCommandsWorkDuringTheUpgradeFromTheFormerReleaseAndANodeCanGoBack() {
-    var former = FormerRelease.of(FormerRelease.FORMAT_3);
-    try (nodes) {
-      startThree(former::start);
-      try (var load = Load.lightlyThrough("upgrade", nodes.ports().subList(0, 3))) {
-        restartBesideScripts(0, Torc::start, load);
-        restartBesideScripts(0, former::start, load);
-        IntStream.range(0, 3).forEach(node -> restartBesideScripts(node, Torc::start, load));
-        Eventually.that("the format rises", LIMIT, () -> nodes.log("n1").contains("the cluster's format is 4"));
-        var written = load.stop();
-        assertThat(load.failures()).isEmpty();
-        written.forEach((key, value) -> assertThat(nodes.ask(0, "GET", key)).as(key).isEqualTo(value));
-      }
-    }
-  }
-
-  /** The clients of the other two nodes push to one list. Each push must succeed, and count once. */
-  private void restartBesideScripts(int node, SingleNodes.Launcher release, Load load) {
-    long before = Long.parseLong(nodes.ask(node, "LLEN", "pushed"));
-    var isOver = new AtomicBoolean();
-    var pushers = IntStream.range(1, 3).mapToObj(step -> CompletableFuture.supplyAsync(() -> {
-      long pushes = 0;
-      try (var socket = RespSocket.connect(nodes.port((node + step) % 3))) {
-        for (; !isOver.get(); pushes++) {
-          assertThat(socket.call("EVAL", "return redis.call('RPUSH', KEYS[1], 'item')", "1", "pushed"))
-              .isInstanceOf(Long.class);
+  @Order(1)
+  void allCommandsWorkDuringTheUpgradeAndANodeCanGoBackUntilTheFormatRises() {
+    try (var load = Load.lightlyThrough("upgrade", nodes.ports())) {
+      for (int node = 0; node < NODES; node++) {
+        var name = name(node);
+        assertThat(nodes.log("n1")).doesNotContain(RISEN);
+        restartBesideScripts(node, () -> runBlockOfThePage("cp", name), Torc::start, load);
+        if (node == 0) {
+          restartBesideScripts(node, () -> {}, former::start, load);
+          restartBesideScripts(node, () -> {}, Torc::start, load);
         }
       }
-      return pushes;
-    }, Thread::startVirtualThread)).toList();
-    restart(node, release, load);
-    isOver.set(true);
+      Eventually.that("the format rises", LIMIT,
+          () -> IntStream.range(0, NODES).allMatch(node -> nodes.log(name(node)).contains(RISEN)));
+      load.awaitProgress(30);
+      var written = load.stop();
+      assertThat(load.failures()).isEmpty();
+      written.forEach((key, value) -> assertThat(nodes.ask(0, "GET", key)).as(key).isEqualTo(value));
+    }
+    assertHasWhatTheFormerReleaseWrote();
+  }
+
+  @Test
+  @Order(2)
+  void afterwardsTheFormerReleaseRefusesTheData() {
+    assertThat(nodes.ask(0, "SET", "plain:0", "after the upgrade")).isEqualTo("OK");
+    IntStream.range(0, NODES).parallel().forEach(node -> nodes.stop(name(node)));
+    nodes.start(former::start, "n1", server(0));
+    assertThat(nodes.assertEnds("n1")).isEqualTo(1);
+    assertThat(nodes.log("n1").lines().toList().getLast()).contains("format " + Format.CURRENT);
+  }
+
+  @Test
+  @Order(3)
+  void theWayBackOfTheManualReturnsAllKeysFromBeforeTheCopies() {
+    IntStream.range(0, NODES).forEach(node -> runBlockOfThePage("mkdir", name(node)));
+    startAll(former::start);
+    assertHasWhatTheFormerReleaseWrote();
+    assertThat(nodes.ask(0, "HINCRBY", "hash:1", "kept", "1")).isEqualTo("2");
+  }
+
+  /** Runs the block of shell commands that begins with this command, on the directory of a node. */
+  private static void runBlockOfThePage(String command, String name) {
+    var blocks = Stream.of(contentOf(PAGE.toFile()).split("```sh\n")).skip(1).map(rest -> rest.split("```")[0])
+        .filter(block -> block.startsWith(command + " ")).toList();
+    assertThat(blocks).singleElement().asString().contains(DATA_ON_THE_PAGE);
+    var script = blocks.getFirst().replace(DATA_ON_THE_PAGE, nodes.home(name).toString());
+    var ended = Program.run(List.of("bash", "-eu"), Map.of(), script.getBytes(StandardCharsets.UTF_8));
+    assertThat(ended.exit()).as(ended.text()).isZero();
+  }
+
+  /** The clients of two other nodes push to one list. Each push must succeed, and count once. */
+  private static void restartBesideScripts(int node, Runnable whileStopped, SingleNodes.Launcher release, Load load) {
+    long before = Long.parseLong(nodes.ask(node, "LLEN", "pushed"));
+    var isOver = new AtomicBoolean();
+    var pushers = IntStream.range(1, 3).mapToObj(
+        step -> CompletableFuture.supplyAsync(() -> push((node + step) % NODES, isOver), Thread::startVirtualThread))
+        .toList();
+    try {
+      nodes.stop(name(node));
+      whileStopped.run();
+      nodes.start(release, name(node), server(node));
+      awaitAllNodes();
+      load.awaitProgress(30);
+    } finally {
+      isOver.set(true);
+    }
     long pushes = pushers.stream().mapToLong(CompletableFuture::join).sum();
     assertThat(nodes.ask(node, "LLEN", "pushed")).isEqualTo("" + (before + pushes));
   }
 
-  private void restart(int node, SingleNodes.Launcher release, Load load) {
-    nodes.stop(name(node));
-    nodes.start(release, name(node), server(node));
-    awaitThreeNodes();
-    load.awaitProgress(30);
+  /** The pause leaves the processor to the node that starts. */
+  private static long push(int node, AtomicBoolean isOver) {
+    long pushes = 0;
+    try (var socket = RespSocket.connect(nodes.port(node))) {
+      for (; !isOver.get(); pushes++) {
+        assertThat(socket.call("EVAL", "return redis.call('RPUSH', KEYS[1], 'item')", "1", "pushed"))
+            .isInstanceOf(Long.class);
+        Eventually.pass(Duration.ofMillis(TestSize.of(20, 0)));
+      }
+    }
+    return pushes;
   }
 
-  private void assertOnlyThePasswordJoins(FormerRelease former, Path password) {
-    var seed = "127.0.0.1:" + nodes.port(0);
-    var port = "--port=" + nodes.port(3);
-    nodes.start(former::start, "older", "join", seed, port);
-    assertThat(nodes.assertEnds("older")).isEqualTo(1);
-    assertThat(nodes.log("older")).contains("admits only nodes that prove its key");
-    nodes.start("stranger", "join", seed, port);
-    assertThat(nodes.assertEnds("stranger")).isEqualTo(1);
-    assertThat(nodes.log("stranger")).contains("this node has no password");
-    nodes.start("n4", "join", seed, port, "--name=n4", "--set=requirepass-file=" + password);
-    nodes.awaitService(3);
+  private static void startAll(SingleNodes.Launcher release) {
+    IntStream.range(0, NODES).forEach(node -> nodes.start(release, name(node), server(node)));
+    awaitAllNodes();
   }
 
   private static String name(int node) {
     return "n" + (node + 1);
   }
 
-  private String[] server(int node) {
-    var seeds = nodes.ports().subList(0, 3).stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
+  private static String[] server(int node) {
+    var seeds = nodes.ports().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     return new String[] {"server", "--name", name(node), "--port", "" + nodes.port(node), "--seeds", seeds, "--expect",
-        "3"};
+        "" + NODES};
   }
 
-  /** Each node sees all three, and has all its records. */
-  private void awaitThreeNodes() {
-    for (int node = 0; node < 3; node++) {
-      int asked = node;
-      Eventually.that(name(node) + " sees three nodes", LIMIT, () -> {
-        var info = nodes.ask(asked, "INFO", "torc");
-        return info.contains("catching_up:no") && info.lines().filter(line -> line.contains("state=up")).count() == 3;
-      });
+  /** Each node sees all nodes, and has all its records. */
+  private static void awaitAllNodes() {
+    IntStream.range(0, NODES).forEach(node -> Eventually.that(name(node) + " sees all nodes", LIMIT, () -> {
+      var info = nodes.ask(node, "INFO", "torc");
+      return info.contains("catching_up:no") && info.lines().filter(line -> line.contains("state=up")).count() == NODES;
+    }));
+  }
+
+  private static void assertHasWhatTheFormerReleaseWrote() {
+    for (int node = 0; node < NODES; node++) {
+      assertThat(nodes.home(name(node))).isDirectoryNotContaining("glob:**/rocksdb.*");
     }
-  }
-
-  private void write() {
     for (int i = 0; i < KEYS; i++) {
-      assertThat(nodes.ask(i % 3, "SET", "former:" + i, "value " + i)).isEqualTo("OK");
-      assertThat(nodes.ask(i % 3, "INCR", "counter:" + i % COUNTERS)).isEqualTo("" + (i / COUNTERS + 1));
-    }
-  }
-
-  private void assertHasWhatTheFormerReleaseWrote() {
-    for (int i = 0; i < KEYS; i++) {
-      assertThat(nodes.ask(3, "GET", "former:" + i)).isEqualTo("value " + i);
-    }
-    for (int i = 0; i < COUNTERS; i++) {
-      assertThat(nodes.ask(2, "INCR", "counter:" + i)).isEqualTo("" + (KEYS / COUNTERS + 1));
+      assertThat(nodes.ask((i + 1) % NODES, "GET", "plain:" + i)).isEqualTo("value " + i);
+      assertThat(nodes.ask((i + 1) % NODES, "HVALS", "hash:" + i)).isEqualTo("[" + i + "]");
     }
   }
 }

@@ -24,17 +24,20 @@ public final class FormerRelease {
   public static final String FORMAT_1 = "ddc4c12cf41c836046a0b12fa8e6b294915f9628";
   public static final String FORMAT_2 = "10506eaa2b0ff7eab01fbd8b88dfc697487fd4b1";
   public static final String FORMAT_3 = "72395826c1004b9ca251518b6871b8b046ba9bd8";
+  public static final String FORMAT_4 = "0cd710268b7464ed53ff38fe4538bef7549ba117";
 
   private static final List<String> MODULES = List.of("protocol", "script", "commands", "client", "cluster", "engine",
-      "verticles");
+      "verticles", "cli");
   private static final Path HOME = Path.of("").toAbsolutePath().getParent();
   /** The checkout may belong to another user. */
   private static final List<String> GIT = List.of("git", "-c", "safe.directory=*", "-C", HOME.toString());
 
   private final String classPath;
+  private final String mainClass;
 
-  private FormerRelease(String classPath) {
+  private FormerRelease(String classPath, String mainClass) {
     this.classPath = classPath;
+    this.mainClass = mainClass;
   }
 
   /** The lock of the file holds other processes off, and the monitor other threads. */
@@ -49,7 +52,8 @@ public final class FormerRelease {
         Files.createFile(done);
       }
       var own = Stream.concat(Stream.of("classes"), MODULES.stream().map(module -> module + "/src/main/resources"));
-      return new FormerRelease(path(Stream.concat(own.map(directory::resolve), libraries().stream()).toList()));
+      return new FormerRelease(path(Stream.concat(own.map(directory::resolve), libraries().stream()).toList()),
+          hasCli(directory) ? "dev.torc.cli.Main" : "dev.torc.verticles.cli.Main");
     } catch (IOException failed) {
       throw new UncheckedIOException(failed);
     }
@@ -67,18 +71,27 @@ public final class FormerRelease {
     assertDone(Program.run("tar", "-xf", source.toString(), "-C", directory.toString()));
   }
 
+  /** From format 4 on, the client's API is a promise. So the program gets this build's client, as a library. */
   private static void compile(Path directory) throws IOException {
+    boolean hasOwnClient = !hasCli(directory);
+    var client = directory.resolve("client");
     var list = directory.resolve("files");
     try (var files = Files.walk(directory)) {
-      Files.write(list, files.map(Path::toString).filter(file -> file.endsWith(".java")).toList());
+      Files.write(list, files.filter(file -> hasOwnClient || !file.startsWith(client)).map(Path::toString)
+          .filter(file -> file.endsWith(".java")).toList());
     }
-    assertDone(Program.run(java("javac"), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-nowarn", "-proc:none",
+    assertDone(Program.run(java("javac"), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC", "-J-Xms512m", "-nowarn",
+        "-proc:none",
         "-d", directory.resolve("classes").toString(), "-cp", path(libraries()), "@" + list));
+  }
+
+  private static boolean hasCli(Path directory) {
+    return Files.exists(directory.resolve("cli"));
   }
 
   private static List<Path> libraries() throws IOException {
     try (var files = Files.list(HOME.resolve("verticles/target/lib"))) {
-      return files.filter(file -> !file.getFileName().toString().startsWith("torc-")).toList();
+      return files.filter(file -> !file.getFileName().toString().matches("torc-(?!client-).*")).toList();
     }
   }
 
@@ -101,7 +114,9 @@ public final class FormerRelease {
   /** Starts the program in the foreground. Its output goes to a file, and the caller must end it. */
   public Process start(Path output, String... arguments) {
     var line = new ArrayList<>(List.of(java("java"), "@" + HOME.resolve("deploy/jvm.options"),
-        "-XX:TieredStopAtLevel=1", "-cp", classPath, "dev.torc.verticles.cli.Main"));
+        "-XX:TieredStopAtLevel=1"));
+    line.addAll(Stream.of(Torc.cores().split(" ")).filter(option -> !option.isEmpty()).toList());
+    line.addAll(List.of("-cp", classPath, mainClass));
     line.addAll(List.of(arguments));
     try {
       return new ProcessBuilder(line).redirectErrorStream(true)

@@ -49,6 +49,11 @@ public final class SingleNodes implements AutoCloseable {
     return IntStream.range(0, most).mapToObj(this::port).toList();
   }
 
+  /** The data directory of a node. */
+  public Path home(String name) {
+    return data.resolve(name);
+  }
+
   /** Starts a node. @param words the command, and the flags except for those of its data and settings */
   public void start(String name, String... words) {
     start(Torc::start, name, words);
@@ -56,7 +61,7 @@ public final class SingleNodes implements AutoCloseable {
 
   public void start(Launcher launcher, String name, String... words) {
     var line = new ArrayList<>(Arrays.asList(words));
-    line.addAll(List.of("--data", data.resolve(name).toString()));
+    line.addAll(List.of("--data", home(name).toString()));
     SETTINGS.forEach(setting -> line.addAll(List.of("--set", setting)));
     processes.put(name, launcher.start(data.resolve(name + ".log"), line.toArray(String[]::new)));
   }
