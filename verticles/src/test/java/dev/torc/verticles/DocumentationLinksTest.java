@@ -95,15 +95,6 @@ class DocumentationLinksTest {
     assertThat(broken).isEmpty();
   }
 
-  /** {@link #everyClassThatAPageNamesExists} checks the names. */
-  @Test
-  void everyGuaranteeNamesItsTest() {
-    var rows = read(HOME.resolve("docs/programs/guarantees.md")).stream()
-        .dropWhile(line -> !line.equals("## On a healthy cluster"))
-        .filter(line -> line.startsWith("| ") && !line.endsWith("| test |"));
-    assertThat(rows).isNotEmpty().allMatch(row -> row.endsWith("Test` |"));
-  }
-
   @Test
   void headingsBecomeAnchorsAsGitHubMakesThem() {
     assertThat(

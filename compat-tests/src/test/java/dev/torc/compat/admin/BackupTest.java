@@ -130,7 +130,6 @@ class BackupTest {
 
   @ParameterizedTest
   @MethodSource("sizes")
-  @Tag("long")
   void itFoundsAClusterOfAnySize(int nodes) {
     var data = Cluster.fresh("restored");
     int port = Ports.base(nodes);

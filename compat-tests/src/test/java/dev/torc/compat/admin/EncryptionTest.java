@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import redis.clients.jedis.HostAndPort;
 
 /** A cluster with TLS for clients and between nodes, and sealed gossip. */
-@Tag("long")
+@Tag("system")
 class EncryptionTest {
   private static final int TLS_ABOVE = 4_000;
   private static final String WITHOUT_BORINGSSL = " -Dio.netty.handler.ssl.noOpenSsl=true";
@@ -174,6 +174,7 @@ class EncryptionTest {
 
   /** The nodes change from Java's code for TLS to BoringSSL, too. So both kinds of nodes talk to each other. */
   @Test
+  @Tag("long")
   @Timeout(value = 6, unit = TimeUnit.MINUTES)
   void securityIsSwitchedOnNodeByNodeWhileClientsCount() throws IOException {
     var environment = new HashMap<>(Map.of("TORC_TLS_CERT_FILE", files.resolve("localhost.pem").toString(),

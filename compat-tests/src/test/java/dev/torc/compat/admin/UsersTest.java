@@ -38,7 +38,7 @@ import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 
 /** Users belong to the cluster, and clients log in as they do at a Redis server. */
-@Tag("long")
+@Tag("system")
 class UsersTest {
   private static final String SECRET = "Zq7-not-to-be-seen";
   private static final Path CRASHES = Cluster.fresh("crashes");

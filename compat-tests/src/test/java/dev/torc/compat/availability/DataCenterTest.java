@@ -3,6 +3,7 @@ package dev.torc.compat.availability;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Load;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.SingleNodes;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,7 +15,8 @@ import org.junit.jupiter.api.Timeout;
 /** Three nodes in one data centre and one in another. Clients use {@code LOCAL_QUORUM}. */
 @Tag("quiet")
 @Timeout(1200)
-@Tag("long")
+@Tag("system")
+@OnEightCores
 class DataCenterTest {
   private static final String OTHER = "d";
 

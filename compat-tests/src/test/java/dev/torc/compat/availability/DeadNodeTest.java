@@ -7,6 +7,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.compat.client.ClusterWork;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.protocol.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Clients that start while one of three nodes is dead: first at once, then when the node counts as down. */
 @Tag("system")
+@OnEightCores
 class DeadNodeTest {
   private static final int KEYS = 60;
   private static final int DEAD = 0;

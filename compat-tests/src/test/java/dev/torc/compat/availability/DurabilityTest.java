@@ -6,6 +6,7 @@ import dev.torc.compat.history.Counters;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Load;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Acknowledged writes survive whatever happens to the nodes. Every test leaves three running nodes. */
 @Tag("system")
+@OnEightCores
 class DurabilityTest {
   private static final long EXPIRES_AT = 4_102_444_800_123L;
   private static final int READS = 200;

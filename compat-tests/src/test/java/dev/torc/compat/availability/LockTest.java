@@ -2,13 +2,15 @@ package dev.torc.compat.availability;
 
 import dev.torc.compat.history.LockHolders;
 import dev.torc.compat.process.NetworkedCluster;
+import dev.torc.compat.process.OnEightCores;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A lock in a key, taken with the usual commands, while nodes die and the network is partitioned. */
-@Tag("long")
+@Tag("system")
+@OnEightCores
 class LockTest {
   private static final int CLIENTS = 8;
   private static final int TURNS = 40;

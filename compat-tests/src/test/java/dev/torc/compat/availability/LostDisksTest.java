@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.RespSocket;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two of three nodes start with empty directories. */
 @Tag("long")
+@OnEightCores
 class LostDisksTest {
   private static final int KEYS = 100;
   private static final Duration PATIENCE = Duration.ofSeconds(120);

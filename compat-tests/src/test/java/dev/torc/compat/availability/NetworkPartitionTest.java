@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.NetworkedCluster;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
 import dev.torc.compat.resp.RespSocket.ErrorReply;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** The first of three nodes is isolated from the others. Each test leaves them connected. */
 @Tag("system")
+@OnEightCores
 class NetworkPartitionTest {
   private static NetworkedCluster cluster;
 

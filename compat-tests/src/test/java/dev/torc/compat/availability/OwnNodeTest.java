@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.compat.client.SentinelClients;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Packages;
 import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("system")
 @Timeout(value = 300, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@OnEightCores
 class OwnNodeTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

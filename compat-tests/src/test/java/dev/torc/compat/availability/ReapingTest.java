@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.resp.KvReply;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** Old deletions are reaped, while a node is away that still holds the deleted values. */
 @Tag("quiet")
-@Tag("long")
+@Tag("system")
+@OnEightCores
 class ReapingTest {
   private static final int KEYS = 100;
   private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -7,6 +7,7 @@ import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Load;
 import dev.torc.compat.process.NativeCode;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.resp.KvReply;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  * running nodes.
  */
 @Tag("system")
+@OnEightCores
 class RecoveryTest {
   private static final int KEYS = TestSize.of(60, 300);
   /** So many long values make the file of the records the largest one. */

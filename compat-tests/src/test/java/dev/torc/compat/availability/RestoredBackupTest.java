@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.Torc;
 import dev.torc.compat.resp.KvReply;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /** A backup of one node's directory replaces the present one, twice. Both times it is the same backup. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@OnEightCores
 class RestoredBackupTest {
   private static final int KEYS = 200;
   private static final int NODE = 1;

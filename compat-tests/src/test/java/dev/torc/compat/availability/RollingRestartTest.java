@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.compat.client.CountingClients;
 import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Torc;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** All nodes are restarted one after another, while clients of several kinds count. */
 @Tag("long")
+@OnEightCores
 class RollingRestartTest {
   @Test
   @Timeout(value = 5, unit = TimeUnit.MINUTES)
