@@ -29,7 +29,7 @@ class GuaranteesTest {
       .compile("@Tag\\((?!\"(system|quiet|alone)\"\\))|@Disabled|@Enabled");
 
   /** The upgrade with its way back, a restore, users and TLS. */
-  private static final List<String> ALSO = List.of("RollingUpgradeTest", "FormatFourDataTest",
+  private static final List<String> ALSO = List.of("RollingUpgradeTest", "MixedFormatsTest", "FormatFourDataTest",
       "BackupTest#itFoundsAClusterOfAnySize", "UsersTest", "EncryptionTest#theClientsOfJavaUseTlsOnEveryNode",
       "EncryptionTest#aNodeWithoutACertificateOfTheClusterCannotJoin");
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of two releases in one cluster. {@link GossipNet} checks that no node gets a datagram of a format that it does
@@ -12,9 +14,9 @@ import org.junit.jupiter.api.Test;
  */
 class RollingUpgradeTest {
 
-  @Test
-  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
-    int former = Format.THIRD;
+  @ParameterizedTest
+  @ValueSource(ints = {Format.THIRD, Format.FOURTH})
+  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields(int former) {
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = seed % 4 * 0.1;

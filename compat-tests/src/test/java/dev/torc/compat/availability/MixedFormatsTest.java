@@ -1,0 +1,73 @@
+package dev.torc.compat.availability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.message.Format;
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Eventually;
+import dev.torc.compat.process.FormerRelease;
+import dev.torc.compat.process.Load;
+import dev.torc.compat.process.OnEightCores;
+import dev.torc.compat.process.SingleNodes;
+import dev.torc.compat.process.Torc;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** A node with an empty directory does not know the format of the node that gets its first messages. */
+@Tag("system")
+@Timeout(600)
+@OnEightCores
+class MixedFormatsTest {
+  private static final String PASSWORD = "the-password-of-the-cluster";
+  private static final Duration LIMIT = Duration.ofSeconds(120);
+
+  private final SingleNodes nodes = new SingleNodes("mixed", 3);
+  private Path password;
+
+  @Test
+  void emptyNodesOfEachReleaseFindTheKeyAndTheirPlaceThroughTheOtherRelease() throws IOException {
+    var former = FormerRelease.of(FormerRelease.FORMAT_4);
+    password = Files.writeString(Cluster.fresh("mixed-password").resolve("password"), PASSWORD);
+    nodes.logInWith(PASSWORD);
+    try (nodes) {
+      start(former::start, 0, "server");
+      nodes.awaitService(0);
+      try (var load = Load.lightlyThrough("mixed", nodes.ports().subList(0, 1), PASSWORD)) {
+        start(Torc::start, 1, "join", address(0));
+        nodes.awaitService(1);
+        start(former::start, 2, "join", address(1));
+        nodes.awaitSettled(0, load, "n1", "n2", "n3");
+        var written = load.stop();
+        assertThat(load.failures()).isEmpty();
+
+        nodes.kill("n2");
+        Files.move(nodes.home("n2"), nodes.home("lost"));
+        start(Torc::start, 1, "join", address(2));
+        nodes.awaitService(1);
+        Eventually.that("n2 has caught up", LIMIT, () -> nodes.ask(1, "INFO", "torc").contains("catching_up:no"));
+        assertThat(nodes.ask(1, "KV.TOPOLOGY")).contains(", 3 members");
+        assertThat(written).isNotEmpty()
+            .allSatisfy((key, value) -> assertThat(nodes.ask(1, "GET", key)).isEqualTo(value));
+        assertThat(nodes.log("n2")).doesNotContain("the cluster's format is " + Format.CURRENT);
+      }
+    }
+  }
+
+  private String address(int node) {
+    return "127.0.0.1:" + nodes.port(node);
+  }
+
+  private void start(SingleNodes.Launcher release, int node, String... command) {
+    var name = "n" + (node + 1);
+    var line = new ArrayList<>(List.of(command));
+    line.addAll(List.of("--name", name, "--port", "" + nodes.port(node), "--set", "requirepass-file=" + password));
+    nodes.start(release, name, line.toArray(String[]::new));
+  }
+}
