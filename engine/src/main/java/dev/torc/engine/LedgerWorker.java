@@ -5,6 +5,7 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.QuickCheck;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,14 +85,15 @@ public final class LedgerWorker implements LedgerState {
   private volatile boolean isBroken;
   private volatile boolean stopping;
 
-  LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, LateAnswers late, EngineHost host) {
+  LedgerWorker(Database database, List<StorageShard> shards, KeyLocks locks, LateAnswers late, EngineHost host,
+      Supplier<KnownDisks> disks) {
     this.database = database;
     this.host = host;
     this.locks = locks;
     this.late = late;
     this.shards = shards;
     this.tasks = new ShardTasks(database, shards, this::onTaskDone);
-    this.store = new RocksLedgerStore(database, tasks);
+    this.store = new RocksLedgerStore(database, tasks, disks);
   }
 
   /** The locks of the last process are there when this returns. If they cannot be read, all keys count as locked. */

@@ -57,10 +57,11 @@ public final class RocksEngine implements AutoCloseable {
   private final ExpiredKeys expired = new ExpiredKeys();
   private final List<StorageShard> shards;
   private final LedgerWorker ledger;
+  private final DiskWorker disks;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final Thread upkeep;
 
-  private RocksEngine(DirectoryLock lock, Database database, EngineHost host) {
+  private RocksEngine(DirectoryLock lock, KnownDisks known, Database database, EngineHost host) {
     this.lock = lock;
     this.database = database;
     this.late = new LateAnswers(database);
@@ -74,7 +75,8 @@ public final class RocksEngine implements AutoCloseable {
       opened.add(new StorageShard(number, store, locks, late, readers, expired, host, config));
     }
     this.shards = List.copyOf(opened);
-    this.ledger = new LedgerWorker(database, shards, locks, late, host);
+    this.disks = new DiskWorker(database, host, known);
+    this.ledger = new LedgerWorker(database, shards, locks, late, host, disks::known);
     this.upkeep = new Thread(() -> keepUp(host), "torc-disk");
   }
 
@@ -89,7 +91,7 @@ public final class RocksEngine implements AutoCloseable {
     try {
       LeftFiles.goOn(config.directory());
       DatabaseIds.requireOne(config.directory().resolve(Tables.DIRECTORY));
-      var engine = new RocksEngine(lock, Database.open(config, host), host);
+      var engine = new RocksEngine(lock, DisksFile.read(config.directory()), Database.open(config, host), host);
       engine.ledger.start();
       engine.shards.forEach(StorageShard::start);
       engine.upkeep.start();
@@ -191,9 +193,8 @@ public final class RocksEngine implements AutoCloseable {
     }
   }
 
-  /** What this node has stored of its own disk and of those of its peers. Called by any thread. */
-  public KnownDisks disks() {
-    return DisksFile.read(database.config().directory());
+  public DiskWorker disks() {
+    return disks;
   }
 
   /** Shard {@code s mod shards} serves slot {@code s}. */
@@ -215,6 +216,7 @@ public final class RocksEngine implements AutoCloseable {
    */
   public void onRing(Ring ring, NodeId self) {
     database.onRing(ring, self);
+    disks.onRing(ring, self);
   }
 
   /**
@@ -351,6 +353,7 @@ public final class RocksEngine implements AutoCloseable {
     try {
       stopping.countDown();
       upkeep.join();
+      disks.close();
       ledger.stop();
       readers.close();
       for (var shard : shards) {

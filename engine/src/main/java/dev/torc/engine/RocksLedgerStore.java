@@ -2,6 +2,8 @@ package dev.torc.engine;
 
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.commit.ledger.RecordTask;
+import dev.torc.cluster.disk.Disk;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -16,6 +18,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -31,12 +34,14 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
 
   private final Database database;
   private final ShardTasks tasks;
+  private final Supplier<KnownDisks> disks;
 
   /** The opening of the database whose rows the ledger has. */
   private volatile int opening = -1;
   private WriteBatch batch;
 
-  RocksLedgerStore(Database database, ShardTasks tasks) {
+  RocksLedgerStore(Database database, ShardTasks tasks, Supplier<KnownDisks> disks) {
+    this.disks = disks;
     this.database = database;
     this.tasks = tasks;
   }
@@ -156,6 +161,11 @@ final class RocksLedgerStore implements LedgerStore, AutoCloseable {
   @Override
   public boolean awaitsSalvage(int slot) {
     return database.book().awaitsSalvage(slot);
+  }
+
+  @Override
+  public Disk disk() {
+    return disks.get().of(self()).latest();
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.torc.cluster.commit.batch.Verdict;
 import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.commit.ledger.RecordTask;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
@@ -83,7 +84,7 @@ class LedgerWorkerTest {
     shards = IntStream.range(0, 2).mapToObj(number -> new StorageShard(number,
         new RocksReplicaStore(database, number, host.actorIds(), new StoreMeters()), locks, late, readers,
         new ExpiredKeys(), host, config)).toList();
-    ledger = new LedgerWorker(database, shards, locks, late, host);
+    ledger = new LedgerWorker(database, shards, locks, late, host, () -> KnownDisks.NONE);
     shards.forEach(StorageShard::start);
   }
 
@@ -161,7 +162,8 @@ class LedgerWorkerTest {
 
   @Test
   void allKeysCountAsLockedIfTheRowsCannotBeRead() {
-    try (var store = new RocksLedgerStore(database, new ShardTasks(database, shards, () -> {}))) {
+    try (
+        var store = new RocksLedgerStore(database, new ShardTasks(database, shards, () -> {}), () -> KnownDisks.NONE)) {
       store.load((name, value) -> {});
       store.write(List.of(new LedgerStore.Row(Bytes.of("b-damaged"), Optional.of(Bytes.of("?")))));
     }

@@ -2,6 +2,7 @@ package dev.torc.engine;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.reaping.Reaper;
 import dev.torc.cluster.reaping.ReapingConfig;
@@ -68,6 +69,8 @@ final class ReapCost {
     }
     ring = Ring.of(members, NODES);
     upkeep = new Upkeep(new NodeId(1), new HybridClock(0, 5_000), new SplittableRandom(1), List.of(reaper));
+    // These stores have no file for the numbers of disks.
+    upkeep.onFormat(Format.FOURTH);
   }
 
   public static void main(String[] arguments) throws Exception {

@@ -106,10 +106,10 @@ final class LoopVerticle extends VerticleBase {
     var upkeep = new Upkeep(node.view().self().id(), clock, new SecureRandom(), tasks);
     machines = new LoopMachines(shell, new UpkeepShell(upkeep, shell, stores, context, turn, sizes, announce),
         node.shared()::onMessage, this::onNotice);
-    machines.upkeep().connect(node.engine().ledger());
+    machines.upkeep().connect(node.engine());
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
-    links.report(node.engine()::disks);
+    links.report(node.engine().disks()::known);
     var pulse = Pulse.of(vertx, machines::onTick, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,

@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.antientropy.AntiEntropyConfig;
 import dev.torc.cluster.commit.decision.LedgerWatch;
+import dev.torc.cluster.copies.DiskWatch;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.fitness.AwaitedHints;
 import dev.torc.cluster.hint.HintLimits;
@@ -36,6 +37,7 @@ import dev.torc.verticles.config.HintSettings;
 import dev.torc.verticles.metrics.CatchUpReport;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,8 @@ final class NodeTasks {
 
   private NodeTasks() {}
 
-  static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter) {
+  /** @param outlived starts the node again, because its directory is not the latest; gets the node's generation */
+  static List<BackgroundTask> of(NodeState node, NodeInterpreter interpreter, LongConsumer outlived) {
     var settings = node.config().antiEntropy();
     var config = new AntiEntropyConfig(settings.intervalMillis(), REQUEST_MILLIS, settings.maxBytesPerSecond());
     var report = new CatchUpReport(node.upkeep(), member -> node.view().name(member));
@@ -75,6 +78,10 @@ final class NodeTasks {
         new GivenSlots(node.engine().trees(), replicasOf(node), node.config().topology().maxBytesPerSecond()),
         new MoveWatch(() -> node.view().replicaCounts(), NOTICE_MILLIS, node.shared()::onProgress),
         new Migration(node.engine()::isMigrated, replicasOf(node)),
+        new DiskWatch(node.engine().disks()::known, REQUEST_MILLIS, peer -> {
+          LOG.warn("member {} knows a later state of this node than {} has", peer, node.config().data());
+          outlived.accept(node.view().self().generation());
+        }),
         new Reaper(reaping(node), replicasOf(node)), new LedgerWatch(node.engine().ledger()),
         new ElementSweep(DROP_MILLIS),
         new CollectionExpiry(node.engine().expired()::nextOverdue, key -> finding(key, node, interpreter),
@@ -145,6 +152,7 @@ final class NodeTasks {
     var engine = node.engine();
     var config = CatchUpConfig.of(node.config().request().maxTimeoutMillis(), node.config().maxClockSkewMillis(),
         node.config().antiEntropy().maxBytesPerSecond(), node.config().topology().maxBytesPerSecond());
-    return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(), report);
+    return new CatchUp(config, engine.slots(), engine.trees(), () -> node.view().replicaCounts(),
+        engine.disks()::known, report);
   }
 }

@@ -250,7 +250,7 @@ public final class TorcNode {
             config.cluster().replicas(), this::load, fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
-    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter)));
+    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter, listener::onOutlived)));
     var loops = new ArrayList<LoopVerticle>();
     long latestNanos = SystemClock.nanos() + (opened.isMember ? MEETING_NANOS : 0);
     return vertx.deployVerticle(() -> {

@@ -62,7 +62,8 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
     var reports = new Reports(own, telling);
     var disk = own.disk();
     long generation = Math.max(Math.max(own.generation(), laterLife.orElse(0)),
-        telling.stream().flatMap(answer -> entries(answer, own.id())).mapToLong(Member::generation).max().orElse(0));
+        telling.stream().flatMap(answer -> entries(answer, own.id())).filter(own::isOutlivedBy)
+            .mapToLong(Member::generation).max().orElse(0));
     var known = reports.of(own.id());
     boolean isOutlived = generation > own.generation() || laterLife.isPresent() || known.hasSuccessorOf(disk);
     var kind = Kind.UNCONFIRMED;
@@ -74,7 +75,7 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
       var superseded = known.superseded(disk);
       int[] slots = IntStream.range(0, Slot.COUNT)
           .filter(slot -> !superseded.contains(slot) && ring.preferenceList(slot).isOwner(own.id())).toArray();
-      if (IntStream.of(slots).allMatch(slot -> reports.knowAllClaims(slot, ring))) {
+      if (IntStream.of(slots).allMatch(slot -> reports.areEnough(slot, ring, known.hasSuccessorOf(disk)))) {
         kind = Kind.FORMER_DISK;
         salvaged = SlotSet.of(slots);
       }
@@ -123,12 +124,15 @@ public record DiskVerdict(Kind kind, long generation, Disks known, SlotSet salva
           .filter(entry -> entry.state() == MemberState.NORMAL).map(Member::id).toList(), ring);
     }
 
-    /** A majority of the other owners stores each claim. So half of them know all claims. */
-    private boolean knowAllClaims(int slot, Ring ring) {
+    /**
+     * A majority of the other owners stores each claim. So half of them know all claims. If no other disk is known, the
+     * later generation may be that of a later copy, and any one owner may know its number.
+     */
+    private boolean areEnough(int slot, Ring ring, boolean hasSuccessor) {
       var others = ring.preferenceList(slot).owned().filtered(node -> !node.equals(self)).nodes();
       long knowing = others.stream().map(current::get).filter(disk -> disk != null && disk.claimed().contains(slot))
           .count();
-      return 2 * knowing >= others.size() || haveAnswered(others, ring);
+      return hasSuccessor && 2 * knowing >= others.size() || haveAnswered(others, ring);
     }
 
     private boolean haveAnswered(List<NodeId> members, Ring ring) {

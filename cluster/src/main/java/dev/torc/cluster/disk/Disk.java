@@ -15,7 +15,7 @@ import java.util.List;
  * An older copy may run unnoticed for a while, and pass the number that an absent peer knows. So numbers follow the
  * wall clock, and a disk lists the <em>gaps</em> between its last runs. A number within a gap is from another copy.
  *
- * @param id a later disk of a node has a higher one
+ * @param id a later disk of a node has a higher one; at least the wall time of its creation, except for the first
  * @param number 0 until the disk has run in a cluster of format 5
  * @param gaps the latest last
  * @param claimed the slots that may have been whole on this disk. The other replicas store a claim before the slot

@@ -36,7 +36,7 @@ public record Disks(List<Disk> all) {
   }
 
   public Disks merge(Disks other) {
-    return new Disks(Stream.concat(all.stream(), other.all.stream()).toList());
+    return equals(other) ? this : new Disks(Stream.concat(all.stream(), other.all.stream()).toList());
   }
 
   public Disk latest() {

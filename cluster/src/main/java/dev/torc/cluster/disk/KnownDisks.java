@@ -1,6 +1,7 @@
 package dev.torc.cluster.disk;
 
 import dev.torc.cluster.ring.NodeId;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,6 +29,14 @@ public record KnownDisks(SortedMap<NodeId, Disks> members) {
   public KnownDisks merge(KnownDisks other) {
     var all = new TreeMap<>(members);
     other.members.forEach((member, disks) -> all.merge(member, disks, Disks::merge));
+    all.values().removeIf(Disks.NONE::equals);
+    return new KnownDisks(all);
+  }
+
+  /** An entry for each of these members, also if nothing is known of it. */
+  public KnownDisks about(Collection<NodeId> some) {
+    var all = new TreeMap<NodeId, Disks>();
+    some.forEach(member -> all.put(member, of(member)));
     return new KnownDisks(all);
   }
 

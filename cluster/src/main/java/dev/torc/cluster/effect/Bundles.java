@@ -5,6 +5,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Single;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
@@ -30,6 +31,8 @@ import java.util.List;
  * limited. A bundle that is full is followed by another.
  */
 public final class Bundles {
+  /** Approximate size of the disks of one member. */
+  private static final int DISKS_BYTES = 200;
   /** Maximum bytes of keys and values in one bundle. */
   static final int MOST_BYTES = 128 * 1024;
   /** Maximum bytes of the key and values of one part. A larger message is sent alone. */
@@ -205,6 +208,7 @@ public final class Bundles {
       case StoreStep.OnKey onKey -> onKey.key().bytes().size();
       case HintStep.Keep keep -> keep.key().bytes().size();
       case ReapStep reap -> reap.key().bytes().size();
+      case DiskStep.Witness witness -> DISKS_BYTES * witness.told().members().size();
       default -> 0;
     };
   }
@@ -231,6 +235,7 @@ public final class Bundles {
       case BatchAnswer.Ended ended -> ended.rows().stream().mapToLong(Bytes::size).sum();
       case BatchAnswer other -> 0;
       case StoreAnswer.Moved moved -> 0;
+      case StoreAnswer.Witnessed witnessed -> DISKS_BYTES * witnessed.known().members().size();
       case StoreAnswer.Failed failed -> 0;
       case HintAnswer other -> 0;
       case MigrationAnswer.Held held -> held.state().size() + held.record().valueBytes();

@@ -1,8 +1,12 @@
 package dev.torc.cluster.reaping;
 
+import dev.torc.cluster.disk.Disks;
+import dev.torc.cluster.disk.KnownDisks;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer;
@@ -10,9 +14,11 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.TaskContext;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 
 /**
@@ -34,6 +40,7 @@ final class Census {
   private final Map<NodeId, ReapAnswer.Reported> answers = new TreeMap<>();
   /** The clear members that hold hints. */
   private final Map<NodeId, HintAnswer.Tally> holding = new TreeMap<>();
+  private final TreeMap<NodeId, Disks> raised = new TreeMap<>();
   private long ofAll;
   /** The horizon by the members that are not clear. */
   private long ofUnclear;
@@ -57,6 +64,45 @@ final class Census {
     context.askEach(live, node -> new HintStep.Report(), config.timeoutMillis(), census::onAnswer, later -> {
       census.end(later.now());
       then.accept(census, later);
+    });
+  }
+
+  /**
+   * As {@link #take}. Then each member raises the number of its disk, and the replicas of this node's slots store these
+   * numbers. So a copy of a disk from before the census is recognised. A member that fails in either counts as silent.
+   */
+  static void takeWitnessed(ReapingConfig config, TaskContext context, BiConsumer<Census, TaskContext> then) {
+    take(config, context, (census, later) -> {
+      if (later.format() <= Format.FOURTH || census.answers.isEmpty()) {
+        then.accept(census, later);
+      } else {
+        later.askEach(List.copyOf(census.answers.keySet()), node -> new DiskStep.Raise(true), config.timeoutMillis(),
+            census::onRaised, last -> census.witness(config, last, then));
+      }
+    });
+  }
+
+  private void onRaised(NodeId member, StoreAnswer answer) {
+    if (answer instanceof StoreAnswer.Witnessed(var known)) {
+      raised.put(member, known.of(member));
+    } else {
+      answers.remove(member);
+    }
+  }
+
+  private void witness(ReapingConfig config, TaskContext context, BiConsumer<Census, TaskContext> then) {
+    var step = new DiskStep.Witness(new KnownDisks(raised));
+    raised.clear();
+    var replicas = new TreeSet<>(ring.partners(context.self(), 0));
+    replicas.retainAll(answers.keySet());
+    replicas.add(context.self());
+    context.askEach(List.copyOf(replicas), node -> step, config.timeoutMillis(), (replica, answer) -> {
+      if (!(answer instanceof StoreAnswer.Witnessed)) {
+        answers.remove(replica);
+      }
+    }, later -> {
+      end(later.now());
+      then.accept(this, later);
     });
   }
 

@@ -24,6 +24,10 @@ import java.util.function.ToIntFunction;
  * period covers messages on their way, which are refused after their deadline, and hints that a slow write leaves.
  *
  * <p>
+ * A snapshot of a member's disk is such a copy, too. So the replicas store the numbers of all disks before each pass,
+ * and then recognise the snapshot if it returns.
+ *
+ * <p>
  * A member that does not answer stops the slots of which it is a {@link Ring#keepers keeper}. It stops all slots while
  * nodes join or leave, and if this node has not seen it without hints under the present ring. A change of the ring or
  * the loss of another replica ends the round. In doubt a tombstone stays. If a replica fails to drop one, anti-entropy
@@ -64,7 +68,7 @@ public final class Reaper implements BackgroundTask {
       nextRoundMillis = now + config.intervalMillis();
       if (Census.canAskAll(context) || isDivided(context.ring())) {
         round = new Round(now);
-        Census.take(config, context, round::onCensus);
+        Census.takeWitnessed(config, context, round::onCensus);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.recovery;
 
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.recovery.Sources.Needed;
 import dev.torc.cluster.ring.NodeId;
@@ -59,6 +60,7 @@ public final class CatchUp implements BackgroundTask {
   private final CatchUpConfig config;
   private final SlotStates slots;
   private final Trees trees;
+  private final Supplier<KnownDisks> disks;
   private final Supplier<List<Integer>> replicas;
   private final Consumer<CatchUpState> listener;
   private final Pace pace;
@@ -89,10 +91,12 @@ public final class CatchUp implements BackgroundTask {
    * @param trees of this node's store
    * @param replicas every N that keys may have: 0 for the ring's, and those of the policies; called at most once in a
    *   tick
+   * @param disks of this node's store
    * @param listener gets the state about once a second
    */
   public CatchUp(CatchUpConfig config, SlotStates slots, Trees trees, Supplier<List<Integer>> replicas,
-      Consumer<CatchUpState> listener) {
+      Supplier<KnownDisks> disks, Consumer<CatchUpState> listener) {
+    this.disks = disks;
     this.config = config;
     this.slots = slots;
     this.trees = trees;
@@ -257,6 +261,7 @@ public final class CatchUp implements BackgroundTask {
     var stretch = new Stretch(config, new SlotRange(from, end - 1), slots.lacking(from), sources, trees,
         sources.needed() == Needed.HALF_OF_OWNERS ? movingPace : pace, pageSize, context.ring().epoch(), this::onEnded);
     open.add(stretch);
+    stretch.claimFor(disks.get().of(context.self()).latest());
     boolean needsFence = slots.lacking(from).lacksPromises() || slots.wholeness(from).isWhole();
     stretch.begin(needsFence ? OptionalLong.of(stampMillis) : OptionalLong.empty(), slots.isLossAccepted(from),
         context);

@@ -1,6 +1,7 @@
 package dev.torc.cluster.recovery;
 
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
@@ -56,6 +57,8 @@ final class Stretch {
   private boolean isProofWaived;
   /** The sources that have said in any answer that they may have lost synced writes. */
   private final TreeSet<NodeId> lostSynced = new TreeSet<>();
+  /** The disk of this node, if it has still to claim the slots. */
+  private Optional<Disk> claimant = Optional.empty();
   /** Null if the slots need no fence. */
   private Fencing fencing;
   private boolean withPromises;
@@ -81,6 +84,12 @@ final class Stretch {
     this.pageSize = pageSize;
     this.epoch = epoch;
     this.ended = ended;
+  }
+
+  /** A new disk claims the slots before they count as whole. Slots that this node does not hold need no claim. */
+  void claimFor(Disk own) {
+    boolean isClaimed = own.claimed().containsAll(List.of(range));
+    claimant = isClaimed || sources.groups().isEmpty() ? Optional.empty() : Optional.of(own);
   }
 
   /** @param stampMillis of the fence; empty if this node has all its votes and outcomes for the slots */
@@ -276,6 +285,10 @@ final class Stretch {
 
   /** The slots have their records. The ledger gets the outcomes, and then the store marks the slots as whole. */
   void complete(TaskContext context) {
+    claimant.ifPresentOrElse(own -> new Claiming(this).begin(own, context, this::adopt), () -> adopt(context));
+  }
+
+  private void adopt(TaskContext context) {
     if (fencing == null) {
       mark(context);
       return;

@@ -65,7 +65,11 @@ public final class SlotSet {
   }
 
   public SlotSet union(SlotSet other) {
-    return combined(other, (own, others) -> own | others);
+    return other == this ? this : combined(other, (own, others) -> own | others);
+  }
+
+  public boolean containsAll(List<SlotRange> ranges) {
+    return ranges.stream().allMatch(range -> IntStream.rangeClosed(range.from(), range.to()).allMatch(this::contains));
   }
 
   public SlotSet intersection(SlotSet other) {

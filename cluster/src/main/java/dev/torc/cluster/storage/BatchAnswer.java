@@ -70,8 +70,15 @@ public sealed interface BatchAnswer extends StoreAnswer {
   /**
    * The replica has settled each batch that is kept until before this time, but for the exceptions. It holds no lock of
    * such a batch, will take none, and is in no round of its recovery.
+   *
+   * @param formerMillis a batch up to this stamp is not settled, because a former disk may return with its vote; 0 if
+   *   none can. From format 5 on
    */
-  record Watermark(long beforeMillis, List<Long> exceptions) implements BatchAnswer {}
+  record Watermark(long beforeMillis, List<Long> exceptions, long formerMillis) implements BatchAnswer {
+    public Watermark(long beforeMillis, List<Long> exceptions) {
+      this(beforeMillis, exceptions, 0);
+    }
+  }
 
   /**
    * A page of the outcomes and replies that a replica keeps.

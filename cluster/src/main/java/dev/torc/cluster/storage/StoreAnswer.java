@@ -1,5 +1,6 @@
 package dev.torc.cluster.storage;
 
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
@@ -17,8 +18,12 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     StoreAnswer.Seen, StoreAnswer.ElementSums, StoreAnswer.Stored, StoreAnswer.Lent, StoreAnswer.LentActor,
     StoreAnswer.Merged, StoreAnswer.Page,
     StoreAnswer.Counted, StoreAnswer.Confirmed, StoreAnswer.Failed,
-    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, BatchAnswer, MigrationAnswer, HintAnswer, SlotAnswer,
+    StoreAnswer.CatchingUp, StoreAnswer.Locked, StoreAnswer.Moved, StoreAnswer.Witnessed, BatchAnswer, MigrationAnswer,
+    HintAnswer, SlotAnswer,
     ReapAnswer, TreeAnswer {
+  /** Answers a {@link DiskStep} with some of the disks that the node has stored. */
+  record Witnessed(KnownDisks known) implements StoreAnswer {}
+
   /** Answers a fetch with the record; empty if there is none. */
   record Held(StoredRecord record) implements StoreAnswer {}
 

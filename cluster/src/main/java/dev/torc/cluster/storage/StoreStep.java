@@ -37,7 +37,8 @@ import java.util.function.Function;
 public sealed interface StoreStep
     permits StoreStep.OnKey, StoreStep.FetchPage, StoreStep.FetchRange, StoreStep.Look, StoreStep.SumElements,
     StoreStep.Scan,
-    StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, MigrationStep, HintStep, SlotStep, ReapStep, TreeStep {
+    StoreStep.Count, StoreStep.Leftovers, EpochStep, BatchStep, DiskStep, MigrationStep, HintStep, SlotStep, ReapStep,
+    TreeStep {
   /** Whether the answer waits until everything so far is on disk, whatever the store's setting for syncs. */
   default boolean isSynced() {
     return false;

@@ -6,6 +6,7 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
@@ -26,6 +27,7 @@ import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.wire.gossip.DiskCodec;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.protocol.Bytes;
@@ -75,6 +77,10 @@ final class StepCodec {
 
   /** From format 4 on. */
   private static final int RETURNED_ACTOR = 63;
+
+  /** From format 5 on. The second is a step and an answer. */
+  private static final int RAISE = 70;
+  private static final int WITNESS = 71;
 
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
@@ -138,6 +144,9 @@ final class StepCodec {
       case HintStep hint -> HintCodec.write(hint, out.u8(HINT));
       case SlotStep slot -> SlotCodec.write(slot, out.u8(ON_SLOT));
       case BatchStep it -> BatchCodec.write(it, out.u8(OF_BATCH));
+      case DiskStep.Raise raise -> out.u8(RAISE).bool(raise.isSynced());
+      case DiskStep.Witness witness -> DiskCodec.write(witness.told(), out.u8(WITNESS));
+      case DiskStep.Claim claim -> throw new IllegalArgumentException("a claim is for a node's own store");
       case EpochStep it -> write(it.step(), out.u8(AT_EPOCH).i64(it.epoch()));
       case StoreStep.Commit commit -> throw new IllegalArgumentException("a commit is for a node's own store");
       case StoreStep.Put put -> throw new IllegalArgumentException("a put is for a node's own store");
@@ -176,6 +185,8 @@ final class StepCodec {
       case HINT -> HintCodec.readStep(in);
       case ON_SLOT -> SlotCodec.readStep(in);
       case OF_BATCH -> BatchCodec.readStep(in);
+      case RAISE -> new DiskStep.Raise(in.bool());
+      case WITNESS -> new DiskStep.Witness(DiskCodec.read(in));
       case AT_EPOCH -> readAtEpoch(in);
       default -> throw new MalformedException("a step of kind " + kind);
     };
@@ -254,6 +265,7 @@ final class StepCodec {
       case BatchAnswer it -> BatchCodec.write(it, out.u8(OF_BATCH));
       case StoreAnswer.Locked locked ->
         write(locked.answer(), BatchCodec.writeIds(locked.batches(), out.u8(LOCKED)).bool(locked.isContended()));
+      case StoreAnswer.Witnessed it -> DiskCodec.write(it.known(), out.u8(WITNESS));
       case StoreAnswer.Moved moved -> out.u8(MOVED).i64(moved.epoch());
       case StoreAnswer.Stored stored -> throw new IllegalArgumentException("a put is for a node's own store");
     }
@@ -292,6 +304,7 @@ final class StepCodec {
       case OF_SLOT -> SlotCodec.readAnswer(in);
       case OF_BATCH -> BatchCodec.readAnswer(in);
       case LOCKED -> readLocked(in);
+      case WITNESS -> new StoreAnswer.Witnessed(DiskCodec.read(in));
       case MOVED -> new StoreAnswer.Moved(in.i64());
       default -> throw new MalformedException("an answer of kind " + kind);
     };

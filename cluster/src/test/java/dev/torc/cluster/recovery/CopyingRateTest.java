@@ -2,6 +2,7 @@ package dev.torc.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.PeerMessage;
@@ -99,7 +100,8 @@ class CopyingRateTest {
         Content.of(Bytes.of("x".repeat(bytes))));
     var kept = new SlotAnswer.Kept(Key.of(Bytes.of("key")), Bytes.of(RecordCodec.encode(value)));
     var config = CatchUpConfig.of(1_000, 0, maxBytesPerSecond, maxBytesPerSecond);
-    var task = new CatchUp(config, new Moving(), new MemoryTrees(), () -> List.of(0), state -> {});
+    var task = new CatchUp(config, new Moving(), new MemoryTrees(), () -> List.of(0), () -> KnownDisks.NONE,
+        state -> {});
     upkeep = new Upkeep(SELF, new HybridClock(0, 0), () -> 0, List.of(task));
     upkeep.onRing(RING, now());
     upkeep.onPeerUp(new NodeId(2), now());

@@ -2,6 +2,7 @@ package dev.torc.cluster.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.PeerMessage;
@@ -105,7 +106,7 @@ abstract class RecoveryTranscript {
   /** Starts a process that can reach these peers. */
   void start(Ring ring, NodeId... live) {
     var config = new CatchUpConfig(2, PAGE, PAGE, TIMEOUT, REQUEST, SKEW, 1L << 40, 1L << 40);
-    var task = new CatchUp(config, new Slots(), trees, () -> replicas, told::add);
+    var task = new CatchUp(config, new Slots(), trees, () -> replicas, () -> KnownDisks.NONE, told::add);
     upkeep = new Upkeep(SELF, new HybridClock(0, SKEW), () -> FIRST, List.of(task));
     says(upkeep.onRing(ring, now()));
     for (var peer : live) {

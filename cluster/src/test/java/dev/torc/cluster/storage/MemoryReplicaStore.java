@@ -47,6 +47,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private final MemorySlots slots = new MemorySlots();
   private final RecentElements recent = new RecentElements();
   private final MemoryWatermarks watermarks = new MemoryWatermarks();
+  private final MemoryDisks disks = new MemoryDisks();
   private long era = FIRST_ERA;
   private final HybridClock clock;
   private final RandomGenerator actorIds;
@@ -89,6 +90,10 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     return hints;
   }
 
+  public MemoryDisks disks() {
+    return disks;
+  }
+
   /** The trees are updated with each step, as in the store on disk. */
   public MemoryTrees trees() {
     return trees;
@@ -104,6 +109,10 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     actors.clear();
     era++;
     slots.forget(era, promises);
+  }
+
+  public void losePromises(int slot) {
+    slots.losePromises(slot, era);
   }
 
   /** Acts as after an absence for longer than others keep hints. */
@@ -135,6 +144,7 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     actors.putAll(former.actors);
     hints.continueFrom(former.hints);
     slots.continueFrom(former.slots);
+    disks.write(former.disks.known());
     era = former.era;
   }
 
@@ -183,9 +193,13 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
             case HintStep.CountKept count -> hints.tally(Strays.count(owners, self, trees));
             case HintStep.Report report -> new ReapAnswer.Reported(hints.tally(Strays.count(owners, self, trees)),
                 owners.isEmpty() ? ReapAnswer.Reported.NO_EPOCH : owners.epoch(), watermarks.take(records, now));
-            case HintStep hint -> hints.perform(hint, this);
+            case HintStep hint -> hint(hint);
             case ReapStep reap -> reap(reap);
             case MigrationStep step -> throw new IllegalArgumentException("no former release wrote here: " + step);
+            case DiskStep.Claim claim -> disks.perform(
+                new DiskStep.Claim(claim.slots().union(slots.unconcerned()), claim.learned()), self, owners,
+                now.wallMillis());
+            case DiskStep step -> disks.perform(step, self, owners, now.wallMillis());
             case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
             case StoreStep.Leftovers left -> leftovers(left);
             case TreeStep.Compare compare -> slots.isCatchingUp()
@@ -274,6 +288,13 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     return now;
   }
 
+  private StoreAnswer hint(HintStep step) {
+    if (step instanceof HintStep.OnKey onKey && !onKey.isReadOnly()) {
+      disks.onWritten();
+    }
+    return hints.perform(step, this);
+  }
+
   private StoreAnswer gain(SlotStep.Gain gain) {
     if (gain.isNew()) {
       actors.remove(gain.slot());
@@ -303,6 +324,9 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   private void replace(Key key, StoreStep step, StoredRecord before, StoredRecord now) {
     trees.onChanged(key, step, before, now);
     noteChange(key, before, now);
+    if (now != before) {
+      disks.onWritten();
+    }
     watermarks.onChanged(key, before, now);
     if (now.isEmpty()) {
       records.remove(key);

@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -41,6 +42,18 @@ final class MemorySlots implements SlotStates {
 
   void forget(long era, boolean promises) {
     change(was -> was.forget(era, promises));
+  }
+
+  void losePromises(int slot, long era) {
+    slots[slot] = wholeness(slot).forget(era, true);
+    count();
+  }
+
+  /** The slots that cannot have losses. */
+  SlotSet unconcerned() {
+    return concerned == null
+        ? SlotSet.NONE
+        : SlotSet.of(IntStream.range(0, Slot.COUNT).filter(slot -> slots[slot] == null).toArray());
   }
 
   void miss(long era) {

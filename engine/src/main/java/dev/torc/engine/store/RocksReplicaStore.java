@@ -2,6 +2,7 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.storage.HintStep;
@@ -467,6 +468,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
           accept.slots().forEach(database.book()::acceptLoss);
           answers.add(new StoreAnswer.Confirmed(true));
         }
+        case DiskStep step -> throw new IllegalArgumentException("a step for the book of disks");
         case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
         case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);

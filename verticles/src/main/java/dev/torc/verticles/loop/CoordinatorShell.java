@@ -89,7 +89,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     number = loops.join(this);
     load = loops.load().new Meter();
     executor = new ExecutorThread(number, engine, interpreter);
-    stores.connect(engine.ledger());
+    stores.connect(engine);
     coordinator.executor().share(number, loops.size(), fetchedBytes);
   }
 

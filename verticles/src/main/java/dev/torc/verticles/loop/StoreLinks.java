@@ -2,6 +2,7 @@ package dev.torc.verticles.loop;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationStep;
@@ -9,7 +10,9 @@ import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
+import dev.torc.engine.DiskWorker;
 import dev.torc.engine.LedgerWorker;
+import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ final class StoreLinks {
   private final LoopTurn turn;
   private final LedgerWorker.Receiver fromLedger;
   private LedgerWorker ledger;
+  private DiskWorker disks;
   private boolean isLedgerDue;
 
   StoreLinks(List<StorageShard> stores, Context context, LoopTurn turn, ValueSizes sizes, ShardLink.Answers answers) {
@@ -37,9 +41,10 @@ final class StoreLinks {
     }
   }
 
-  /** Must be called before the first step of a batch. */
-  void connect(LedgerWorker worker) {
-    ledger = worker;
+  /** Must be called before the first step of a batch, and the first one on disks. */
+  void connect(RocksEngine engine) {
+    ledger = engine.ledger();
+    disks = engine.disks();
   }
 
   /** Scans, counts and comparisons may go to any shard, because they read what all shards have committed. */
@@ -55,6 +60,10 @@ final class StoreLinks {
   private void add(Effect.Store store, boolean isBackground) {
     if (EpochStep.within(store.step()) instanceof BatchStep step) {
       addForLedger(step, store.ticket());
+      return;
+    }
+    if (EpochStep.within(store.step()) instanceof DiskStep step) {
+      disks.submit(step, answer -> fromLedger.accept(new long[] {store.ticket()}, List.of(answer)));
       return;
     }
     int slot = switch (EpochStep.within(store.step())) {
@@ -76,6 +85,7 @@ final class StoreLinks {
       case SlotStep.ReportLoss report -> 0;
       case SlotStep.AcceptLoss accept -> 0;
       case SlotStep.OnSlot step -> step.slot();
+      case DiskStep step -> throw new IllegalArgumentException("a step for the book of disks");
       case BatchStep step -> throw new IllegalArgumentException("a step for the ledger");
       case EpochStep step -> throw new IllegalArgumentException("an epoch within another: " + step);
     };

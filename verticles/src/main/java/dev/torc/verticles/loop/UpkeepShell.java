@@ -7,7 +7,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.upkeep.Upkeep;
-import dev.torc.engine.LedgerWorker;
+import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import io.vertx.core.Context;
 import java.util.List;
@@ -44,9 +44,9 @@ public final class UpkeepShell {
   }
 
   /** Must be called before the first step of a batch. */
-  public void connect(LedgerWorker worker) {
-    ledger = worker;
-    stores.connect(worker);
+  public void connect(RocksEngine engine) {
+    ledger = engine.ledger();
+    stores.connect(engine);
   }
 
   public void connect(Peers affinity) {
@@ -76,6 +76,7 @@ public final class UpkeepShell {
   }
 
   public void onPeerUp(NodeId peer) {
+    upkeep.onFormat(coordinator.format());
     perform(upkeep.onPeerUp(peer, turn.clock().now()));
   }
 

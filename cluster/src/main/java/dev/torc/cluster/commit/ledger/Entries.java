@@ -38,6 +38,7 @@ final class Entries {
   /** What memory holds of each batch. */
   static final class Kept {
     final long id;
+    final long stampMillis;
     final long keepMillis;
     final List<NodeId> voters;
     final Optional<Verdict> verdict;
@@ -52,6 +53,7 @@ final class Entries {
     private Kept(Entry entry, List<NodeId> voters) {
       var header = entry.header();
       this.id = header.id();
+      this.stampMillis = header.stampMillis();
       this.keepMillis = header.keepMillis();
       this.voters = voters;
       this.verdict = entry.verdict();

@@ -2,6 +2,7 @@ package dev.torc.cluster.commit.ledger;
 
 import dev.torc.cluster.commit.batch.BatchHeader;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.time.Moment;
@@ -66,7 +67,19 @@ final class Forgetting {
     rounds.values().removeIf(until -> until < before);
     var locked = entries.locking().stream().map(Entries.Locking::header).filter(it -> it.keepMillis() < before)
         .map(BatchHeader::id);
-    return new BatchAnswer.Watermark(before, Stream.concat(locked, rounds.keySet().stream()).toList());
+    return new BatchAnswer.Watermark(before, Stream.concat(locked, rounds.keySet().stream()).toList(),
+        formerMillis());
+  }
+
+  /**
+   * Until a new disk has claimed all its slots, the former one may return. Its open votes would then decide their
+   * batches a second time, if the other voters had forgotten the outcomes.
+   */
+  private long formerMillis() {
+    var disk = store.disk();
+    boolean hasAll = disk.claimed().equals(SlotSet.ALL)
+        || disk.claimed().containsAll(store.ring().ranges(store.self()));
+    return hasAll ? 0 : disk.id() + maxSkewMillis;
   }
 
   void forget(BatchStep.Forget forget, Moment now) {
@@ -79,7 +92,8 @@ final class Forgetting {
       boolean isNeeded = kept.keepMillis >= own.beforeMillis() || needed.contains(kept.id);
       for (var voter : isNeeded ? List.<NodeId>of() : kept.voters) {
         boolean keeps = kept.keepMillis >= settledBeforeMillis(voter, forget);
-        isNeeded |= keeps;
+        isNeeded |= keeps || forget.watermarks().get(voter) instanceof BatchAnswer.Watermark watermark
+            && kept.stampMillis <= watermark.formerMillis() && watermark.formerMillis() > 0;
         if (keeps && kept.keepMillis < overdueMillis) {
           stillOverdue.computeIfAbsent(voter, first -> overdue.getOrDefault(first, 0) + 1);
         }

@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -47,6 +48,8 @@ public interface LedgerStore {
   default boolean awaitsSalvage(int slot) {
     return false;
   }
+  /** The disk on which the node runs. */
+  Disk disk();
 
   /** Whether the rows may be those of an older copy of the disk. */
   boolean isInDoubt();

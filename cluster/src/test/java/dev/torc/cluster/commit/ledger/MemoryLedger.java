@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -152,6 +153,11 @@ final class MemoryLedger implements LedgerStore {
   @Override
   public Wholeness wholeness(int slot) {
     return slot == wholeSlot ? Wholeness.WHOLE : wholeness;
+  }
+
+  @Override
+  public Disk disk() {
+    return Disk.FIRST;
   }
 
   @Override

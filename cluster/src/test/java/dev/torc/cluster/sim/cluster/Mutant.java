@@ -4,6 +4,8 @@ import dev.torc.cluster.commit.ledger.KeyLocks;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.copies.DiskVerdict;
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -12,6 +14,7 @@ import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
@@ -181,6 +184,21 @@ public class Mutant {
    */
   public boolean recognisesAnOlderCopy() {
     return true;
+  }
+
+  /** The slots in which the records and votes of an outdated directory still count. */
+  public SlotSet salvaged(DiskVerdict verdict) {
+    return verdict.salvaged();
+  }
+
+  /** What an outdated directory holds after its salvage. */
+  public SimDirectory.Snapshot salvage(SimDirectory.Snapshot former, SimDirectory.Snapshot salvaged) {
+    return salvaged;
+  }
+
+  /** The disk of a node, as its ledger sees it. */
+  public Disk inLedger(Disk own) {
+    return own;
   }
 
   /** The disk was replaced by an empty one or an older copy. */

@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.ledger.LedgerStore;
+import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
@@ -115,6 +116,7 @@ public final class SimDisk {
       opened.continueFrom(store);
     }
     store = opened;
+    store.disks().syncBy(this::sync);
     sync();
     ledger.open();
     if (cluster.config().diskLoss()) {
@@ -133,22 +135,19 @@ public final class SimDisk {
    * too. Only a mutant starts with the data of the copy.
    */
   public void lose(boolean hasCopy) {
-    losses++;
-    unsynced.clear();
-    stepsFrom.clear();
     node.forgetLease();
+    var earlier = store.disks().known().of(node.id());
     boolean recognised = !hasCopy || cluster.mutant().recognisesAnOlderCopy();
     cluster.kernel().trace(() -> node.index() + " starts with " + (recognised
         ? "an empty disk" + (hasCopy ? ", because its peers detected an older copy" : "")
         : "an older copy of its disk, " + copy.records().size() + " records"));
-    loseHints();
-    store.becomes(
-        !recognised ? copy : new MemoryReplicaStore(store.clock(), cluster.kernel().stream("empty", node.index())));
-    rows.clear();
-    rows.putAll(recognised ? Map.of() : copiedRows);
-    synced.become(store, rows);
-    ledger.reopen();
-    cluster.oracle().onDiskLost(node.index(), !recognised ? copied : CausalOracle.Copy.EMPTY);
+    if (recognised) {
+      become(new MemoryReplicaStore(store.clock(), cluster.kernel().stream("empty", node.index())), Map.of(),
+          CausalOracle.Copy.EMPTY);
+      node.directory().begin(KnownDisks.NONE, earlier);
+    } else {
+      become(copy, copiedRows, copied);
+    }
     if (cluster.moves()) {
       node.topology().loseDisk();
     }
@@ -156,6 +155,24 @@ public final class SimDisk {
     if (recognised) {
       cluster.mutant().onForgotten(store);
     }
+  }
+
+  /** Another disk with this content takes the place of the present one. */
+  void become(MemoryReplicaStore other, Map<Bytes, Bytes> otherRows, CausalOracle.Copy seen) {
+    losses++;
+    unsynced.clear();
+    stepsFrom.clear();
+    loseHints();
+    store.becomes(other);
+    rows.clear();
+    rows.putAll(otherRows);
+    synced.become(store, rows);
+    ledger.reopen();
+    cluster.oracle().onDiskLost(node.index(), seen);
+  }
+
+  SimDirectory directory() {
+    return node.directory();
   }
 
   private void loseHints() {

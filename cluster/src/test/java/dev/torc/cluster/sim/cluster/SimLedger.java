@@ -7,6 +7,7 @@ import dev.torc.cluster.commit.ledger.LedgerFigures;
 import dev.torc.cluster.commit.ledger.LedgerStore;
 import dev.torc.cluster.commit.ledger.QuickCheck;
 import dev.torc.cluster.commit.ledger.RecordTask;
+import dev.torc.cluster.disk.Disk;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -249,7 +250,12 @@ public final class SimLedger implements LedgerStore, LedgerState {
   }
 
   @Override
-  public boolean isInDoubt() { return false; }
+  public Disk disk() {
+    return cluster.mutant().inLedger(node.directory().report().own());
+  }
+
+  @Override
+  public boolean isInDoubt() { return disk.store().disks().isInDoubt(); }
 
   @Override
   public boolean keepsAll() {

@@ -55,6 +55,7 @@ public final class SimNode {
   private final int index;
   private NodeId id;
   private final SimDisk disk;
+  private final SimDirectory directory;
   private final long steadyBase;
   private final List<Runnable> backlog = new ArrayList<>();
   private final List<SimNetwork.Envelope> unread = new ArrayList<>();
@@ -83,6 +84,7 @@ public final class SimNode {
     this.index = index;
     this.id = id;
     this.disk = new SimDisk(cluster, this);
+    this.directory = new SimDirectory(cluster, this);
     this.steadyBase = cluster.kernel().between(0, 1_000_000);
     this.topology = new SimTopology(cluster, this);
   }
@@ -101,6 +103,10 @@ public final class SimNode {
 
   public SimDisk disk() {
     return disk;
+  }
+
+  public SimDirectory directory() {
+    return directory;
   }
 
   /** That of the first event loop. */

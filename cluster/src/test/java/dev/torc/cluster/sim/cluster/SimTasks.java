@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.antientropy.AntiEntropy;
 import dev.torc.cluster.commit.decision.LedgerWatch;
+import dev.torc.cluster.copies.DiskWatch;
 import dev.torc.cluster.hint.HintedHandoff;
 import dev.torc.cluster.reaping.Baselines;
 import dev.torc.cluster.reaping.ElementSweep;
@@ -38,12 +39,15 @@ final class SimTasks {
       Consumer<ProofState> proof) {
     var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
-    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), state -> {});
+    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), disk.store().disks()::known,
+        state -> {});
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
         new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}),
         new LossWatch(disk.store(), () -> List.of(0), peer -> hasLostSlots(cluster, peer),
             proof.andThen(catchUp::onProof)),
+        new DiskWatch(disk.store().disks()::known, SimConfig.COORDINATOR.timeoutMillis(),
+            peer -> disk.directory().onOutdated()),
         catchUp, new LedgerWatch(disk.ledger()),
         new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
     if (!cluster.oracle().followsAll()) {

@@ -15,13 +15,14 @@ final class Synced {
   private final TreeMap<Bytes, Bytes> rows = new TreeMap<>();
   private final TreeMap<MemoryHints.Id, Hint> hints = new TreeMap<>();
 
-  /** The disk is replaced by another one without hints. */
+  /** The disk is replaced by another one. */
   void become(MemoryReplicaStore store, Map<Bytes, Bytes> ledger) {
     records.clear();
     records.putAll(store.records());
     rows.clear();
     rows.putAll(ledger);
     hints.clear();
+    hints.putAll(store.hints().all());
   }
 
   void take(Unsynced write) {
