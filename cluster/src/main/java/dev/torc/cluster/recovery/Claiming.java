@@ -42,7 +42,7 @@ final class Claiming {
       });
     }
     stretch.then(later -> {
-      if (stretch.areEnough(witnesses::contains, source -> false)) {
+      if (stretch.areEnough(witnesses::contains, source -> false, later)) {
         store(later, then);
       } else {
         stretch.fail(later);

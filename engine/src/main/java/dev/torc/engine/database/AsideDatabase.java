@@ -1,10 +1,12 @@
 package dev.torc.engine.database;
 
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintAnswer.Owed;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.CurrentSlots;
 import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.SyncedFile;
@@ -60,6 +62,8 @@ public final class AsideDatabase implements AutoCloseable {
   private final EngineConfig config;
   private final Map<String, Optional<Tables>> views = new HashMap<>();
   private final SlotBook book = new SlotBook();
+  private Optional<SlotSet> current = Optional.empty();
+  private boolean isCurrentRead;
   private boolean isKnown;
   private boolean hasServed = true;
   private boolean hasLogBehind;
@@ -73,6 +77,19 @@ public final class AsideDatabase implements AutoCloseable {
 
   Path place() {
     return files.place();
+  }
+
+  /** The slots in which an older copy or a former disk still counts; empty if the database is neither. */
+  public synchronized Optional<SlotSet> current() {
+    if (!isCurrentRead) {
+      isCurrentRead = true;
+      try {
+        current = CurrentSlots.of(place());
+      } catch (IOException unreadable) {
+        current = Optional.of(SlotSet.NONE);
+      }
+    }
+    return current;
   }
 
   /** Empty if the view cannot be opened. */

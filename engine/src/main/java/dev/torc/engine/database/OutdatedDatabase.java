@@ -2,6 +2,8 @@ package dev.torc.engine.database;
 
 import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.disk.Disks;
+import dev.torc.cluster.ring.SlotSet;
+import dev.torc.engine.files.CurrentSlots;
 import dev.torc.engine.files.DisksFile;
 import dev.torc.engine.files.NodeIdentity;
 import java.io.IOException;
@@ -10,8 +12,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sets the database of an older copy or of a former disk aside. The label of the directory changes last. So after an
- * interruption the members give the same verdict again.
+ * Sets the database of an older copy or of a former disk aside. In the slots of the verdict it is then salvaged like a
+ * damaged one. Its other records are uncertain, so they are used only if the operator accepts a loss.
+ *
+ * <p>
+ * The label of the directory changes last. So after an interruption the members give the same verdict again.
  */
 public final class OutdatedDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(OutdatedDatabase.class);
@@ -20,15 +25,28 @@ public final class OutdatedDatabase {
 
   /** Returns the new place of the database. */
   public static Path setAside(DiskVerdict verdict, Path directory, long wallMillis, String suffix) throws IOException {
-    var aside = SetAside.named("older-" + suffix, SetAside.UNCERTAIN, directory);
-    aside.takeForGood(directory);
-    NodeIdentity.outlive(directory, verdict.generation());
+    boolean isFormer = verdict.kind() == DiskVerdict.Kind.FORMER_DISK;
+    var place = SetAside.byOperator((isFormer ? "former-" : "older-") + suffix, directory);
+    for (var aside : SetAside.unread(directory)) {
+      CurrentSlots.limit(aside.in(directory), verdict.salvaged());
+    }
     if (!verdict.known().equals(Disks.NONE)) {
       DisksFile.write(directory, DisksFile.read(directory).with(NodeIdentity.inDirectory(directory).id(),
           Disks.of(verdict.known().next(wallMillis))));
     }
-    LOG.warn("{} is an older copy: the other members know a later state of this node. Its database was set aside as {},"
-        + " and the node fetches its records from the other replicas", directory, aside.name());
-    return aside.in(directory);
+    NodeIdentity.outlive(directory, verdict.generation());
+    log(isFormer, verdict.salvaged(), directory, place);
+    return place;
+  }
+
+  private static void log(boolean isFormer, SlotSet salvaged, Path directory, Path place) {
+    if (isFormer) {
+      LOG.warn("{} is a former disk: this node has run on another one since. Its database was set aside as {}. The node"
+          + " takes over the {} slots that never caught up on the other disk, and fetches the rest from the other"
+          + " replicas", directory, place.getFileName(), salvaged.size());
+    } else {
+      LOG.warn("{} is an older copy: the other members know a later state of this node. Its database was set aside as"
+          + " {}, and the node fetches its records from the other replicas", directory, place.getFileName());
+    }
   }
 }

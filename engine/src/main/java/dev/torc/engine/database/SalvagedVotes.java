@@ -1,6 +1,7 @@
 package dev.torc.engine.database;
 
 import dev.torc.cluster.commit.ledger.LedgerRows;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
 import dev.torc.engine.table.TornRange;
@@ -23,14 +24,21 @@ public final class SalvagedVotes {
 
   private SalvagedVotes() {}
 
-  /** Copies each readable row. Returns whether the database has lost none that was synced. */
+  /**
+   * Copies each readable row. Returns whether the database has lost none that was synced. The votes of an older copy
+   * are not copied, because the other voters may have forgotten their outcomes.
+   */
   static boolean copy(AsideDatabase from, Tables into) throws RocksDBException {
+    var slots = from.current().orElse(SlotSet.ALL);
+    if (slots.isEmpty()) {
+      return false;
+    }
     for (var view : AsideDatabase.View.values()) {
       var tables = from.tables(view, Table.LEDGER);
-      if (tables.isPresent() && copy(tables.get(), into)) {
+      if (tables.isPresent() && copy(tables.get(), into, slots)) {
         var behind = from.hasLogBehind() ? from.tables(AsideDatabase.View.REBUILT, Table.LEDGER) : tables;
         if (behind.isPresent() && !behind.equals(tables)) {
-          copy(behind.get(), into);
+          copy(behind.get(), into, slots);
         }
         if (view == AsideDatabase.View.CERTAIN) {
           return true;
@@ -44,6 +52,10 @@ public final class SalvagedVotes {
 
   /** Returns whether all rows could be read. They are on disk then. */
   public static boolean copy(Tables from, Tables into) throws RocksDBException {
+    return copy(from, into, SlotSet.ALL);
+  }
+
+  private static boolean copy(Tables from, Tables into, SlotSet slots) throws RocksDBException {
     if (!from.has(Table.LEDGER)) {
       return true;
     }
@@ -53,8 +65,9 @@ public final class SalvagedVotes {
         for (var row : rows.read(from, AT_ONCE)) {
           try {
             var held = Optional.ofNullable(into.ledger(row.key())).map(Bytes::of);
-            into.put(batch, Table.LEDGER, row.key(),
-                LedgerRows.merge(Bytes.of(row.key()), held, Bytes.of(row.value())).array());
+            var name = Bytes.of(row.key());
+            var found = LedgerRows.within(slots, name, Bytes.of(row.value()));
+            into.put(batch, Table.LEDGER, row.key(), LedgerRows.merge(name, held, found).array());
           } catch (MalformedException damaged) {
             rows.onTorn();
           }

@@ -101,8 +101,8 @@ public record SetAside(String name, long sequence) {
   }
 
   /**
-   * Sets the current database aside for good, such as that of an older copy. From now on neither this one nor an
-   * earlier one is read.
+   * Sets the current database aside for good, such as that of a stranger. From now on neither this one nor an earlier
+   * one is read.
    */
   public void takeForGood(Path directory) throws IOException {
     ForgottenMark.write(directory, "the database was set aside for good as " + name);

@@ -3,14 +3,10 @@ package dev.torc.engine.files;
 import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.wire.gossip.DiskCodec;
 import dev.torc.engine.config.EngineException;
-import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +24,7 @@ public final class DisksFile {
   public static KnownDisks read(Path directory) {
     var file = directory.resolve(FILE);
     try {
-      return SyncedFile.exists(file) ? decode(Files.readAllBytes(file)) : KnownDisks.NONE;
+      return SyncedFile.exists(file) ? DiskCodec.read(ChecksummedFile.read(file)) : KnownDisks.NONE;
     } catch (MalformedException damaged) {
       LOG.warn("{} is damaged, so the other members take this directory for an older copy", file);
       return KnownDisks.NONE;
@@ -38,21 +34,6 @@ public final class DisksFile {
   }
 
   public static void write(Path directory, KnownDisks known) throws IOException {
-    var out = DiskCodec.write(known, new ByteWriter(256));
-    SyncedFile.write(directory.resolve(FILE), out.i32(checksum(out.buffer(), out.size())).toArray());
-  }
-
-  private static KnownDisks decode(byte[] bytes) {
-    int length = bytes.length - Integer.BYTES;
-    if (length < 1 || ByteBuffer.wrap(bytes).getInt(length) != checksum(bytes, length)) {
-      throw new MalformedException("the checksum is wrong");
-    }
-    return DiskCodec.read(new ByteReader(bytes, 0, length));
-  }
-
-  private static int checksum(byte[] bytes, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
+    ChecksummedFile.write(directory.resolve(FILE), DiskCodec.write(known, new ByteWriter(256)));
   }
 }

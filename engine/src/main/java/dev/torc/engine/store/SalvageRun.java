@@ -4,6 +4,7 @@ import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.Wholeness;
@@ -46,7 +47,7 @@ import org.rocksdb.WriteBatch;
  * <p>
  * Only certain records are copied. An uncertain one may be the value of a key whose deletion was lost here, and reaped
  * on the other replicas. It is copied only where nothing can replace it: after the operator has accepted the loss of
- * its slot, or if its key has one replica.
+ * its slot, or if its key has one replica. The same holds where another disk of the node has superseded a database.
  *
  * <p>
  * If the database is opened again, the current slot starts from its beginning, because writes that were not synced may
@@ -158,8 +159,11 @@ final class SalvageRun {
     missed.clear();
     boolean isCertain = true;
     for (var aside : salvage.databases()) {
+      isCertain &= aside.current().orElse(SlotSet.ALL).contains(slot);
       for (var part : parts.computeIfAbsent(aside, SalvageRun::parts)) {
-        add(part, isCertain ? View.CERTAIN : View.REBUILT);
+        // A key with few replicas may have been reaped, although this node has never caught up in its slot.
+        boolean isOutdatedHint = aside.current().isPresent() && part.byView.getFirst().table() == Table.HINTS;
+        add(part, isCertain && !isOutdatedHint ? View.CERTAIN : View.REBUILT);
       }
       var book = aside.book().orElse(null);
       if (book == null) {

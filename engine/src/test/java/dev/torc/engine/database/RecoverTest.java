@@ -90,11 +90,9 @@ class RecoverTest {
     }
     assertThat(RocksEngine.kept(directory, "members")).hasValue(new byte[] {1, 2, 3});
     assertThat(RocksEngine.kept(directory, "others")).isEmpty();
-    Files.writeString(directory.resolve("torc.salvage"), "rocksdb.before -1\n");
     RocksEngine.follow(new DiskVerdict(DiskVerdict.Kind.OLDER_COPY, 7, Disks.NONE, SlotSet.NONE), directory, 0, "then");
     var aside = directory.resolve("rocksdb.older-then");
     assertThat(aside.resolve("CURRENT")).exists();
-    assertThat(directory.resolve("torc.salvage")).doesNotExist();
     assertThat(NodeIdentity.inDirectory(directory).raise(directory).generation()).isEqualTo(8);
     try (var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(BOOT, 1))) {
       assertThat(engine.load("members")).hasValue(new byte[] {1, 2, 3});

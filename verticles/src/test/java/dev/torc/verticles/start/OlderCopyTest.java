@@ -35,7 +35,6 @@ class OlderCopyTest {
       peer.says(entry(self, 4, ownPort(peer)));
       copy(peer).setAside(OptionalLong.empty());
       assertThat(Files.exists(directory.resolve("torc.forgotten"))).isTrue();
-      assertThat(directory.resolve("rocksdb")).doesNotExist();
       assertThat(NodeIdentity.inDirectory(directory)).isEqualTo(new NodeIdentity(self, 4));
     }
   }

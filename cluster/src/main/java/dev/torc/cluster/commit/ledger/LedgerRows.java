@@ -1,11 +1,15 @@
 package dev.torc.cluster.commit.ledger;
 
+import dev.torc.cluster.commit.batch.Batch;
+import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.commit.batch.Proposal;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.wire.BatchCodec;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -30,6 +34,30 @@ public final class LedgerRows {
     }
     var entry = Entry.decode(found);
     return held.map(it -> merge(Entry.decode(it), entry).encoded(new ByteWriter(0))).orElse(found);
+  }
+
+  /**
+   * A row of a former disk, without the keys of other slots. Its vote still decides the batch. But those keys may have
+   * been deleted and reaped since, so their writes must not be merged.
+   *
+   * @throws dev.torc.protocol.binary.MalformedException if the row is damaged
+   */
+  public static Bytes within(SlotSet slots, Bytes name, Bytes row) {
+    var out = new ByteWriter(0);
+    if (StagedPieces.isRow(name)) {
+      within(slots, BatchCodec.readPiece(row)).forEach(part -> BatchCodec.write(part, out));
+      return out.finish();
+    }
+    if (!Entries.isBatch(name)) {
+      return row;
+    }
+    var entry = Entry.decode(row);
+    var batch = new Batch(entry.header(), within(slots, entry.batch().keys()), entry.batch().replies());
+    return new Entry(batch, entry.hasVotedYes(), entry.promised(), entry.accepted(), entry.verdict()).encoded(out);
+  }
+
+  private static List<KeyPart> within(SlotSet slots, List<KeyPart> parts) {
+    return parts.stream().filter(part -> slots.contains(part.key().slot())).toList();
   }
 
   /** A lock stays although the other row has its outcome, because the merge of its writes may be lost. */

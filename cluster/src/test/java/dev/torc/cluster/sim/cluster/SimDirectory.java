@@ -1,6 +1,6 @@
 package dev.torc.cluster.sim.cluster;
 
-import dev.torc.cluster.commit.ledger.FormerVotes;
+import dev.torc.cluster.commit.ledger.LedgerRows;
 import dev.torc.cluster.copies.DirectoryLabel;
 import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.disk.DiskReport;
@@ -10,6 +10,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.SlotStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
@@ -96,7 +97,7 @@ public final class SimDirectory {
     var slots = cluster.mutant().salvaged(verdict);
     var rows = new TreeMap<Bytes, Bytes>();
     if (!slots.isEmpty()) {
-      former.rows.forEach((name, row) -> rows.put(name, FormerVotes.within(slots, name, row)));
+      former.rows.forEach((name, row) -> rows.put(name, LedgerRows.within(slots, name, row)));
     }
     var next = emptyStore();
     next.continueFrom(former.store);
@@ -119,9 +120,10 @@ public final class SimDirectory {
     }
   }
 
-  /** The operator has accepted the loss of the slot. */
-  void takeOver(int slot) {
-    aside.entrySet().stream().filter(entry -> entry.getKey().slot() == slot)
+  /** The operator has accepted the loss of these slots. */
+  void takeOver(SlotStep.AcceptLoss accept) {
+    var slots = SlotSet.of(accept.slots().toArray());
+    aside.entrySet().stream().filter(entry -> slots.contains(entry.getKey().slot()))
         .forEach(entry -> node.disk().performNow(new StoreStep.Merge(entry.getKey(), entry.getValue())));
   }
 

@@ -391,6 +391,11 @@ public final class SimDisk {
     if (step instanceof ReapStep reap) {
       return perform(reap);
     }
+    if (step instanceof SlotStep.AcceptLoss accept) {
+      directory().takeOver(accept);
+    } else if (step instanceof SlotStep.Complete complete) {
+      directory().discard(complete.slot());
+    }
     if (!(step instanceof StoreStep.OnKey onKey)) {
       return cluster.mutant().perform(store, step, node.moment());
     }
