@@ -261,7 +261,10 @@ final class Composer {
 
     void addRumours(int targets) {
       for (NodeId changed : changedEntries.leastSentFirst()) {
-        if (add(table.member(changed))) {
+        Member member = table.member(changed);
+        if (member == null) {
+          changedEntries.drop(changed);
+        } else if (add(member)) {
           changedEntries.onSent(changed, targets, table.size());
         }
       }
