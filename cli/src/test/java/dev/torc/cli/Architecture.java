@@ -61,7 +61,7 @@ record Architecture(String root) {
       Map.entry("cluster.storage", List.of(List.of("element", "slot"), List.of(""))),
       Map.entry("cluster.path", List.of(List.of("port"), List.of("request"), List.of("order"), List.of(""))),
       Map.entry("cluster.wire", List.of(List.of("bytes"), List.of("record", "gossip"), List.of(""))),
-      Map.entry("cluster.membership", List.of(List.of("detection"), List.of(""))),
+      Map.entry("cluster.membership", List.of(List.of("detection"), List.of(""), List.of("start"))),
       Map.entry("cluster",
           List.of(List.of("commit.batch"), List.of("commit.execution"), List.of("coordination.operation"),
               List.of("coordination.read", "coordination.write", "coordination.keyspace", "coordination.element",

@@ -16,6 +16,7 @@ import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.database.Database;
+import dev.torc.engine.database.HeldData;
 import dev.torc.engine.database.MetadataCopies;
 import dev.torc.engine.database.OutdatedDatabase;
 import dev.torc.engine.database.SetAside;
@@ -181,6 +182,15 @@ public final class RocksEngine implements AutoCloseable {
       throw new EngineException(what + " in " + directory + " cannot be set aside: " + cause, cause);
     } finally {
       lock.close();
+    }
+  }
+
+  /** Whether the database of a directory that is not open holds a write of a client. In doubt it does. */
+  public static boolean holdsWrites(Path directory) {
+    try {
+      return HeldData.isIn(directory);
+    } catch (IOException cause) {
+      throw new EngineException("data directory " + directory + " cannot be read: " + cause, cause);
     }
   }
 

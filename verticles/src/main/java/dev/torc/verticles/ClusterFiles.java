@@ -12,14 +12,25 @@ import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.gossip.Keeping;
 import dev.torc.verticles.gossip.Topologies;
 import dev.torc.verticles.start.MembersFile;
+import dev.torc.verticles.start.StartFiles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a node keeps of the cluster for its next start, as metadata of its engine. */
-record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users) implements Keeping {
-  static final String TOPOLOGY = "topology";
+/**
+ * What a node keeps of the cluster for its next start, as metadata of its engine.
+ *
+ * @param keepIdentity makes the node's identity a lasting one
+ */
+record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users,
+    Runnable keepIdentity) implements Keeping {
+  static final String TOPOLOGY = StartFiles.TOPOLOGY;
   private static final String VOTES = "votes";
+
+  /** For a node whose identity is on its disk. */
+  ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, ConfiguredUsers users) {
+    this(engine, self, place, users, () -> {});
+  }
 
   /** @param heard the latest topology that another member told before this start; empty if none did */
   Topologies.Saved saved(Optional<Topology> heard) {
@@ -37,6 +48,7 @@ record ClusterFiles(RocksEngine engine, NodeId self, ConfiguredPlace place, Conf
 
   @Override
   public void members(List<Member> members) {
+    keepIdentity.run();
     engine.save(MembersFile.NAME, MembersFile.encode(members));
   }
 

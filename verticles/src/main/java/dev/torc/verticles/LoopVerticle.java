@@ -69,7 +69,7 @@ final class LoopVerticle extends VerticleBase {
   private final List<BackgroundTask> tasks;
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
-  private final Runnable onShutdown;
+  private final TorcNode.Listener listener;
   private CoordinatorShell shell;
   private LoopMachines machines;
   private PeerLinks links;
@@ -84,8 +84,8 @@ final class LoopVerticle extends VerticleBase {
   /** @param tasks the background work of the node for one of its loops; empty for the others */
   LoopVerticle(NodeState node, List<BackgroundTask> tasks,
       Consumer<Effect.Event> announce, LoopFigures.Place figures, NodeInterpreter interpreter, LoopRelay relay,
-      Runnable onShutdown) {
-    this.onShutdown = onShutdown;
+      TorcNode.Listener listener) {
+    this.listener = listener;
     this.interpreter = interpreter;
     this.relay = relay;
     this.node = node;
@@ -114,7 +114,9 @@ final class LoopVerticle extends VerticleBase {
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));
-    commands = new CommandRunner(vertx, node, shell, interpreter, onShutdown);
+    peerServer.onClaim(listener::onClaim);
+    peerServer.refuseLinksWhile(node.engine()::isInDoubt);
+    commands = new CommandRunner(vertx, node, shell, interpreter, listener::onShutdown);
     clients = new ClientLoop(vertx, node.config(), node.clients(), node.view().users(), commands,
         node.meters(),
         shell.turn(), node.memory());

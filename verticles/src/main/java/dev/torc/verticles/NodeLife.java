@@ -1,34 +1,54 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.membership.start.Start;
+import dev.torc.cluster.membership.start.StartEffect;
+import dev.torc.cluster.membership.start.StartEffect.Role;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.config.NodeConfig;
-import dev.torc.verticles.start.Removal;
+import dev.torc.verticles.start.Inquiry;
 import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.start.StartFiles;
+import dev.torc.verticles.time.FileTime;
+import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node of a process: one {@link TorcNode}, or several after each other. It starts a new {@link TorcNode} in two
- * cases.
- *
- * <ul>
- * <li>Peers report that the data directory is an older copy. The node then starts again like one that lost its disk.
- * <li>The cluster refuses a new node, but knows its former identity. The node then starts again with that identity.
- * </ul>
- *
- * <p>
- * The connections of clients end meanwhile, as in any restart.
+ * The node of a process: one {@link TorcNode}, or several after each other. This is the shell of {@link Start}. One
+ * thread performs its effects, and waits for each. The connections of clients end between two nodes, as in any restart.
  */
-public final class NodeLife implements TorcNode.Listener {
+public final class NodeLife {
   private static final Logger LOG = LoggerFactory.getLogger(NodeLife.class);
+  private static final int MAX_EVENTS = 64;
 
   private final NodeConfig config;
   private final Consumer<End> exit;
-  private Future<TorcNode> node;
-  private boolean stopping;
+  private final Start start;
+  private final StartFiles files;
+  private final BlockingQueue<Supplier<List<StartEffect>>> events = new ArrayBlockingQueue<>(MAX_EVENTS);
+  /** It belongs to no event loop, because a failed start ends all event loops before it reports the failure. */
+  private final Promise<NodeLife> serving = Promise.promise();
+  private Inquiry inquiry;
+  /** Receives the events of the running node; null while none runs. */
+  private Events running;
+  /** Failed while no node runs. */
+  private Future<TorcNode> node = closed();
+  private volatile boolean isStopping;
 
   /** Why a node has ended by itself. */
   public enum End {
@@ -40,9 +60,14 @@ public final class NodeLife implements TorcNode.Listener {
   private NodeLife(NodeConfig config, Consumer<End> exit) {
     this.exit = exit;
     this.config = config;
+    this.start = new Start(NodeSettings.start(config), new SecureRandom());
+    this.files = new StartFiles(config.data());
   }
 
-  /** Succeeds when the node accepts connections. If it fails, everything is closed again. */
+  /**
+   * Succeeds when the node accepts connections. It serves requests once it is a member. If the start fails, everything
+   * is closed again.
+   */
   public static Future<NodeLife> start(NodeConfig config) {
     return start(config, end -> TorcNode.exit(end == End.FAILED ? 1 : 0));
   }
@@ -51,64 +76,172 @@ public final class NodeLife implements TorcNode.Listener {
   public static Future<NodeLife> start(NodeConfig config, Consumer<End> exit) {
     new OwnRestore(config).runIfDue();
     var life = new NodeLife(config, exit);
-    return life.begin().map(life);
+    Thread.ofPlatform().daemon().name("torc-start").start(life::run);
+    return life.serving.future();
   }
 
-  private synchronized Future<TorcNode> begin() {
-    node = TorcNode.start(config, TorcNode.RestartCause.NONE, this);
-    return node;
-  }
-
-  @Override
-  public synchronized void onOutlived(long generation) {
-    beginAgain(TorcNode.RestartCause.outlived(generation));
-  }
-
-  @Override
-  public synchronized void onRefused(String reason) {
-    beginAgain(TorcNode.RestartCause.refused(reason));
-  }
-
-  @Override
-  public synchronized void onRemoved() {
-    if (!stopping) {
-      stopping = true;
-      // The exit of the process calls stop(), which then finds no node to stop.
-      node = node.compose(TorcNode::stop).transform(stopped -> {
-        System.err.println("torc: " + new Removal(config).setAside());
-        exit.accept(End.LEFT);
-        return Future.failedFuture("this node has left the cluster");
-      });
+  private void run() {
+    try {
+      inquiry = new Inquiry(config);
+      while (!isStopping) {
+        perform(state().map(NodeState::view).map(view -> start.onTick(view.members(), view::isAlive, SystemClock.now()))
+            .orElseGet(() -> start.onTick(List.of(), any -> true, SystemClock.now())));
+        var event = events.poll(Start.ROUND_MILLIS / 3, TimeUnit.MILLISECONDS);
+        perform(event == null ? List.of() : event.get());
+      }
+    } catch (ExecutionException failed) {
+      onFailure(failed.getCause());
+    } catch (InterruptedException | RuntimeException | Error failed) {
+      onFailure(failed);
     }
   }
 
-  /** It uses a thread of its own, as a signal does, because the event loop of the client ends with the node. */
-  @Override
-  public void onShutdown() {
-    Thread.ofPlatform().name("torc-shutdown").start(this::shutDown);
-  }
-
-  private synchronized void shutDown() {
-    if (!stopping) {
-      node = stop().transform(stopped -> {
-        exit.accept(End.SHUT_DOWN);
-        return Future.failedFuture("a client has stopped this node");
-      });
+  private void perform(List<StartEffect> effects) throws ExecutionException, InterruptedException {
+    for (var effect : effects) {
+      if (!isStopping) {
+        perform(perform(effect));
+      }
     }
   }
 
-  private void beginAgain(TorcNode.RestartCause cause) {
-    if (stopping) {
+  /** Returns the effects that follow from its result. */
+  private List<StartEffect> perform(StartEffect effect) throws ExecutionException, InterruptedException {
+    switch (effect) {
+      case StartEffect.Ask ask -> {
+        var refusal = inquiry.findKey(ask, running != null);
+        return start.onAnswers(inquiry.ask(ask.nodes()), refusal, SystemClock.now());
+      }
+      case StartEffect.Join join -> {
+        var self = NodeSettings.self(config, files.next(Role.MEMBER), 0);
+        return start.onJoinAnswer(self.id(), inquiry.join(join.member(), self), SystemClock.now());
+      }
+      default -> {
+        var next = performLocally(effect);
+        if (effect instanceof StartEffect.Open) {
+          watch(await(node), running);
+        } else if (effect instanceof StartEffect.Close) {
+          await(node.otherwiseEmpty());
+        }
+        return next;
+      }
+    }
+  }
+
+  /** It holds the lock, so that nothing opens or changes the directory after a stop. */
+  private synchronized List<StartEffect> performLocally(StartEffect effect) {
+    if (isStopping) {
+      return List.of();
+    }
+    switch (effect) {
+      case StartEffect.Read read -> {
+        if (running == null) {
+          files.requireClosed();
+        }
+        return start.onDirectory(files.read());
+      }
+      case StartEffect.CheckWrites check -> {
+        return start.onWrites(RocksEngine.holdsWrites(config.data()));
+      }
+      case StartEffect.SendClaim it -> inquiry.send(it.to(), it.claim());
+      case StartEffect.KeepOrigin it -> files.keep(it.origin());
+      case StartEffect.KeepClaim it -> files.keep(it.claim());
+      case StartEffect.RestoreIdentity it -> files.restoreIdentity(it.self());
+      case StartEffect.TakeOver it -> files.takeOver(it.former(), it.state());
+      case StartEffect.Supersede it ->
+        RocksEngine.follow(it.verdict(), config.data(), SystemClock.wallMillis(), FileTime.now());
+      case StartEffect.Abandon abandon -> {
+        files.abandon();
+        inquiry = new Inquiry(config);
+      }
+      case StartEffect.Remove remove -> System.err.println("torc: this node has left the cluster; its files are in "
+          + RocksEngine.setLeftFilesAside(config.data(), FileTime.now()));
+      case StartEffect.Open open -> {
+        running = new Events();
+        node = TorcNode.start(config, open, inquiry.key(), running);
+      }
+      case StartEffect.Confirm confirm -> node.result().confirm();
+      case StartEffect.Close close -> {
+        running = null;
+        node = node.compose(TorcNode::stop).transform(stopped -> closed());
+      }
+      case StartEffect.Wait it -> LOG.warn("this node waits: {}", it.why());
+      case StartEffect.Fail it -> throw new StartException(it.reason());
+      case StartEffect.Leave leave -> {
+        isStopping = true;
+        serving.tryFail(new StartException("this node was removed from the cluster. torc join adds a new node here"));
+        serving.future().onSuccess(served -> exit.accept(End.LEFT));
+      }
+      case StartEffect.Ask ask -> throw new IllegalArgumentException("it waits for other nodes");
+      case StartEffect.Join join -> throw new IllegalArgumentException("it waits for other nodes");
+    }
+    return List.of();
+  }
+
+  /** A node opens its ports for clients while the start goes on. */
+  private void watch(TorcNode opened, Events its) {
+    opened.serving().onSuccess(served -> serving.tryComplete(this)).onFailure(failed -> its.post(() -> {
+      onFailure(failed);
+      return List.of();
+    }));
+  }
+
+  private void onFailure(Throwable failure) {
+    if (isStopping) {
       return;
     }
-    node = node.compose(TorcNode::stop).compose(stopped -> TorcNode.start(config, cause, this)).onFailure(failed -> {
-      if (failed instanceof StartException) {
-        System.err.println("torc: this node cannot join: " + failed.getMessage());
+    halt().onComplete(halted -> {
+      if (serving.tryFail(failure)) {
+        return;
+      }
+      if (failure instanceof StartException) {
+        System.err.println("torc: " + failure.getMessage());
       } else {
-        LOG.error("the node cannot start again: {}", failed.getMessage(), failed);
+        LOG.error("the node cannot start again: {}", failure.getMessage(), failure);
       }
       exit.accept(End.FAILED);
     });
+  }
+
+  /** The events of one node. They are dropped when that node has ended. */
+  private final class Events implements TorcNode.Listener {
+    @Override
+    public void onOutlived(long generation, List<Member> members) {
+      post(() -> start.onOutlived(generation, members));
+    }
+
+    @Override
+    public void onRefused(String reason, List<Member> members) {
+      post(() -> start.onRefused(reason, members));
+    }
+
+    @Override
+    public void onRemoved() {
+      post(start::onRemoved);
+    }
+
+    /** Claims are repeated, so they leave room for the other events. */
+    @Override
+    public void onClaim(MemberClaim claim) {
+      if (events.size() < MAX_EVENTS / 2) {
+        post(() -> start.onClaim(claim));
+      }
+    }
+
+    /** It uses a thread of its own, as a signal does, because the event loop of the client ends with the node. */
+    @Override
+    public void onShutdown() {
+      Thread.ofPlatform().name("torc-shutdown").start(NodeLife.this::shutDown);
+    }
+
+    private void post(Supplier<List<StartEffect>> event) {
+      events.offer(() -> running == this ? event.get() : List.of());
+    }
+  }
+
+  private synchronized void shutDown() {
+    if (!isStopping) {
+      stop().onComplete(stopped -> exit.accept(End.SHUT_DOWN));
+    }
   }
 
   /** Empty while no node runs. */
@@ -117,20 +250,32 @@ public final class NodeLife implements TorcNode.Listener {
   }
 
   /** Lets the clients move to other nodes first. */
-  public synchronized Future<Void> stop() {
-    stopping = true;
-    // A node that has left, or whose second start failed, has already closed everything.
-    return node.transform(begun -> begun.succeeded() ? begun.result().retire() : Future.succeededFuture());
+  public Future<Void> stop() {
+    return end(TorcNode::retire);
   }
 
   /** Stops without notice to clients and members. Open requests get no reply. */
-  public synchronized Future<Void> halt() {
-    stopping = true;
-    return node.transform(begun -> begun.succeeded() ? begun.result().stop() : Future.succeededFuture());
+  public Future<Void> halt() {
+    return end(TorcNode::stop);
+  }
+
+  private synchronized Future<Void> end(Function<TorcNode, Future<Void>> how) {
+    isStopping = true;
+    var ended = node.transform(begun -> begun.succeeded() ? how.apply(begun.result()) : Future.<Void>succeededFuture());
+    node = ended.transform(stopped -> closed());
+    return ended;
   }
 
   /** Cuts the running node off from all other nodes, or ends that. Clients still reach it. */
   public synchronized void cutOff(boolean isCut) {
     node.onSuccess(running -> running.cable().pull(isCut));
+  }
+
+  private static Future<TorcNode> closed() {
+    return Future.failedFuture("no node runs");
+  }
+
+  private static <T> T await(Future<T> future) throws ExecutionException, InterruptedException {
+    return future.toCompletionStage().toCompletableFuture().get();
   }
 }

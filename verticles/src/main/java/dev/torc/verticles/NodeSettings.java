@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.membership.GossipConfig;
 import dev.torc.cluster.membership.detection.DetectionConfig;
+import dev.torc.cluster.membership.start.StartConfig;
 import dev.torc.cluster.message.Member;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.files.NodeIdentity;
@@ -10,6 +11,7 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.loop.ValueSizes;
+import dev.torc.verticles.start.Inquiry;
 import java.util.List;
 
 /** The settings of the parts of a node, derived from its configuration. */
@@ -43,6 +45,12 @@ final class NodeSettings {
         (int) gossip.downAfterMillis(), usual.monitors());
     return new GossipConfig(config.cluster().name(), (int) gossip.intervalMillis(), gossip.fanout(), MAX_DATAGRAM_BYTES,
         detection, config.cluster().expect(), config.cluster().replicas(), (int) config.maxClockSkewMillis());
+  }
+
+  static StartConfig start(NodeConfig config) {
+    return new StartConfig(config.cluster().name(), config.name(),
+        new Address(config.announceHost().orElse(config.bind()), config.peer().port()), Inquiry.seeds(config),
+        config.topology().join());
   }
 
   static List<Address> seeds(NodeConfig config) {

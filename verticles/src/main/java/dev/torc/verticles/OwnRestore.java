@@ -11,7 +11,7 @@ import dev.torc.verticles.backup.BackupException;
 import dev.torc.verticles.backup.BackupManifest;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.Seed;
-import dev.torc.verticles.start.KeyStart;
+import dev.torc.verticles.start.Inquiry;
 import dev.torc.verticles.start.StartException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,9 +38,7 @@ record OwnRestore(NodeConfig config) {
         || (Files.exists(config.data().resolve(Tables.DIRECTORY)) && !Files.exists(scratch))) {
       return;
     }
-    var keys = new KeyStart(config);
-    keys.begin();
-    var running = keys.inquiry().runningCluster();
+    var running = new Inquiry(config).runningCluster();
     if (!running.isEmpty() && running.stream().allMatch(member -> member.generation() > 0)) {
       LOG.info("this node restores no backup, because its cluster runs");
       return;

@@ -2,6 +2,8 @@ package dev.torc.verticles;
 
 import dev.torc.cluster.membership.Gossiper;
 import dev.torc.cluster.membership.detection.HealthReport;
+import dev.torc.cluster.membership.start.StartEffect;
+import dev.torc.cluster.membership.start.StartEffect.Role;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.policy.PolicyLayers;
@@ -12,11 +14,11 @@ import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.topology.Balance;
 import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.OpenFiles;
-import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.client.command.NodeState;
@@ -38,13 +40,9 @@ import dev.torc.verticles.http.HttpVerticle;
 import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.metrics.LoopFigures;
 import dev.torc.verticles.metrics.NodeMetrics;
-import dev.torc.verticles.start.FormerIdentity;
-import dev.torc.verticles.start.Inquiry;
-import dev.torc.verticles.start.Joining;
-import dev.torc.verticles.start.KeyStart;
+import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.start.MembersFile;
-import dev.torc.verticles.start.OlderCopy;
-import dev.torc.verticles.start.Removal;
+import dev.torc.verticles.start.StartFiles;
 import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -60,8 +58,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +65,6 @@ import org.slf4j.LoggerFactory;
 public final class TorcNode {
   private static final Logger LOG = LoggerFactory.getLogger(TorcNode.class);
   private static final int BROKEN = 70;
-  private static final long DOUBT_MILLIS = 500;
   /** How often the files for encryption are read again. */
   private static final long NEW_FILES_MILLIS = 10_000;
   /** After this time, a member that starts serves clients even if it does not reach all others. */
@@ -81,36 +76,28 @@ public final class TorcNode {
   private final MachineRoom room = new MachineRoom();
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
+  /** It belongs to no event loop, so it also completes while the node stops. */
+  private final Promise<Void> serving = Promise.promise();
+  private volatile GossipVerticle gossip;
   private volatile OrderlyStop orderlyStop;
   private volatile OwnFitness fitness;
   private volatile boolean isStopping;
 
-  /** Events that end a node from outside. Each is reported at most once, and the node must not be used afterwards. */
+  /** Events that may end a node from outside. */
   interface Listener {
     /** Peers know a later life of the node than its data directory does. */
-    void onOutlived(long generation);
+    void onOutlived(long generation, List<Member> members);
 
-    /** A running cluster refuses the node. */
-    void onRefused(String reason);
+    /** The node cannot found its cluster. */
+    void onRefused(String reason, List<Member> members);
+
+    void onClaim(MemberClaim claim);
 
     /** The node is no member any more. */
     void onRemoved();
 
     /** A client has sent SHUTDOWN. */
     void onShutdown();
-  }
-
-  /** What ended the previous node of this process; empty for the first one. */
-  record RestartCause(OptionalLong laterLife, Optional<String> refusal) {
-    static final RestartCause NONE = new RestartCause(OptionalLong.empty(), Optional.empty());
-
-    static RestartCause outlived(long generation) {
-      return new RestartCause(OptionalLong.of(generation), Optional.empty());
-    }
-
-    static RestartCause refused(String reason) {
-      return new RestartCause(OptionalLong.empty(), Optional.of(reason));
-    }
   }
 
   private TorcNode(Vertx vertx, NodeState state, Listener listener) {
@@ -122,16 +109,16 @@ public final class TorcNode {
   }
 
   /**
-   * Succeeds when the node accepts connections. It serves requests once the cluster has formed. If the start fails,
-   * everything is closed again. The failure is a {@link dev.torc.verticles.start.StartException} if the cluster refused
-   * the node and does not know a former identity of it.
+   * Succeeds when the node answers its peers. If that fails, everything is closed again.
+   *
+   * @param key is kept in the data directory from now on
    */
-  static Future<TorcNode> start(NodeConfig config, RestartCause cause, Listener listener) {
+  static Future<TorcNode> start(NodeConfig config, StartEffect.Open open, ClusterKey key, Listener listener) {
     var registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     var vertx = VertxSetup.of(config, registry);
     // This promise belongs to no event loop, because a failed start ends all event loops before it reports the failure.
     var started = Promise.<TorcNode>promise();
-    var opening = vertx.executeBlocking(opening(config, registry, cause, NodeClock.of(vertx)));
+    var opening = vertx.executeBlocking(() -> open(config, registry, open, key, NodeClock.of(vertx)));
     opening.compose(opened -> {
       var node = new TorcNode(vertx, opened.state, listener);
       return node.deploy(opened, registry).map(node);
@@ -152,9 +139,21 @@ public final class TorcNode {
     return state;
   }
 
+  /** Succeeds when the node accepts clients. It serves their requests once the cluster has formed. */
+  Future<Void> serving() {
+    return serving.future();
+  }
+
+  /** The data directory is the latest of this node, and no other process runs on a copy of it. */
+  void confirm() {
+    state.engine().doubt(false);
+    gossip.release();
+    LOG.info("another member confirms that this data directory is the latest");
+  }
+
   /** Lets the clients move to other nodes, then stops. */
   public Future<Void> retire() {
-    return orderlyStop.run().eventually(this::stop).mapEmpty();
+    return orderlyStop == null ? stop() : orderlyStop.run().eventually(this::stop).mapEmpty();
   }
 
   /** Closes all connections, and marks the data directory as cleanly closed. */
@@ -173,61 +172,56 @@ public final class TorcNode {
 
   /** @param isMember whether the node belongs to a cluster already, whose other members serve clients */
   private record Opened(NodeState state, Gossiper gossiper, ClusterFiles files, Topologies.Saved saved,
-      boolean isMember, boolean isFounding, KeyStart keys, KeyKeeping keeping) {}
+      boolean isMember, boolean isFounding, KeyKeeping keeping) {}
 
-  private static Callable<Opened> opening(NodeConfig config, PrometheusMeterRegistry registry, RestartCause cause,
+  private static Opened open(NodeConfig config, PrometheusMeterRegistry registry, StartEffect.Open open, ClusterKey key,
       NodeClock clock) {
-    return () -> {
-      var random = new SecureRandom();
-      var keys = new KeyStart(config);
-      keys.begin();
-      var inquiry = keys.inquiry();
-      var former = new FormerIdentity(config, inquiry);
-      cause.refusal().ifPresentOrElse(former::comeBackRefused, former::comeBack);
-      boolean isCertain = new OlderCopy(config, inquiry).setAside(cause.laterLife());
-      new Removal(config).refuseStart(inquiry.latest());
-      var host = EngineHost.ofThisMachine(clock::now, random, TorcNode::onBroken).withNanos(SystemClock::nanos);
-      var engine = RocksEngine.open(NodeSettings.engine(config),
-          host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
-      engine.doubt(!isCertain);
-      try {
-        keys.key().keepIn(config.data());
-        var identity = NodeIdentity.ofDirectory(config.data(), random).raise(config.data());
-        var self = NodeSettings.self(config, identity, random.nextLong());
-        var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
-            new ConfiguredUsers(config.access().users()));
-        var persisted = engine.load(MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
-        var joining = new Joining(config, inquiry, keys);
-        if (joining.isDue(self, persisted)) {
-          var state = joining.join(self);
-          state.topology().ifPresent(files::topology);
-          files.members(state.entries());
-          persisted = state.entries();
-        }
-        var policies = policies(config, engine.load(PoliciesFile.NAME));
-        var gossiper = new Gossiper(self, NodeSettings.seeds(config), persisted, policies, NodeSettings.gossip(config),
-            random);
-        var saved = files.saved(inquiry.latest());
-        var view = new ClusterView(self, List.of(self), Ring.empty(), List.of(self.id()), true, policies.whole(),
-            HealthReport.NONE, () -> Balance.NONE, saved.users());
-        var clients = new ClientRegistry(config.client().maxClients(),
-            ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
-        var shared = new SharedView(view, keys.key());
-        var state = NodeState.of(config, shared, engine,
-            NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry),
-            runId(random));
-        LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
-            config.data().toAbsolutePath());
-        var keeping = new KeyKeeping(keys.key(), new PeerCall(config.peer(), keys.key()), config.cluster().name(),
-            clients::isProtected);
-        keeping.review(gossiper.self(), gossiper.members(), saved.users(), member -> false);
-        return new Opened(state, gossiper, files, saved, !persisted.isEmpty(), !gossiper.formed(), keys,
-            keeping);
-      } catch (RuntimeException failed) {
-        engine.close();
-        throw failed;
-      }
-    };
+    var host = EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken)
+        .withNanos(SystemClock::nanos);
+    var engine = RocksEngine.open(NodeSettings.engine(config),
+        host.with(saved -> ReplicaCounts.of(policies(config, saved.apply(PoliciesFile.NAME)).whole())));
+    engine.doubt(open.role() == Role.IN_DOUBT);
+    try {
+      key.keepIn(config.data());
+      return open(config, registry, open, key, engine);
+    } catch (RuntimeException failed) {
+      engine.close();
+      throw failed;
+    }
+  }
+
+  private static Opened open(NodeConfig config, PrometheusMeterRegistry registry, StartEffect.Open open, ClusterKey key,
+      RocksEngine engine) {
+    var random = new SecureRandom();
+    var start = new StartFiles(config.data());
+    var identity = start.next(open.role());
+    var self = NodeSettings.self(config, identity, random.nextLong());
+    var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
+        new ConfiguredUsers(config.access().users()), () -> start.keep(identity));
+    if (!open.members().isEmpty()) {
+      open.topology().ifPresent(files::topology);
+      files.members(open.members());
+    }
+    var persisted = engine.load(MembersFile.NAME).map(MembersFile::decode).orElse(List.of());
+    var policies = policies(config, engine.load(PoliciesFile.NAME));
+    var gossiper = new Gossiper(self, NodeSettings.seeds(config), persisted, policies, NodeSettings.gossip(config),
+        random);
+    if (open.role().isHeld()) {
+      gossiper.hold();
+    }
+    var saved = files.saved(open.topology());
+    var view = new ClusterView(self, List.of(self), Ring.empty(), List.of(self.id()), true, policies.whole(),
+        HealthReport.NONE, () -> Balance.NONE, saved.users());
+    var clients = new ClientRegistry(config.client().maxClients(),
+        ClientPlaces.most(config, persisted.size(), OpenFiles.ofThisProcess()), config.request().timeoutMillis());
+    var state = NodeState.of(config, new SharedView(view, key), engine,
+        NodeSettings.memory(config, engine.figures().estimatedRecords() > 0), clients, new CommandMeters(registry),
+        runId(random));
+    LOG.info("node {} is {}, generation {}, data in {}", config.name(), identity.id(), identity.generation(),
+        config.data().toAbsolutePath());
+    var keeping = new KeyKeeping(key, new PeerCall(config.peer(), key), config.cluster().name(), clients::isProtected);
+    keeping.review(gossiper.self(), gossiper.members(), saved.users(), member -> false);
+    return new Opened(state, gossiper, files, saved, !persisted.isEmpty(), !gossiper.formed(), keeping);
   }
 
   private static PolicyLayers policies(NodeConfig config, Optional<byte[]> saved) {
@@ -244,13 +238,15 @@ public final class TorcNode {
     metrics.watch(loopFigures);
     fitness = new OwnFitness(state, opened.isFounding, relay.load());
     var current = Promise.<Void>promise();
-    var gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
+    gossip = new GossipVerticle(opened.gossiper, state.shared(), vertx.createDatagramSocket(),
         new StateFetch(config.cluster().name(), new PeerCall(config.peer(), state.shared().key())), opened.keeping,
         new GossipVerticle.Surroundings(config.bind(), config.peer().port(), config.tls(),
-            config.cluster().replicas(), this::load, fitness::judge, opened.files, opened.saved,
+            config.cluster().replicas(), config.cluster().expect() == 1 && !config.topology().join(), this::load,
+            fitness::judge, opened.files, opened.saved,
             listener::onRefused, listener::onOutlived, listener::onRemoved, current::complete));
     var instances = new DeploymentOptions().setInstances(config.loops().eventLoops());
-    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter, listener::onOutlived)));
+    var tasks = new ArrayDeque<List<BackgroundTask>>(List.of(NodeTasks.of(state, interpreter,
+        generation -> listener.onOutlived(generation, state.view().members()))));
     var loops = new ArrayList<LoopVerticle>();
     long latestNanos = SystemClock.nanos() + (opened.isMember ? MEETING_NANOS : 0);
     return vertx.deployVerticle(() -> {
@@ -259,10 +255,14 @@ public final class TorcNode {
     }, instances)
         .compose(
             deployed -> vertx.deployVerticle(gossip, new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)))
-        .onSuccess(deployed -> opened.keys.keepAsking(
-            () -> !isStopping && opened.isFounding && !state.view().isFormed(), listener::onRefused))
-        .compose(deployed -> current.future())
-        .compose(known -> Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList()))
+        .onSuccess(deployed -> current.future().compose(known -> serve(loops, latestNanos, metrics, registry))
+            .<Void>mapEmpty().onComplete(serving));
+  }
+
+  private Future<?> serve(List<LoopVerticle> loops, long latestNanos, NodeMetrics metrics,
+      PrometheusMeterRegistry registry) {
+    var config = state.config();
+    return Future.all(loops.stream().map(loop -> loop.open(latestNanos)).toList())
         .compose(open -> gossip.announce(Member.Service.SERVING))
         .compose(deployed -> vertx.deployVerticle(new HttpVerticle(state, loops.getFirst().readProbe()::trouble,
             new ConsoleRoutes(vertx, state, loops.getFirst().keyLookup()), () -> {
@@ -270,7 +270,6 @@ public final class TorcNode {
               return registry.scrape();
             })))
         .onSuccess(deployed -> orderlyStop = new OrderlyStop(vertx, state, gossip, loops))
-        .onSuccess(deployed -> settleDoubt())
         .onSuccess(deployed -> vertx.setPeriodic(NEW_FILES_MILLIS, timer -> refreshCertificates()))
         .onSuccess(deployed -> Warnings.of(state).forEach(LOG::warn))
         .onSuccess(deployed -> config.tls().certificates().flatMap(it -> it.engine().slowness())
@@ -291,25 +290,9 @@ public final class TorcNode {
     }
   }
 
-  /** Asks the members again until one confirms that the database is the latest, or gossip reports that it is not. */
-  private void settleDoubt() {
-    if (!state.engine().isInDoubt()) {
-      return;
-    }
-    var copy = new OlderCopy(state.config(), new Inquiry(state.config(), state.shared().key()));
-    vertx.executeBlocking(() -> copy.isConfirmed(state.view().self())).onComplete(asked -> {
-      if (asked.succeeded() && asked.result()) {
-        state.engine().doubt(false);
-        LOG.info("another member confirms that this data directory is the latest");
-      } else if (!isStopping) {
-        vertx.setTimer(DOUBT_MILLIS, timer -> settleDoubt());
-      }
-    });
-  }
-
   private LoopVerticle loop(List<BackgroundTask> tasks, LoopFigures figures) {
     return new LoopVerticle(state, tasks, state.events()::count, figures.register(), interpreter, relay,
-        listener::onShutdown);
+        listener);
   }
 
   private NodeLoad load() {

@@ -1,5 +1,6 @@
 package dev.torc.cluster.membership;
 
+import dev.torc.cluster.message.Member;
 import java.util.Objects;
 
 /** The address at which a node listens for gossip (UDP) and for other nodes (TCP). */
@@ -10,6 +11,10 @@ public record Address(String host, int port) {
     if (port < 1 || port > 65_535) {
       throw new IllegalArgumentException("port " + port + " is not in 1 … 65535");
     }
+  }
+
+  public static Address of(Member member) {
+    return new Address(member.host(), member.peerPort());
   }
 
   @Override

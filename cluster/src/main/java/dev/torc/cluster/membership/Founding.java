@@ -108,8 +108,11 @@ public final class Founding {
     return agreed ? new Verdict.Form() : WAIT;
   }
 
-  /** FNV-1a over ids and weights, by id. Never 0, which means that no set was published. */
-  static long digest(Collection<Member> members) {
+  /**
+   * The id of the cluster of these founders: FNV-1a over ids and weights, by id. Never 0, which means that no set was
+   * published.
+   */
+  public static long digest(Collection<Member> members) {
     long digest = 0xcbf29ce484222325L;
     List<Member> sorted = members.stream().sorted(Comparator.comparing(Member::id)).toList();
     for (Member member : sorted) {

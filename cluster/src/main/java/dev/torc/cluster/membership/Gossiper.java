@@ -94,6 +94,8 @@ public final class Gossiper {
   private boolean started;
   /** Whether this node cannot be a member. Then it sends nothing more. */
   private boolean refused;
+  /** Whether this node may be a copy of another one, or has no identity yet. Then it sends and founds nothing. */
+  private boolean isHeld;
   private long awakeMillis;
   private long nextRoundMillis;
   private long round;
@@ -138,6 +140,18 @@ public final class Gossiper {
     return new CurrentEvent(now, config, table, targets);
   }
 
+  /** Keeps this node out of gossip until {@link #release}. A member still learns from what arrives. */
+  public void hold() {
+    isHeld = true;
+  }
+
+  /** The next tick begins a round. */
+  public void release(Moment now) {
+    isHeld = false;
+    changed = true;
+    nextRoundMillis = now.steadyMillis();
+  }
+
   // What a node sends by itself.
 
   /** To be called some ten times a second. The first call reports what is known from the start. */
@@ -152,7 +166,7 @@ public final class Gossiper {
       start(event);
     }
     detector.onTick(awakeMillis, event);
-    boolean isSilent = announcements.isOwed();
+    boolean isSilent = isSilent();
     settle(event);
     boolean isAccused = own.takeAccusation();
     if (!refused && (now.steadyMillis() >= nextRoundMillis || isAccused)) {
@@ -170,7 +184,7 @@ public final class Gossiper {
     if (round <= FIRST_ROUNDS) {
       askForTime(event);
     }
-    return withoutMessagesIfOwed(event.effects);
+    return withoutMessagesIfSilent(event.effects);
   }
 
   private void start(CurrentEvent event) {
@@ -228,7 +242,7 @@ public final class Gossiper {
 
   /** @param from the sender, to which the answer goes in the format of the message */
   public List<GossipEffect> onGossip(GossipMessage message, Contact from, Moment now) {
-    if (refused || !message.cluster().equals(config.cluster())) {
+    if (refused || !message.cluster().equals(config.cluster()) || isHeld && !formed() || isForeign(message)) {
       return List.of();
     }
     var event = event(now);
@@ -237,12 +251,27 @@ public final class Gossiper {
     if (!refused) {
       event.effects.addAll(event.answers);
     }
-    if (formed() && !refused) {
+    boolean isOfStranger = message instanceof Beat beat && table.member(beat.sender().id()) == null;
+    if (formed() && !refused && !isOfStranger) {
       var pages = policies.onGossip(message, now);
       policies.news().ifPresent(event.effects::add);
       pages.forEach(page -> event.send(from, page));
     }
-    return withoutMessagesIfOwed(event.effects);
+    return withoutMessagesIfSilent(event.effects);
+  }
+
+  /**
+   * Whether the message is from a member of another cluster with the same name. Such a cluster arises at the members'
+   * addresses if nodes start without their volumes. Its topology and its policies must not reach this one.
+   */
+  public boolean isForeign(GossipMessage message) {
+    var entries = switch (message) {
+      case Syn syn -> syn.entries();
+      case State state -> state.entries();
+      default -> List.<Member>of();
+    };
+    return formed()
+        && entries.stream().anyMatch(it -> it.state() == MemberState.NORMAL && it.founders() != self().founders());
   }
 
   private void receive(GossipMessage message, Contact from, CurrentEvent event) {
@@ -457,7 +486,7 @@ public final class Gossiper {
     if (announcements.isOwed() ? awakeMillis < savesAtMillis : !wasChanged) {
       return;
     }
-    for (boolean again = true; again && !formed();) {
+    for (boolean again = true; again && !formed() && !isHeld;) {
       again = found(event);
     }
     if (!refused) {
@@ -498,15 +527,15 @@ public final class Gossiper {
   public List<GossipEffect> onUnsaved(List<GossipEffect> behind) {
     announcements.onUnsaved(behind);
     savesAtMillis = awakeMillis + config.intervalMillis();
-    return withoutMessagesIfOwed(behind).stream()
+    return withoutMessagesIfSilent(behind).stream()
         .filter(effect -> !(effect instanceof RingChanged) && !(effect instanceof Formed)).toList();
   }
 
-  private List<GossipEffect> withoutMessagesIfOwed(List<GossipEffect> effects) {
-    return announcements.isOwed()
-        ? effects.stream().filter(effect -> !(effect instanceof SendGossip)).toList()
-        : effects;
+  private List<GossipEffect> withoutMessagesIfSilent(List<GossipEffect> effects) {
+    return isSilent() ? effects.stream().filter(effect -> !(effect instanceof SendGossip)).toList() : effects;
   }
+
+  private boolean isSilent() { return isHeld || announcements.isOwed(); }
 
   /**
    * A client of this node changes the policy of a prefix.
@@ -523,7 +552,7 @@ public final class Gossiper {
         effects.add(new SendGossip(targets.contact(table.member(peer)), policies.latest(false)));
       }
     }
-    return withoutMessagesIfOwed(effects);
+    return withoutMessagesIfSilent(effects);
   }
 
   /**
@@ -542,7 +571,7 @@ public final class Gossiper {
     if (formed() && !refused) {
       beat(targets.live(config.fanout(), Optional.empty()), event);
     }
-    return withoutMessagesIfOwed(event.effects);
+    return withoutMessagesIfSilent(event.effects);
   }
 
   /**
@@ -576,7 +605,7 @@ public final class Gossiper {
     if (formed() && !refused) {
       beat(targets.live(config.fanout(), Optional.empty()), event);
     }
-    return withoutMessagesIfOwed(event.effects);
+    return withoutMessagesIfSilent(event.effects);
   }
 
   /** Takes the entry of a node that has just joined through this one. */
@@ -612,9 +641,12 @@ public final class Gossiper {
     return table.self();
   }
 
-  /** Whether to send requests to the node: it is this one, or a peer that is neither down nor unreached. */
+  /**
+   * Whether to send requests to the node: it is this one, or a peer that is neither down nor unreached. A held node
+   * sends none.
+   */
   public boolean alive(NodeId id) {
-    return id.equals(table.self().id()) || detector.isUp(id);
+    return id.equals(table.self().id()) || !isHeld && detector.isUp(id);
   }
 
   public HealthReport health(Moment now) {

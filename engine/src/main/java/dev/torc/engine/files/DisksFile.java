@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DisksFile {
   private static final Logger LOG = LoggerFactory.getLogger(DisksFile.class);
-  private static final String FILE = "torc.disks";
+  public static final String FILE = "torc.disks";
 
   private DisksFile() {}
 

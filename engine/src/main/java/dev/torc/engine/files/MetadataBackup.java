@@ -34,6 +34,11 @@ public final class MetadataBackup {
     SyncedFile.write(directory.resolve(CHECKSUM + name), checksum(value));
   }
 
+  public void delete(String name) throws IOException {
+    SyncedFile.delete(directory.resolve(CHECKSUM + name));
+    SyncedFile.delete(directory.resolve(PREFIX + name));
+  }
+
   /** Empty if there is no copy, or if it {@linkplain #isDamaged is damaged}. */
   public Optional<byte[]> read(String name) {
     var checksum = SyncedFile.readable(directory.resolve(CHECKSUM + name));

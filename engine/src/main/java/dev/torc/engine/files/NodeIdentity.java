@@ -9,13 +9,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 import java.util.zip.CRC32;
 
 /**
  * The identity of this node, in the file {@code torc.node} of its data directory. The file is one line of text with a
- * checksum. If the checksum is wrong, the node does not start, because a node with a wrong identity would damage the
- * cluster.
+ * checksum, because a node with a wrong identity would damage the cluster.
  *
  * @param generation raised at each start, so that members recognise messages about an earlier run of this node as old
  */
@@ -106,12 +106,26 @@ public record NodeIdentity(NodeId id, long generation) {
     }
   }
 
+  /** Empty if the file is missing or damaged, or cannot be read. */
+  public static Optional<NodeIdentity> intactIn(Path directory) {
+    try {
+      return Optional.of(inDirectory(directory));
+    } catch (EngineException lost) {
+      return Optional.empty();
+    }
+  }
+
   /** The same node in its next generation, which is on disk when this returns. */
   public NodeIdentity raise(Path directory) {
     var raised = new NodeIdentity(id, generation + 1);
+    raised.write(directory);
+    return raised;
+  }
+
+  /** It is on disk when this returns. */
+  public void write(Path directory) {
     try {
-      SyncedFile.write(directory.resolve(FILE), raised.line().getBytes(StandardCharsets.US_ASCII));
-      return raised;
+      SyncedFile.write(directory.resolve(FILE), line().getBytes(StandardCharsets.US_ASCII));
     } catch (IOException cause) {
       throw new EngineException("the node's generation cannot be written: " + cause, cause);
     }

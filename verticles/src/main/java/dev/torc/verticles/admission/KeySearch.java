@@ -49,6 +49,8 @@ public final class KeySearch {
   private final NodeConfig config;
   private final ClusterKey key;
   private final PeerCall call;
+  /** The id of the cluster of a member that looks for its key. */
+  private volatile long founders;
 
   private enum Kind {
     /** No answer, or a founder that agrees with this node. */
@@ -111,6 +113,7 @@ public final class KeySearch {
   public Optional<String> beginAsMember(Member self, List<Member> members) {
     var others = members.stream().filter(it -> !it.id().equals(self.id()) && it.state() != MemberState.LEFT)
         .map(it -> new Address(it.host(), it.peerPort())).toList();
+    founders = self.founders();
     var refusal = key.own().isEmpty() ? refusal(ask(others, true)) : Optional.<String>empty();
     if (refusal.isPresent() || !self.access().key().isClosed()) {
       return refusal;
@@ -124,6 +127,28 @@ public final class KeySearch {
           + " another member first, or copy this file from one, or set torc.cluster.secret on all nodes");
     }
     return Optional.empty();
+  }
+
+  /**
+   * Sends a message to a node that may have the key of another cluster. This node then logs in there, and keeps its own
+   * key.
+   */
+  public void tell(Address node, byte[] message) throws IOException {
+    if (call.askOpenly(node, stateRequest(), PROBE_MILLIS).flatMap(Demand::in).isEmpty()) {
+      call.askOpenly(node, message, PROBE_MILLIS);
+      return;
+    }
+    try {
+      call.askWithKey(node, message, LOGIN_MILLIS);
+    } catch (NoProofException other) {
+      for (var login : logins(node, false)) {
+        var answer = logIn(node, login, "").filter(it -> it.refusal().isEmpty());
+        if (answer.isPresent()) {
+          call.askSealed(node, Purpose.CALL, "", answer.get().key(), message, LOGIN_MILLIS);
+          return;
+        }
+      }
+    }
   }
 
   private static Optional<String> refusal(List<Found> found) {
@@ -183,8 +208,11 @@ public final class KeySearch {
     var refusal = Optional.<String>empty();
     var logins = logins(node, isMember);
     for (var login : logins) {
-      var answer = logIn(node, login);
+      var answer = logIn(node, login, offered(login));
       if (answer.isPresent() && answer.get().refusal().isEmpty()) {
+        if (isMember && !isOfOwnCluster(node, answer.get().key())) {
+          throw new IOException("it belongs to another cluster");
+        }
         take(answer.get(), node, login, isMember);
         return Optional.empty();
       }
@@ -218,11 +246,23 @@ public final class KeySearch {
     }
   }
 
+  /** Nodes that have started without their volumes may have founded another cluster with the same password. */
+  private boolean isOfOwnCluster(Address node, String theirKey) throws IOException {
+    return call.askSealed(node, Purpose.CALL, "", theirKey, stateRequest(), LOGIN_MILLIS).map(GossipCodec::decode)
+        .filter(it -> it instanceof GossipMessage.State state
+            && state.entries().stream().anyMatch(member -> member.founders() == founders))
+        .isPresent();
+  }
+
+  private String offered(Credential login) {
+    return key.made()
+        .filter(it -> !config.topology().join() && (key.stage() == Stage.PROVISIONAL || !login.hash().isEmpty()))
+        .orElse("");
+  }
+
   /** Empty if the other node does not know this password. */
-  private Optional<KeyRequest.Answer> logIn(Address node, Credential login) throws IOException {
-    var offered = key.made().filter(it -> !config.topology().join()
-        && (key.stage() == Stage.PROVISIONAL || !login.hash().isEmpty()));
-    var request = new KeyRequest(config.cluster().name(), login.password(), offered.orElse(""));
+  private Optional<KeyRequest.Answer> logIn(Address node, Credential login, String offered) throws IOException {
+    var request = new KeyRequest(config.cluster().name(), login.password(), offered);
     try {
       return Optional.of(KeyRequest.Answer.decode(
           call.askSealed(node, Purpose.LOGIN, login.user(), login.hash(), request.encode(), LOGIN_MILLIS)

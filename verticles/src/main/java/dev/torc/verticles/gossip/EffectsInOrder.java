@@ -57,7 +57,7 @@ final class EffectsInOrder {
 
   /** The topology comes first, because it says whose entries are taken. */
   private void onState(GossipMessage state, Contact from) {
-    if (state instanceof GossipMessage.State it) {
+    if (state instanceof GossipMessage.State it && !gossiper.isForeign(it)) {
       it.topology().ifPresent(chosen);
     }
     perform(gossiper.onGossip(state, from, SystemClock.now()));
@@ -80,8 +80,8 @@ final class EffectsInOrder {
       case GossipEffect.FitnessChanged changed -> publication.publish();
       case GossipEffect.Formed formed -> publication.publish();
       case GossipEffect.ClockJudged judged -> publication.onClock(judged.isTrusted());
-      case GossipEffect.Refused refused -> around.onRefused().accept(refused.reason());
-      case GossipEffect.Outlived outlived -> around.onOutlived().accept(outlived.generation());
+      case GossipEffect.Refused refused -> around.onRefused().accept(refused.reason(), gossiper.members());
+      case GossipEffect.Outlived outlived -> around.onOutlived().accept(outlived.generation(), gossiper.members());
       case GossipEffect.NewcomerRefused refused -> {
       }
     }

@@ -40,7 +40,7 @@ final class GossipLog {
         LOG.warn("peers know generation {} of this node, and its data directory does not: it is an older copy, or two"
             + " processes run as this node. The node starts again", outlived.generation());
       case GossipEffect.NewcomerRefused refused ->
-        LOG.warn("refused {} at {}:{}: the cluster has formed, and nodes cannot be added yet",
+        LOG.warn("ignored {} at {}:{}, which is no member in this node's topology",
             refused.newcomer().name(),
             refused.newcomer().host(), refused.newcomer().clientPort());
     }

@@ -19,7 +19,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.datagram.DatagramPacket;
 import io.vertx.core.datagram.DatagramSocket;
-import java.util.function.Consumer;
+import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -33,14 +34,15 @@ public final class GossipVerticle extends VerticleBase {
   /**
    * @param keeping writes what the next start needs
    * @param saved what the last run kept of the topology
-   * @param onRefused receives the reason if this node cannot become a member; {@code onOutlived} receives the
-   *   generation of a later life of this node, if peers know one; {@code onRemoved} is called if this node is no member
-   *   any more; {@code onCurrent} is called when clients may be served
+   * @param foundsAlone whether this node would found a cluster of its own on an empty disk
+   * @param onRefused receives the reason if this node cannot become a member, and the known members; {@code onOutlived}
+   *   receives the generation of a later life of this node, if peers know one; {@code onRemoved} is called if this node
+   *   is no member any more; {@code onCurrent} is called when clients may be served
    */
-  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, Supplier<NodeLoad> load,
-      Function<Moment, Fitness> fitness,
-      Keeping keeping, Topologies.Saved saved, Consumer<String> onRefused, Consumer<Long> onOutlived,
-      Runnable onRemoved, Runnable onCurrent) {}
+  public record Surroundings(String bind, int port, TlsSettings tls, int replicas, boolean foundsAlone,
+      Supplier<NodeLoad> load, Function<Moment, Fitness> fitness, Keeping keeping, Topologies.Saved saved,
+      BiConsumer<String, List<Member>> onRefused, BiConsumer<Long, List<Member>> onOutlived, Runnable onRemoved,
+      Runnable onCurrent) {}
 
   private final Gossiper gossiper;
   private final SharedView shared;
@@ -97,6 +99,14 @@ public final class GossipVerticle extends VerticleBase {
     return announced.future();
   }
 
+  /** Lets a node that was held take part. */
+  public void release() {
+    context.runOnContext(nothing -> {
+      gossiper.release(SystemClock.now());
+      publication.publish();
+    });
+  }
+
   private void onTick() {
     var now = SystemClock.now();
     if (now.steadyMillis() - nextLoadMillis >= 0) {
@@ -114,7 +124,8 @@ public final class GossipVerticle extends VerticleBase {
 
   private MemberAccess access() {
     return new MemberAccess(shared.key().state(),
-        around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L), publication.isCutOff());
+        around.tls().certificates().map(it -> it.expiry().getEpochSecond()).orElse(0L), publication.isCutOff(),
+        around.foundsAlone());
   }
 
   private void onPacket(DatagramPacket packet) {

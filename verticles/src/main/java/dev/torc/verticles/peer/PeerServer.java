@@ -4,6 +4,7 @@ import dev.torc.cluster.wire.PeerCodec;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.cluster.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.config.PeerSettings;
@@ -19,6 +20,7 @@ import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,6 +54,8 @@ public final class PeerServer {
   private final PeerLinks links;
   private final Joins joins;
   private final Predicate<SocketAddress> needsPassword;
+  private Consumer<MemberClaim> claims = claim -> {};
+  private BooleanSupplier isInDoubt = () -> false;
 
   /** Takes new nodes into the cluster. */
   public interface Joins {
@@ -73,6 +77,16 @@ public final class PeerServer {
     this.machines = machines;
     this.turn = turn;
     this.links = links;
+  }
+
+  /** The receiver gets each claim that has the proof which this node demands. */
+  public void onClaim(Consumer<MemberClaim> receiver) {
+    claims = receiver;
+  }
+
+  /** Links are closed while this holds. A peer may not have noticed the restart, and must not count an older copy. */
+  public void refuseLinksWhile(BooleanSupplier condition) {
+    isInDoubt = condition;
   }
 
   public Future<?> listen(int port, String host) {
@@ -133,7 +147,7 @@ public final class PeerServer {
         if (!proof.demand()) {
           throw new MalformedException("it does not prove the cluster key");
         }
-      } else if (StateRequest.begins(message) || JoinRequest.begins(message)) {
+      } else if (StateRequest.begins(message) || JoinRequest.begins(message) || MemberClaim.begins(message)) {
         onQuestion(message);
       } else {
         greet(message);
@@ -144,6 +158,9 @@ public final class PeerServer {
       hasAsked = true;
       if (StateRequest.begins(question)) {
         tellState(StateRequest.decode(question));
+      } else if (MemberClaim.begins(question)) {
+        Optional.of(MemberClaim.decode(question)).filter(it -> it.cluster().equals(hello.cluster())).ifPresent(claims);
+        proof.answer(new byte[0]);
       } else {
         takeIn(JoinRequest.decode(question));
       }
@@ -156,6 +173,10 @@ public final class PeerServer {
         LOG.debug("refused the node {}, which is no member", greeting.node());
         hasAsked = true;
         frames.send(REFUSAL);
+        return;
+      }
+      if (isInDoubt.getAsBoolean()) {
+        frames.close();
         return;
       }
       var answer = hello.atMost(greeting.format());

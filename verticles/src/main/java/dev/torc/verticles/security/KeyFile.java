@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The content of the file {@code torc.key} in a data directory. Only its owner can read the file. It is no part of the
@@ -23,7 +24,11 @@ record KeyFile(Stage stage, String key, boolean isSecret) {
   private static final String FORMAT = "torc-key-1";
   private static final int SUM_BYTES = 4;
 
-  /** @throws EngineException if the file cannot be read, or is damaged */
+  /**
+   * A damaged file counts as a missing one. The members that the directory lists say whether the node demands a key.
+   *
+   * @throws EngineException if the file cannot be read
+   */
   static Optional<KeyFile> read(Path file) {
     try {
       if (!Files.isDirectory(file.getParent()) || !SyncedFile.exists(file)) {
@@ -43,8 +48,8 @@ record KeyFile(Stage stage, String key, boolean isSecret) {
     } catch (IllegalArgumentException damaged) {
       // Its message may contain a part of the key.
     }
-    throw new EngineException(file + " is damaged. Copy this file from another node of the cluster, or remove it and"
-        + " start this node with the password of an administrator");
+    LoggerFactory.getLogger(KeyFile.class).warn("{} is damaged, so this node asks the other members for the key", file);
+    return Optional.empty();
   }
 
   /** @throws EngineException if the file cannot be written */

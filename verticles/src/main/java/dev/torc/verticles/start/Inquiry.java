@@ -1,15 +1,19 @@
 package dev.torc.verticles.start;
 
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.start.Answers;
+import dev.torc.cluster.membership.start.Answers.Answer;
+import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.Member;
-import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.gossip.GossipCodec;
 import dev.torc.cluster.wire.gossip.JoinRequest;
+import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.cluster.wire.gossip.StateRequest;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.verticles.admission.AtOnce;
+import dev.torc.verticles.admission.KeySearch;
 import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.admission.PeerCall.NoProofException;
 import dev.torc.verticles.config.NodeConfig;
@@ -18,7 +22,6 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -26,124 +29,110 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Asks other nodes for all that they know of the members, before any part of this node runs. It connects to the peer
- * ports of all of them at once.
- */
+/** The questions of a start to other nodes, with the cluster key of the data directory. */
 public final class Inquiry {
   private static final Logger LOG = LoggerFactory.getLogger(Inquiry.class);
   private static final int TIMEOUT_MILLIS = 1_000;
   private static final int JOIN_MILLIS = 15_000;
 
   private final NodeConfig config;
+  private final ClusterKey key;
+  private final KeySearch search;
   private final PeerCall call;
-  private volatile Optional<Topology> latest = Optional.empty();
 
-  /** @param state has all members that the answering node knows, itself included */
-  record Answer(Address from, GossipMessage.State state) {
-    List<Member> entries() {
-      return state.entries();
-    }
-  }
-
-  public Inquiry(NodeConfig config, ClusterKey key) {
+  public Inquiry(NodeConfig config) {
     this.config = config;
+    this.key = ClusterKey.read(config.data(), config.tls().secrets());
+    this.search = new KeySearch(config, key);
     this.call = new PeerCall(config.peer(), key);
   }
 
-  /** The address at which the other nodes reach this node. */
-  Address self() {
-    return new Address(config.announceHost().orElse(config.bind()), config.peer().port());
+  public ClusterKey key() {
+    return key;
   }
 
   /** The configured seeds, without this node. */
-  List<Address> seeds() {
+  public static List<Address> seeds(NodeConfig config) {
     return config.cluster().seeds().stream()
         .filter(seed -> seed.port() != config.client().port() || !seed.host().equals(config.bind()))
         .map(seed -> new Address(seed.host(), seed.peerPort())).toList();
   }
 
   /**
-   * Blocks for at most two seconds. Nodes that do not answer in that time are left out. The answers are in the order of
-   * the nodes.
+   * Gets the key that the other nodes demand. Blocks for some seconds at most.
+   *
+   * @return why this node cannot get it
    */
-  List<Answer> ask(Collection<Address> nodes) {
-    var questions = nodes.stream().distinct().<Callable<Optional<Answer>>>map(node -> () -> ask(node)).toList();
-    return AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList();
+  public Optional<String> findKey(StartEffect.Ask ask, boolean isRunning) {
+    if (ask.self().isPresent()) {
+      return isRunning ? Optional.empty() : search.beginAsMember(ask.self().get(), ask.members());
+    }
+    return isRunning ? search.askAsNew(ask.nodes()) : search.beginAsNew(ask.nodes());
   }
 
-  /** The members of a formed cluster that the seeds know; empty if none runs. */
+  /** Asks all nodes at once for their state. Blocks for at most two seconds, and leaves later answers out. */
+  public Answers ask(List<Address> nodes) {
+    var questions = nodes.stream().<Callable<Optional<Answer>>>map(node -> () -> ask(node)).toList();
+    return new Answers(AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList());
+  }
+
+  /**
+   * The members of a formed cluster that the seeds of a new node know; empty if none runs.
+   *
+   * @throws StartException if the cluster demands a key that this node cannot get
+   */
   public List<Member> runningCluster() {
-    return ask(seeds()).stream().flatMap(answer -> answer.entries().stream()).filter(Member::isInRing).toList();
-  }
-
-  /** The latest topology of all answers so far. */
-  public Optional<Topology> latest() {
-    return latest;
+    search.beginAsNew(seeds(config)).ifPresent(why -> {
+      throw new StartException("the cluster does not take this node in: " + why);
+    });
+    return ask(seeds(config)).all().stream().flatMap(answer -> answer.state().entries().stream())
+        .filter(Member::isInRing).toList();
   }
 
   private Optional<Answer> ask(Address node) {
     try {
-      return state(node);
+      return call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS)
+          .map(bytes -> GossipCodec.decode(bytes) instanceof GossipMessage.State it ? new Answer(node, it) : null);
     } catch (IOException | MalformedException unreached) {
       LOG.debug("{} did not answer which members it knows: {}", node, unreached.toString());
       return Optional.empty();
     }
   }
 
-  /** Empty if the node closed the connection. */
-  private Optional<Answer> state(Address node) throws IOException {
-    var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS);
-    if (answer.isEmpty() || !(GossipCodec.decode(answer.get()) instanceof GossipMessage.State state)) {
-      return Optional.empty();
-    }
-    state.topology().ifPresent(this::onTopology);
-    return Optional.of(new Answer(node, state));
-  }
-
-  private synchronized void onTopology(Topology topology) {
-    latest = latest.filter(known -> known.epoch() >= topology.epoch()).or(() -> Optional.of(topology));
-  }
-
-  /**
-   * Empty if the node does not answer. A node that ends the connection instead refuses the request.
-   *
-   * @param findKey runs if the two nodes have no key in common, before a second attempt. The node may have been down
-   *   when this one looked for the key
-   */
-  Optional<JoinRequest.Answer> join(Address node, JoinRequest request, Runnable findKey) {
+  /** Blocks. Empty if the node does not answer. A node that ends the connection instead refuses the request. */
+  public Optional<JoinRequest.Answer> join(Address node, Member self) {
+    var request = new JoinRequest(config.cluster().name(), self, config.topology().replaces(), false);
     try {
-      return join(node, request);
-    } catch (NoProofException first) {
-      findKey.run();
-    }
-    try {
-      return join(node, request);
-    } catch (NoProofException second) {
-      return Optional.of(JoinRequest.Answer.refused(second.getMessage()));
-    }
-  }
-
-  private Optional<JoinRequest.Answer> join(Address node, JoinRequest request) throws NoProofException {
-    try {
-      return Optional.of(call.ask(node, request.encode(), JOIN_MILLIS).map(JoinRequest.Answer::decode)
-          .orElseGet(() -> ended(node)));
-    } catch (ConnectException | SocketTimeoutException | MalformedException unreached) {
+      var answer = call.ask(node, request.encode(), JOIN_MILLIS).map(JoinRequest.Answer::decode);
+      answer.flatMap(JoinRequest.Answer::state).ifPresent(state -> LOG.info(
+          "{} has taken this node into the cluster of {} nodes; its part of the data follows", node,
+          state.entries().size()));
+      return answer.or(() -> ended(node));
+    } catch (ConnectException | SocketTimeoutException | MalformedException | NoProofException unreached) {
       LOG.debug("{} did not answer whether this node may join: {}", node, unreached.toString());
       return Optional.empty();
-    } catch (NoProofException other) {
-      throw other;
     } catch (SocketException | SSLException refused) {
       LOG.debug("{} ended the connection", node, refused);
-      return Optional.of(ended(node));
+      return ended(node);
     } catch (IOException unreached) {
       LOG.debug("{} did not answer whether this node may join: {}", node, unreached.toString());
       return Optional.empty();
     }
   }
 
-  private static JoinRequest.Answer ended(Address node) {
-    return JoinRequest.Answer.refused(node + " ended the connection. Either it has an older release, or the settings"
-        + " torc.tls.peers and the certificates of both nodes do not fit");
+  private static Optional<JoinRequest.Answer> ended(Address node) {
+    return Optional.of(JoinRequest.Answer.refused(node + " ended the connection before its answer. Start this node"
+        + " again"));
+  }
+
+  /** Returns at once. */
+  public void send(Address node, MemberClaim claim) {
+    Thread.ofVirtual().name("torc-claim").start(() -> {
+      try {
+        search.tell(node, claim.encode());
+      } catch (IOException | MalformedException unreached) {
+        LOG.debug("{} has not taken a claim: {}", node, unreached.toString());
+      }
+    });
   }
 }

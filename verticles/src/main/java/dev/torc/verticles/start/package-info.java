@@ -1,9 +1,7 @@
 /**
- * What a node settles with its peers before any of its parts runs: its identity, its cluster key and its membership. It
- * also asks whether its data directory is the latest.
+ * The files and the connections of a start. {@link dev.torc.cluster.membership.start.Start} makes all decisions.
  *
  * <p>
- * Read first: {@link dev.torc.verticles.start.Inquiry}, {@link dev.torc.verticles.start.FormerIdentity},
- * {@link dev.torc.verticles.start.Joining}.
+ * Read first: {@link dev.torc.verticles.start.StartFiles}, {@link dev.torc.verticles.start.Inquiry}.
  */
 package dev.torc.verticles.start;

@@ -1,9 +1,7 @@
 package dev.torc.verticles.security;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.torc.engine.config.EngineException;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,13 +40,12 @@ class ClusterKeyTest {
   }
 
   @Test
-  void aDamagedFileStopsTheStartAndIsNotShown() throws IOException {
+  void aDamagedFileGivesNoKey() throws IOException {
     started().take("made", Stage.CLOSED);
     var file = directory.resolve("torc.key");
     Files.writeString(file, Files.readString(file).replace("CLOSED", "OPEN"));
 
-    assertThatThrownBy(this::started).isInstanceOf(EngineException.class).hasMessageContaining("torc.key is damaged")
-        .hasMessageNotContaining("6d616465");
+    assertThat(started().own()).isEmpty();
   }
 
   @Test

@@ -9,14 +9,12 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 /** A node that only answers which members it knows. */
 final class TellingPeer implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
   private final AtomicReference<List<Member>> entries = new AtomicReference<>(List.of());
-  private final AtomicInteger silentFor = new AtomicInteger();
 
   TellingPeer() throws IOException {
     Thread.ofVirtual().start(this::serve);
@@ -30,18 +28,11 @@ final class TellingPeer implements AutoCloseable {
     entries.set(List.of(members));
   }
 
-  /** The first so many answers contain no members. */
-  void saysLater(int asked, Member... members) {
-    silentFor.set(asked);
-    says(members);
-  }
-
   private void serve() {
     while (!server.isClosed()) {
       try (var socket = server.accept()) {
-        var told = silentFor.getAndDecrement() > 0 ? List.<Member>of() : entries.get();
         var frames = new FrameQueue(1 << 20, 1 << 20);
-        frames.offer(GossipCodec.encode(new GossipMessage.State("torc", told, List.of())));
+        frames.offer(GossipCodec.encode(new GossipMessage.State("torc", entries.get(), List.of())));
         socket.getOutputStream().write(frames.next());
         // Waits until the asking node closes the connection. If a socket is closed with unread data, its answer is
         // lost.

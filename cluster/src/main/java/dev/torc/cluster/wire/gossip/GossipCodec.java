@@ -47,6 +47,8 @@ public final class GossipCodec {
   private static final int PING = 7;
   private static final int PONG = 8;
   private static final int STATE = 9;
+  private static final int CUT_OFF = 1;
+  private static final int FOUNDS_ALONE = 2;
   private static final int MIN_MEMBER_BYTES = 30;
   private static final int MIN_DIGEST_BYTES = 11;
   private static final int MIN_SUSPICION_BYTES = 18;
@@ -261,7 +263,8 @@ public final class GossipCodec {
     if (out.format() >= 3) {
       var access = member.access();
       out.i64(access.key().digest()).bool(access.key().hasSecret()).bool(access.key().isClosed())
-          .varint(access.certificateEndSeconds()).bool(access.isCutOff());
+          .varint(access.certificateEndSeconds())
+          .u8((access.isCutOff() ? CUT_OFF : 0) | (access.foundsAlone() && out.format() >= 5 ? FOUNDS_ALONE : 0));
     }
     if (out.format() >= 4) {
       var sentinel = member.ports().sentinel();
@@ -271,9 +274,16 @@ public final class GossipCodec {
   }
 
   private static MemberAccess access(ByteReader in) {
-    return in.format() >= 3
-        ? new MemberAccess(new MemberAccess.KeyState(in.i64(), in.bool(), in.bool()), in.varint(), in.bool())
-        : MemberAccess.NONE;
+    if (in.format() < 3) {
+      return MemberAccess.NONE;
+    }
+    var key = new MemberAccess.KeyState(in.i64(), in.bool(), in.bool());
+    long certificateEndSeconds = in.varint();
+    int flags = in.u8();
+    if (flags > (in.format() >= 5 ? CUT_OFF | FOUNDS_ALONE : CUT_OFF)) {
+      throw new MalformedException("an entry with the flags " + flags);
+    }
+    return new MemberAccess(key, certificateEndSeconds, (flags & CUT_OFF) != 0, (flags & FOUNDS_ALONE) != 0);
   }
 
   private static Member member(ByteReader in) {

@@ -36,6 +36,10 @@ public final class Warnings {
       if (!member.id().equals(view.self().id()) && !end.equals(Instant.EPOCH) && isSoon(end)) {
         warnings.add("the certificate of " + member.name() + " is valid until " + end);
       }
+      if (member.access().foundsAlone() && view.isFormed() && view.ringMembers().size() > 1) {
+        warnings.add(member.name() + " would found a second cluster on an empty disk; give it other members as"
+            + " torc.cluster.seeds, and torc.topology.join = yes");
+      }
     }
     return warnings;
   }

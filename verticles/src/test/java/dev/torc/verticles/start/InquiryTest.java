@@ -3,6 +3,8 @@ package dev.torc.verticles.start;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node starts, and its seed answers as a member of format 2, which knows no key. */
-class KeyStartTest {
+class InquiryTest {
   @TempDir
   Path directory;
   private TellingPeer seed;
@@ -44,11 +46,15 @@ class KeyStartTest {
         .withStanding(MemberState.NORMAL, 1, id);
   }
 
-  private KeyStart begun(String key, String value) {
-    var start = new KeyStart(
-        OneNode.config(directory, Map.of("cluster.seeds", "127.0.0.1:" + (seed.port() - 10_000), key, value)));
-    start.begin();
-    return start;
+  private Inquiry begun(String key, String value) {
+    var config = OneNode.config(directory, Map.of("cluster.seeds", "127.0.0.1:" + (seed.port() - 10_000), key, value));
+    var inquiry = new Inquiry(config);
+    var members = MembersFile.in(directory);
+    inquiry.findKey(new StartEffect.Ask(Inquiry.seeds(config), members.stream().findFirst(), members), false)
+        .ifPresent(why -> {
+          throw new StartException(why);
+        });
+    return inquiry;
   }
 
   private void wasClosedMember() {
@@ -83,7 +89,7 @@ class KeyStartTest {
     var start = begun("name", "n1");
 
     assertThat(start.key().stage()).isEqualTo(Stage.CLOSED);
-    assertThat(start.inquiry().ask(start.inquiry().seeds())).isEmpty();
+    assertThat(start.ask(List.of(new Address("127.0.0.1", seed.port()))).all()).isEmpty();
   }
 
   @Test

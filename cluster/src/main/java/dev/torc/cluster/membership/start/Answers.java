@@ -1,0 +1,82 @@
+package dev.torc.cluster.membership.start;
+
+import dev.torc.cluster.disk.DiskReport;
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.Founding;
+import dev.torc.cluster.message.GossipMessage.State;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Topology;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The answers of one round of questions. They may come from members of several clusters, and from founders. */
+public record Answers(List<Answer> all) {
+
+  /** @param from the address that was asked */
+  public record Answer(Address from, State state) {
+    /**
+     * The id of the answering node's cluster; 0 if it has none. A founder has one when it has published its set. A
+     * member counts when it has read its topology.
+     */
+    long cluster() {
+      var entries = state.entries();
+      if (state.topology().isPresent()) {
+        return entries.stream().mapToLong(Member::founders).filter(it -> it != 0).findFirst().orElse(0);
+      }
+      long digest = Founding.digest(entries);
+      return entries.stream().anyMatch(it -> it.founders() == digest && it.state() == MemberState.FOUNDING)
+          ? digest
+          : 0;
+    }
+
+    /** False for an answer of format 4, which does not name its sender. */
+    boolean isFrom(NodeId node) {
+      return state.disks().map(DiskReport::from).filter(node::equals).isPresent();
+    }
+
+    long epoch() {
+      return state.topology().map(Topology::epoch).orElse(0L);
+    }
+  }
+
+  public Answers {
+    all = List.copyOf(all);
+  }
+
+  Answers where(Predicate<Answer> isKept) {
+    return new Answers(all.stream().filter(isKept).toList());
+  }
+
+  Answers of(long cluster) {
+    return where(answer -> answer.cluster() == cluster);
+  }
+
+  /** The ids of the clusters that have answered. */
+  List<Long> clusters() {
+    return all.stream().map(Answer::cluster).filter(cluster -> cluster != 0).distinct().toList();
+  }
+
+  /** The answer with the latest topology. */
+  Optional<Answer> latest() {
+    return all.stream().max(Comparator.comparingLong(Answer::epoch));
+  }
+
+  Optional<Topology> topology() {
+    return latest().flatMap(answer -> answer.state.topology());
+  }
+
+  Stream<Member> entries() {
+    return all.stream().flatMap(answer -> answer.state.entries().stream())
+        .filter(entry -> entry.state() != MemberState.LEFT);
+  }
+
+  /** The latest entry of that member. */
+  Optional<Member> entry(NodeId id) {
+    return entries().filter(entry -> entry.id().equals(id)).reduce((a, b) -> a.isOverriddenBy(b) ? b : a);
+  }
+}

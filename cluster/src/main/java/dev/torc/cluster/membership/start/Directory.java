@@ -1,0 +1,69 @@
+package dev.torc.cluster.membership.start;
+
+import dev.torc.cluster.copies.DirectoryLabel;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.wire.gossip.MemberClaim;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the small files of a data directory say.
+ *
+ * @param label empty if the directory has no lasting identity, or if that file is damaged
+ * @param founder the id under which the node looks for other founders, until it has a lasting identity
+ * @param members empty until the node has joined, or has published its set of founders
+ * @param claim by which another cluster has ended the node's work
+ * @param hasLeft whether it holds the files of a node that has left its cluster
+ */
+public record Directory(Optional<DirectoryLabel> label, Optional<NodeId> founder, List<Member> members,
+    Optional<Topology> topology, Origin origin, Optional<MemberClaim> claim, boolean hasLeft) {
+
+  public static final Directory EMPTY = new Directory(Optional.empty(), Optional.empty(), List.of(), Optional.empty(),
+      Origin.UNKNOWN, Optional.empty(), false);
+
+  /**
+   * How the directory has entered its cluster.
+   *
+   * @param sinceMillis wall time; 0 if that was before format 5, or by a restore
+   */
+  public record Origin(long sinceMillis, boolean isFounder) {
+    public static final Origin UNKNOWN = new Origin(0, false);
+  }
+
+  public Directory {
+    members = List.copyOf(members);
+  }
+
+  /** The entry of the node itself; empty if the directory belongs to no cluster. */
+  Optional<Member> self() {
+    return label.flatMap(it -> members.stream().filter(member -> member.id().equals(it.id())).findFirst())
+        .filter(any -> cluster() != 0);
+  }
+
+  boolean hasId(NodeId id) {
+    return label.map(DirectoryLabel::id).or(() -> founder).equals(Optional.of(id));
+  }
+
+  /** The id of its cluster; 0 if it has none. */
+  long cluster() {
+    return members.stream().mapToLong(Member::founders).filter(founders -> founders != 0).findFirst().orElse(0);
+  }
+
+  boolean isFormed() { return self().filter(it -> it.state() == MemberState.NORMAL).isPresent(); }
+
+  /** Whether no other member is left that could answer. */
+  boolean isAlone() {
+    return others().stream()
+        .allMatch(other -> topology.flatMap(it -> it.member(other.id())).filter(TopologyMember::isDead).isPresent());
+  }
+
+  /** The members without the node itself. */
+  List<Member> others() {
+    var self = self();
+    return members.stream().filter(it -> !self.equals(Optional.of(it)) && it.state() != MemberState.LEFT).toList();
+  }
+}

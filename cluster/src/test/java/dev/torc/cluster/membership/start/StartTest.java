@@ -1,0 +1,303 @@
+package dev.torc.cluster.membership.start;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.copies.DirectoryLabel;
+import dev.torc.cluster.disk.DiskReport;
+import dev.torc.cluster.disk.KnownDisks;
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.start.Answers.Answer;
+import dev.torc.cluster.membership.start.Directory.Origin;
+import dev.torc.cluster.message.GossipMessage.State;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.message.MemberState;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.gossip.MemberClaim;
+import dev.torc.cluster.wire.gossip.MemberClaim.Named;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Single decisions of a start. OperatorSimulationTest has whole clusters. */
+class StartTest {
+  private static final long CLUSTER = 17;
+  private static final Member SELF = member(1, 3);
+  private static final Member PEER = member(2, 1);
+
+  private final List<Answer> answers = new ArrayList<>();
+  private Directory directory = Directory.EMPTY;
+  private Start start = start(false);
+  private boolean holdsWrites;
+  private long millis;
+
+  private static Member member(int number, long generation) {
+    return at(number, generation, "host" + number);
+  }
+
+  private static Member at(int number, long generation, String host) {
+    return Member.founding(new NodeId(number), "n" + number, generation, host, 7_001, 17_001, "", "", 1)
+        .withStanding(MemberState.NORMAL, CLUSTER, number);
+  }
+
+  private static Member foreign(Member member) {
+    return member.withStanding(MemberState.NORMAL, CLUSTER + 1, member.position());
+  }
+
+  private static Start start(boolean joins) {
+    return new Start(new StartConfig("torc", "n1", Address.of(SELF), List.of(Address.of(PEER)), joins),
+        new SplittableRandom(1));
+  }
+
+  private static Topology topology(long epoch, Member... members) {
+    var first = Topology.first(Ring.of(Stream.of(members).map(Member::ringMember).toList(), 1));
+    return first.without(first.members(), epoch);
+  }
+
+  private void isMemberIn(long epoch) {
+    directory = new Directory(Optional.of(new DirectoryLabel(SELF.id(), SELF.generation(), KnownDisks.NONE)),
+        Optional.empty(), List.of(SELF, PEER), Optional.of(topology(epoch, SELF, PEER)), Origin.UNKNOWN,
+        Optional.empty(), false);
+  }
+
+  private void holds(List<Member> members, Origin origin) {
+    directory = new Directory(directory.label(), directory.founder(), members, directory.topology(), origin,
+        directory.claim(),
+        directory.hasLeft());
+  }
+
+  /** The first member answers, and is the only node that does. */
+  private void answer(long epoch, Member... members) {
+    answers.clear();
+    alsoAnswer(Address.of(members[0]), epoch, members);
+  }
+
+  private void alsoAnswer(Address at, long epoch, Member... members) {
+    answers.add(new Answer(at, new State("torc", List.of(members), List.of(), Optional.of(topology(epoch, members)),
+        Optional.of(new DiskReport(members[0].id(), KnownDisks.NONE)))));
+  }
+
+  private List<String> round() {
+    millis += Start.ROUND_MILLIS;
+    return perform(start.onTick(List.of(), any -> true, new Moment(millis, millis)));
+  }
+
+  /** Returns the effects that change something. */
+  private List<String> perform(List<StartEffect> first) {
+    var done = new ArrayList<String>();
+    for (var effects = new ArrayDeque<>(first); !effects.isEmpty();) {
+      switch (effects.remove()) {
+        case StartEffect.Read read -> effects.addAll(start.onDirectory(directory));
+        case StartEffect.CheckWrites check -> effects.addAll(start.onWrites(holdsWrites));
+        case StartEffect.Ask ask -> effects.addAll(start.onAnswers(
+            new Answers(answers).where(it -> ask.nodes().contains(it.from())), Optional.empty(),
+            new Moment(millis, millis)));
+        case StartEffect.RestoreIdentity it -> {
+          done.add("RestoreIdentity " + it.self().generation());
+          isMemberIn(1);
+        }
+        case StartEffect.KeepClaim it ->
+          directory = new Directory(directory.label(), directory.founder(), directory.members(),
+              directory.topology(), directory.origin(), Optional.of(it.claim()), false);
+        case StartEffect.KeepOrigin it -> holds(directory.members(), it.origin());
+        case StartEffect.Open open -> done.add(open.role().name());
+        case StartEffect.TakeOver it -> done.add("TakeOver " + it.former().generation());
+        case StartEffect.Fail it -> done.add("Fail: " + it.reason());
+        case StartEffect other -> done.add(other.getClass().getSimpleName());
+      }
+    }
+    return done;
+  }
+
+  private static MemberClaim claim(Member claimed, long sinceMillis) {
+    return new MemberClaim("torc", CLUSTER + 1, sinceMillis, Named.of(claimed), Named.of(PEER), PEER.id());
+  }
+
+  @Test
+  void anEmptyNodeTakesOverTheLatestEntryThatAnyMemberHasOfItsNameAndAddress() {
+    var third = member(3, 1);
+    answer(1, PEER, SELF, third);
+    alsoAnswer(Address.of(third), 1, third, PEER, member(1, 9));
+
+    assertThat(round()).containsExactly("TakeOver 9", "MEMBER");
+  }
+
+  @Test
+  void aMemberWithThisNameAtAnotherAddressIsAnotherNode() {
+    answer(1, PEER, at(1, 3, "elsewhere"));
+
+    assertThat(round()).singleElement().asString().contains("the cluster runs already", "torc join");
+  }
+
+  @Test
+  void aNodeThatALaterEpochLacksIsNoFormerIdentity() {
+    var third = member(3, 1);
+    start = start(true);
+    answer(1, PEER, SELF, third);
+    alsoAnswer(Address.of(third), 2, third, PEER);
+
+    assertThat(round()).containsExactly("Join");
+  }
+
+  @Test
+  void aNodeThatIsToJoinWaitsForAsLongAsItsSeedsAreSilent() {
+    start = start(true);
+
+    assertThat(round()).containsExactly("Wait", "WAITING");
+    assertThat(Stream.generate(this::round).limit(1_000)).allMatch(List::isEmpty);
+    answer(1, PEER, SELF);
+    assertThat(round()).containsExactly("Close", "TakeOver 3", "MEMBER");
+  }
+
+  @Test
+  void aFounderDoesNotTakeItselfOverWhenItsClusterFormsDuringARound() {
+    assertThat(round()).containsExactly("FOUNDER");
+    directory = new Directory(Optional.empty(), Optional.of(SELF.id()), List.of(), Optional.empty(),
+        directory.origin(), Optional.empty(), false);
+    answer(1, PEER, SELF);
+
+    assertThat(round()).isEmpty();
+  }
+
+  @Test
+  void aNodeThatTwoClustersKnowWaits() {
+    var third = member(3, 1);
+    answer(1, PEER, SELF, third);
+    alsoAnswer(Address.of(third), 1, foreign(third), foreign(SELF));
+
+    assertThat(round()).containsExactly("Wait", "WAITING");
+  }
+
+  @Test
+  void recordsWithoutAnIdentityFoundNoCluster() {
+    holdsWrites = true;
+
+    assertThat(Stream.generate(this::round).limit(20).flatMap(List::stream)).singleElement().asString()
+        .contains("holds records, but no identity");
+  }
+
+  @Test
+  void aLostIdentityIsRestoredFromTheMembers() {
+    holds(List.of(SELF, PEER), Origin.UNKNOWN);
+
+    assertThat(round()).containsExactly("RestoreIdentity 3", "IN_DOUBT");
+  }
+
+  @Test
+  void inTheDirectoryOfANodeThatLeftOnlyAJoiningNodeStarts() {
+    directory = new Directory(Optional.empty(), Optional.empty(), List.of(), Optional.empty(), Origin.UNKNOWN,
+        Optional.empty(), true);
+    answer(2, PEER);
+
+    assertThat(round()).singleElement().asString().contains("has left its cluster");
+    start = start(true);
+    assertThat(round()).containsExactly("Join");
+  }
+
+  @Test
+  void onlyALaterEpochOfItsOwnClusterRemovesAMember() {
+    isMemberIn(3);
+    answer(2, PEER);
+    assertThat(round()).containsExactly("IN_DOUBT");
+    answer(9, foreign(PEER));
+    assertThat(round()).isEmpty();
+    answer(4, PEER);
+    assertThat(round()).hasSize(3).startsWith("Close", "Remove");
+  }
+
+  @Test
+  void aNodeWhoseSeedsNameItselfDoesNotConfirmItself() {
+    isMemberIn(1);
+    assertThat(round()).containsExactly("IN_DOUBT");
+    alsoAnswer(Address.of(PEER), 1, SELF, PEER);
+    assertThat(round()).isEmpty();
+    answer(1, PEER, SELF);
+    assertThat(round()).containsExactly("Confirm");
+  }
+
+  @Test
+  void aNodeOfFormat4ThatHasJoinedIsNoOlderCopyOfItself() {
+    isMemberIn(2);
+    holds(List.of(member(1, 4), PEER), Origin.UNKNOWN);
+    answer(2, PEER, member(1, 4));
+
+    assertThat(round()).containsExactly("MEMBER");
+  }
+
+  @Test
+  void theEntryOfThisRunIsNoLaterLifeButAnotherOneOfItsGenerationIs() {
+    isMemberIn(1);
+    round();
+    holds(List.of(member(1, 4).inLife(5), PEER), Origin.UNKNOWN);
+    answer(1, PEER, member(1, 4).inLife(5));
+    assertThat(round()).containsExactly("Confirm");
+
+    start = start(false);
+    answers.clear();
+    isMemberIn(1);
+    round();
+    holds(List.of(member(1, 4).inLife(5), PEER), Origin.UNKNOWN);
+    answer(1, PEER, member(1, 4).inLife(6));
+    assertThat(round()).containsExactly("Close", "Supersede", "MEMBER");
+  }
+
+  @Test
+  void aCopyDoesNotStartWhileTheOriginalAnswers() {
+    var original = at(1, 3, "elsewhere");
+    isMemberIn(1);
+    answer(1, PEER, original);
+    alsoAnswer(Address.of(original), 1, original, PEER);
+
+    assertThat(round()).singleElement().asString().contains("another process runs as this node", "elsewhere:17001");
+  }
+
+  @Test
+  void aNodeThatHasMovedWaitsUntilItsHeartbeatsFromTheFormerAddressEnd() {
+    isMemberIn(1);
+    for (int beat = 0; beat < 100; beat++) {
+      answer(1, PEER, at(1, 3, "elsewhere").withHeartbeat(beat / 4));
+      assertThat(round()).isSubsetOf("IN_DOUBT");
+    }
+
+    assertThat(Stream.generate(this::round).limit(10).flatMap(List::stream)).containsExactly("Confirm");
+  }
+
+  @Test
+  void aNodeThatHasStoppedInOrderMovesAtOnce() {
+    isMemberIn(1);
+    answer(1, PEER, at(1, 3, "elsewhere").withService(Member.Service.STOPPING));
+
+    assertThat(round()).containsExactly("MEMBER");
+  }
+
+  @Test
+  void aFounderGivesWayOnlyToAnOlderClusterThatNamesItsNameAndAddress() {
+    isMemberIn(1);
+    holds(List.of(SELF), new Origin(1_000, true));
+    holdsWrites = true;
+    round();
+    round();
+
+    assertThat(perform(start.onClaim(claim(SELF, 1_001)))).isEmpty();
+    assertThat(perform(start.onClaim(claim(at(1, 1, "elsewhere"), 999)))).isEmpty();
+    assertThat(perform(start.onClaim(claim(at(4, 1, "host1"), 999)))).isEmpty();
+    assertThat(perform(start.onClaim(claim(SELF, 999)))).hasSize(2).startsWith("Close").last().asString()
+        .contains("the cluster 11", "the older cluster 12", "torc.claim");
+  }
+
+  @Test
+  void aMemberThatHasNotFoundedItsClusterNeverGivesWay() {
+    isMemberIn(1);
+    holds(List.of(SELF), new Origin(1_000, false));
+    round();
+    round();
+
+    assertThat(perform(start.onClaim(claim(SELF, 0)))).isEmpty();
+  }
+}
