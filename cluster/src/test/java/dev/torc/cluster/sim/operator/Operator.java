@@ -1,0 +1,305 @@
+package dev.torc.cluster.sim.operator;
+
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.ring.TopologyMember;
+import dev.torc.cluster.ring.TopologyMember.Standing;
+import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.topology.OperatorChange;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.acl.UserChange;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * An operator who errs. It sets a cluster up in one of the ways of the manual. Then it makes one mistake after another,
+ * while processes are killed at any step. After each mistake it puts the volumes back, and the cluster must serve
+ * again. So a majority of the real disks exists at all times.
+ */
+final class Operator {
+  private static final long WELL_MILLIS = 90_000;
+  private static final int MAX_MEMBERS = 5;
+  private static final List<Address> FOUNDERS = List.of(Site.address("n1"), Site.address("n2"), Site.address("n3"));
+
+  enum Mistake {
+    /** Some or all nodes stop, and start in any order. */
+    RESTART,
+    NO_VOLUME,
+    OLD_COPY,
+    CLONE,
+    JOIN,
+    LEAVE,
+    REPLACE
+  }
+
+  final Site site;
+  private final SimKernel kernel;
+  private final Client client;
+  /** The machines that are meant to run. */
+  private final List<Machine> members = new ArrayList<>();
+
+  Operator(long seed, StartMutant mutant) {
+    this.site = new Site(seed, mutant);
+    this.kernel = site.kernel;
+    this.client = new Client(site);
+  }
+
+  void run(List<Mistake> mistakes) {
+    if (kernel.happens(0.5)) {
+      foundWithThree();
+    } else {
+      growFromOne();
+    }
+    for (var mistake : mistakes) {
+      site.trace("=== " + mistake);
+      site.hasOtherDisks = List.of(Mistake.NO_VOLUME, Mistake.OLD_COPY, Mistake.CLONE).contains(mistake);
+      client.writesAnywhere = kernel.happens(0.5);
+      double fragility = kernel.happens(0.5) ? 0.03 : 0;
+      members.forEach(machine -> machine.fragility = mistake == Mistake.CLONE ? 0 : fragility);
+      switch (mistake) {
+        case RESTART -> restart(some());
+        case NO_VOLUME -> startWithoutVolumes();
+        case OLD_COPY -> returnToCopy();
+        case CLONE -> startClone();
+        case JOIN -> join("");
+        case LEAVE -> leave();
+        case REPLACE -> replace();
+      }
+      awaitWell();
+    }
+  }
+
+  private void foundWithThree() {
+    FOUNDERS.forEach(it -> members.add(site.add(it.host(), new Machine.Settings(it.host(), FOUNDERS, 3, false, ""))));
+    for (var founder : shuffled(members)) {
+      founder.start();
+      pause(2_000);
+      if (kernel.happens(0.5)) {
+        any(members).crash();
+      }
+    }
+    awaitWell();
+  }
+
+  private void growFromOne() {
+    members.add(site.add("n1", new Machine.Settings("n1", kernel.happens(0.5) ? FOUNDERS : List.of(), 1, false, "")));
+    awaitWell();
+    while (members.size() < Site.REPLICAS) {
+      members.add(newcomer(""));
+      awaitWell();
+    }
+  }
+
+  private Machine newcomer(String replaces) {
+    var name = "n" + (site.machines.size() + 1);
+    var seeds = new ArrayList<>(FOUNDERS);
+    members.stream().map(it -> it.address).filter(it -> !seeds.contains(it)).forEach(seeds::add);
+    return site.add(name, new Machine.Settings(name, seeds, 1, true, replaces));
+  }
+
+  private void restart(List<Machine> machines) {
+    stopInTurn(machines);
+    startInAnyOrder(machines);
+  }
+
+  /** The machines that stop first miss writes. */
+  private void stopInTurn(List<Machine> machines) {
+    for (var machine : shuffled(machines)) {
+      machine.stop();
+      pause(3_000);
+    }
+  }
+
+  private void startInAnyOrder(List<Machine> machines) {
+    for (var machine : shuffled(machines)) {
+      machine.start();
+      pause(4_000);
+    }
+  }
+
+  private void startWithoutVolumes() {
+    var empty = some();
+    var stopped = kernel.happens(0.5) ? members : empty;
+    stopInTurn(stopped);
+    var volumes = empty.stream().map(it -> it.volume).toList();
+    for (int times = kernel.happens(0.2) ? 2 : 1; times > 0; times--) {
+      empty.forEach(Machine::stop);
+      empty.forEach(machine -> machine.volume = new Volume(site));
+      startInAnyOrder(stopped);
+      makeUsers();
+      pause(16_000);
+    }
+    boolean isAtOnce = kernel.happens(0.3);
+    if (isAtOnce) {
+      empty.forEach(Machine::stop);
+    }
+    for (var machine : shuffled(empty)) {
+      machine.stop();
+      machine.volume = volumes.get(empty.indexOf(machine));
+      machine.start();
+      pause(isAtOnce ? 500 : 8_000);
+    }
+  }
+
+  /** A cluster that was founded by mistake reaches a later epoch than the first one. */
+  private void makeUsers() {
+    var stranger = members.stream().filter(it -> it.node != null && it.node.cluster() != site.cluster).findFirst();
+    for (int user = 0; stranger.isPresent() && stranger.get().node != null && user <= site.latest().epoch(); user++) {
+      stranger.get().node.topologies.change(
+          new OperatorChange.ChangeUsers(new UserChange.Set(Bytes.of("user" + user), List.of(), false)), any -> {});
+      kernel.runUntil(kernel.now() + 50);
+    }
+  }
+
+  /** All peers have seen the node run beyond its snapshot. Otherwise no node can know that it is one. */
+  private void returnToCopy() {
+    var machine = any(members);
+    var snapshot = machine.volume.copy();
+    kernel.runUntil(kernel.now() + (kernel.happens(0.3) ? 25_000 : 5_000));
+    var stopped = new ArrayList<>(some());
+    stopped.remove(machine);
+    stopped.add(machine);
+    stopInTurn(stopped);
+    machine.volume = snapshot;
+    startInAnyOrder(stopped);
+  }
+
+  private void startClone() {
+    var original = any(members);
+    var clone = site.add("copy" + site.machines.size(), original.settings);
+    clone.volume = original.volume.copy();
+    int closings = original.closings;
+    boolean isUnheard = kernel.happens(0.4);
+    pause(4_000);
+    site.isolated.add(isUnheard ? original : clone);
+    clone.start();
+    pause(15_000);
+    site.isolated.clear();
+    kernel.runUntil(kernel.now() + 30_000);
+    Law.THE_ORIGINAL_STAYS.require(isUnheard || original.closings == closings, original + " was disturbed");
+    Law.THE_ORIGINAL_STAYS.require(
+        original.node != null && !original.node.isInDoubt() && clone.failure.contains("is a copy"),
+        original + ": " + original.failure + "; its copy: " + clone.failure);
+    clone.stop();
+  }
+
+  /** A member misses the join, and then all nodes start in any order. */
+  private void join(String replaces) {
+    if (members.size() >= MAX_MEMBERS) {
+      leave();
+      return;
+    }
+    var absent = kernel.happens(0.2) ? members : replaces.isEmpty() ? List.of(any(members)) : List.<Machine>of();
+    absent.forEach(Machine::stop);
+    var newcomer = newcomer(replaces);
+    newcomer.fragility = kernel.happens(0.5) ? 0.1 : 0;
+    members.add(newcomer);
+    newcomer.start();
+    pause(8_000);
+    restart(kernel.happens(0.6) ? members : some());
+  }
+
+  private void leave() {
+    if (members.size() <= Site.REPLICAS) {
+      join("");
+      awaitWell();
+    }
+    var leaving = any(members);
+    var id = leaving.id().orElseThrow();
+    members.remove(leaving);
+    await("the leave begins", () -> {
+      members.stream().filter(it -> it.node != null).findFirst()
+          .ifPresent(by -> by.node.topologies.change(new OperatorChange.Stand(id, Standing.OUT), any -> {}));
+      return site.latest().member(id).filter(TopologyMember::isIn).isEmpty();
+    });
+    pause(3_000);
+    var stopped = new ArrayList<>(some());
+    stopped.add(leaving);
+    restart(stopped);
+    awaitRemoved(leaving);
+  }
+
+  /** The replaced machine is switched on again later. */
+  private void replace() {
+    var dead = any(members);
+    dead.stop();
+    members.remove(dead);
+    kernel.runUntil(kernel.now() + 5_000);
+    join(dead.settings.name());
+    awaitWell();
+    dead.start();
+    awaitRemoved(dead);
+  }
+
+  private void awaitRemoved(Machine machine) {
+    members.forEach(Machine::start);
+    site.machines.forEach(it -> it.fragility = 0);
+    await(machine + " sets its files aside", () -> machine.volume.hasLeft);
+    machine.stop();
+  }
+
+  private void awaitWell() {
+    site.machines.forEach(machine -> machine.fragility = 0);
+    members.forEach(Machine::start);
+    await("all members are well", this::isWell);
+    client.isPaused = true;
+    await("all keys are read", () -> {
+      if (isWell()) {
+        client.readAll(any(members).node);
+        kernel.runUntil(kernel.now() + 100);
+      }
+      return isWell() && client.unread() == 0;
+    });
+    client.isPaused = false;
+    // The peers learn each other's disks, and the client writes some keys.
+    kernel.runUntil(kernel.now() + 2_000);
+  }
+
+  private boolean isWell() {
+    var latest = site.latest();
+    return latest != null && latest.members().size() == members.size() && latest.slotsMoving() == 0
+        && latest.members().stream().allMatch(member -> member.isIn() && !member.isChanging())
+        && members.stream().map(it -> it.node)
+            .allMatch(node -> node != null && node.cluster() == site.cluster && !node.isInDoubt()
+                && node.topologies.latest().filter(it -> it.epoch() == latest.epoch()).isPresent()
+                && !node.replica.isCatchingUp() && node.replica.links() == members.size() - 1);
+  }
+
+  private void await(String what, BooleanSupplier holds) {
+    for (long endMillis = kernel.now() + WELL_MILLIS; !holds.getAsBoolean(); kernel.runUntil(kernel.now() + 500)) {
+      if (kernel.now() > endMillis) {
+        Law.THE_CLUSTER_SERVES_AGAIN.require(false, "not in time: " + what + "; " + site.latest() + "; "
+            + site.machines.stream().map(Operator::described).toList());
+      }
+    }
+  }
+
+  private static String described(Machine machine) {
+    var node = machine.node;
+    return machine + " " + machine.id().orElse(null) + (node == null
+        ? " is closed: " + machine.failure
+        : (node.cluster() == machine.site.cluster ? "" : " is no member: " + machine.failure)
+            + (node.isInDoubt() ? " is in doubt" : "") + (node.replica.isCatchingUp() ? " catches up" : "") + " with "
+            + node.replica.links() + " links in epoch " + node.topologies.latest().map(it -> it.epoch()).orElse(0L));
+  }
+
+  private void pause(long mostMillis) {
+    kernel.runUntil(kernel.now() + kernel.between(0, kernel.happens(0.3) ? mostMillis / 10 : mostMillis));
+  }
+
+  /** At least one member, and often all. */
+  private List<Machine> some() {
+    return shuffled(members).subList(0, kernel.happens(0.3) ? members.size() : (int) kernel.between(1, members.size()));
+  }
+
+  private Machine any(List<Machine> machines) {
+    return machines.get((int) kernel.between(0, machines.size() - 1));
+  }
+
+  private List<Machine> shuffled(List<Machine> machines) {
+    var shuffled = new ArrayList<>(machines);
+    Collections.shuffle(shuffled, kernel.random());
+    return shuffled;
+  }
+}

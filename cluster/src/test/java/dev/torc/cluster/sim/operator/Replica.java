@@ -1,0 +1,281 @@
+package dev.torc.cluster.sim.operator;
+
+import dev.torc.cluster.antientropy.AntiEntropy;
+import dev.torc.cluster.commit.ledger.KeyLocks;
+import dev.torc.cluster.commit.ledger.Ledger;
+import dev.torc.cluster.commit.ledger.LedgerStore;
+import dev.torc.cluster.commit.ledger.RecordTask;
+import dev.torc.cluster.coordination.Coordinator;
+import dev.torc.cluster.copies.DiskWatch;
+import dev.torc.cluster.disk.Disk;
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.hint.HintedHandoff;
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.reaping.Reaper;
+import dev.torc.cluster.recovery.CatchUp;
+import dev.torc.cluster.recovery.CatchUpConfig;
+import dev.torc.cluster.recovery.LossWatch;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.sim.cluster.SimNetwork;
+import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.MemoryReplicaStore;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.topology.GivenSlots;
+import dev.torc.cluster.topology.MoveWatch;
+import dev.torc.cluster.topology.NewSlots;
+import dev.torc.cluster.upkeep.BackgroundTask;
+import dev.torc.cluster.upkeep.Upkeep;
+import dev.torc.protocol.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The data of a running node: the real coordinator, ledger and background tasks, with their links to the peers. */
+final class Replica implements LedgerStore {
+  private static final long TIMEOUT_MILLIS = SimConfig.COORDINATOR.timeoutMillis();
+  private static final Supplier<List<Integer>> COUNTS = () -> List.of(0);
+
+  private final Node node;
+  private final Site site;
+  private final Volume volume;
+  private final MemoryReplicaStore store;
+  private final Coordinator coordinator;
+  private final Upkeep upkeep;
+  private final Ledger<Long> ledger;
+  private final ArrayDeque<RecordTask.Done> done = new ArrayDeque<>();
+  private final TreeMap<Long, Consumer<Outcome>> clients = new TreeMap<>();
+  /** The nodes at the other ends of the open links, and of the incoming connections. */
+  private final TreeMap<NodeId, Node> links = new TreeMap<>();
+  private final List<Node> origins = new ArrayList<>();
+  private Ring ring = Ring.empty();
+  private ProofState proof = ProofState.NONE;
+  private long requests;
+
+  Replica(Node node) {
+    this.node = node;
+    this.site = node.site;
+    this.volume = node.machine.volume;
+    var clock = new HybridClock(Hlc.atMillis(site.now().wallMillis()), Site.SKEW_MILLIS);
+    volume.open(clock);
+    this.store = volume.store;
+    this.ledger = new Ledger<>(this, new KeyLocks(new TreeMap<>(), new TreeMap<>()), Site.SKEW_MILLIS);
+    volume.rows.forEach((name, value) -> ledger.load(name, value, site.now()));
+    this.coordinator = new Coordinator(node.id, SimConfig.COORDINATOR, clock, ring, site.kernel.split());
+    coordinator.onSlots(store::isCatchingUp);
+    coordinator.onFormat(Format.CURRENT);
+    coordinator.onProof(store::needsProof, () -> proof);
+    this.upkeep = new Upkeep(node.id, clock, site.kernel.split(), tasks());
+  }
+
+  private List<BackgroundTask> tasks() {
+    var catchUp = new CatchUp(
+        new CatchUpConfig(4, 300, 600, TIMEOUT_MILLIS, TIMEOUT_MILLIS, Site.SKEW_MILLIS, 1 << 20, 1 << 20), store,
+        store.trees(), COUNTS, store.disks()::known, state -> {});
+    Consumer<ProofState> onProof = state -> proof = state;
+    return List.of(new AntiEntropy(SimConfig.ANTI_ENTROPY, store.trees(), catchUp::isTakingIn, round -> {}),
+        new HintedHandoff(SimConfig.MANY_HINTS, key -> 0, tally -> {}),
+        new LossWatch(store, COUNTS, peer -> links.containsKey(peer) && links.get(peer).replica.isCatchingUp(),
+            onProof.andThen(catchUp::onProof)),
+        new DiskWatch(store.disks()::known, TIMEOUT_MILLIS, peer -> node.machine.post(node,
+            start -> start.onOutlived(node.gossiper.self().generation(), node.gossiper.members()))),
+        catchUp, new Reaper(SimConfig.calm(3, SimConfig.Sync.ALWAYS, 0).reaping(), key -> 0),
+        new NewSlots(store, COUNTS), new GivenSlots(store.trees(), key -> 0, 1 << 20),
+        new MoveWatch(COUNTS, 400, progress -> node.topologies.onProgress(progress)));
+  }
+
+  boolean isCatchingUp() { return store.isCatchingUp(); }
+
+  int links() {
+    return links.size();
+  }
+
+  void onRing(Ring latest) {
+    ring = latest;
+    store.onRing(ring, node.id);
+    apply(coordinator.onRing(ring, site.now()));
+    apply(upkeep.onRing(ring, site.now()));
+  }
+
+  void onTick() {
+    var peers = new TreeSet<>(links.keySet());
+    node.gossiper.members().forEach(member -> peers.add(member.id()));
+    peers.remove(node.id);
+    peers.forEach(this::review);
+    apply(coordinator.onTick(site.now()));
+    apply(upkeep.onTick(site.now()));
+    vote(List.of());
+  }
+
+  /** A link is open while gossip hears the peer, and while that process admits this node. */
+  private void review(NodeId peer) {
+    var other = node.member(peer).filter(any -> node.gossiper.alive(peer))
+        .flatMap(member -> site.running(Address.of(member)))
+        .filter(it -> it.id.equals(peer) && it.replica.admits(node.id)).orElse(null);
+    if (links.get(peer) != other && links.remove(peer) != null) {
+      apply(coordinator.onPeerDown(peer, site.now()));
+      apply(upkeep.onPeerDown(peer, site.now()));
+    }
+    if (other != null && links.put(peer, other) == null) {
+      coordinator.onPeerUp(peer);
+      apply(upkeep.onPeerUp(peer, site.now()));
+    }
+  }
+
+  private boolean admits(NodeId peer) {
+    return (!node.isInDoubt() || site.mutant == StartMutant.GOSSIPS_IN_DOUBT)
+        && ring.topology().filter(it -> it.epoch() > Topology.FIRST_EPOCH && !it.hasMember(peer)).isEmpty();
+  }
+
+  void ask(Request request, Consumer<Outcome> then) {
+    clients.put(++requests, then);
+    apply(coordinator.onRequest(requests, request, site.now()));
+  }
+
+  void send(NodeId to, PeerMessage message) {
+    var other = links.get(to);
+    if (other != null) {
+      deliver(other, message);
+      return;
+    }
+    SimNetwork.parts(message).forEach(part -> later(() -> {
+      apply(coordinator.onUndelivered(part.id(), site.now()));
+      apply(upkeep.onUndelivered(part.id(), site.now()));
+    }));
+  }
+
+  private void deliver(Node to, PeerMessage message) {
+    site.send(node, to.machine.address, other -> {
+      if (other == to) {
+        to.replica.receive(node, message);
+      }
+    });
+  }
+
+  private void receive(Node from, PeerMessage message) {
+    if (message instanceof PeerMessage.OfTopology it) {
+      node.topologies.onMessage(it.from(), it.message());
+    } else if (!SimNetwork.isAsk(message) || admits(from.id)) {
+      if (!origins.contains(from)) {
+        origins.add(from);
+      }
+      apply(coordinator.onPeerMessage(origins.indexOf(from), message, site.now()));
+      apply(upkeep.onPeerMessage(message, site.now()));
+    }
+  }
+
+  private void apply(List<Effect> effects) {
+    for (var effect : effects) {
+      switch (effect) {
+        case Effect.Send send -> send(send.to(), send.message());
+        case Effect.Answer answer -> deliver(origins.get((int) answer.origin()), answer.message());
+        case Effect.Store it when EpochStep.within(it.step()) instanceof BatchStep step ->
+          later(() -> vote(List.of(new Ledger.Asked<>(it.ticket(), step))));
+        case Effect.Store it -> later(() -> onStored(it.ticket(), perform(List.of(it.step())).getFirst()));
+        case Effect.Reply reply -> clients.remove(reply.request()).accept(reply.outcome());
+        case Effect.Announce announce -> site.count(announce.event().name());
+        case Effect.Begin begin -> later(() -> ask(begin.request(),
+            outcome -> later(() -> apply(upkeep.onOutcome(begin.ticket(), outcome, site.now())))));
+        case Effect.Execute execute -> throw new AssertionError("no client sends an ordered command");
+      }
+    }
+  }
+
+  private void vote(List<Ledger.Asked<Long>> steps) {
+    ledger.perform(steps, site.now()).forEach(answered -> onStored(answered.to(), answered.answer()));
+  }
+
+  private void onStored(long ticket, StoreAnswer answer) {
+    apply(coordinator.onStored(new long[] {ticket}, List.of(answer), site.now()));
+    apply(upkeep.onStored(new long[] {ticket}, List.of(answer), site.now()));
+  }
+
+  private void later(Runnable event) {
+    site.kernel.after(1, () -> {
+      if (node.runs()) {
+        event.run();
+      }
+    });
+  }
+
+  @Override
+  public List<StoreAnswer> perform(List<StoreStep> steps) {
+    return store.perform(steps, site.now());
+  }
+
+  @Override
+  public void begin(List<RecordTask> tasks) {
+    tasks.forEach(task -> done.add(new RecordTask.Done(task, perform(task.steps()))));
+  }
+
+  @Override
+  public RecordTask.Done nextDone() {
+    return done.poll();
+  }
+
+  @Override
+  public Optional<StoreAnswer.Failed> write(List<Row> changed) {
+    changed.forEach(row -> volume.rows.compute(row.name(), (name, before) -> row.value().orElse(null)));
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Bytes> read(Bytes name) {
+    return Optional.ofNullable(volume.rows.get(name));
+  }
+
+  @Override
+  public Optional<String> refusal(boolean storesValue) {
+    return Optional.empty();
+  }
+
+  @Override
+  public Ring ring() {
+    return ring;
+  }
+
+  @Override
+  public long budgetBytes() {
+    return Long.MAX_VALUE;
+  }
+
+  @Override
+  public NodeId self() {
+    return node.id;
+  }
+
+  @Override
+  public Wholeness wholeness(int slot) {
+    return store.wholeness(slot);
+  }
+
+  @Override
+  public Disk disk() {
+    return store.disks().known().of(node.id).latest();
+  }
+
+  @Override
+  public boolean isInDoubt() { return node.isInDoubt(); }
+
+  @Override
+  public boolean keepsAll() {
+    return false;
+  }
+}
