@@ -17,24 +17,29 @@ import org.rocksdb.Status;
  * its error. Errors of writes have no such text.
  *
  * @param text what was read, and the error
+ * @param bytes 0 if the file was missing
  */
 record Unread(String text, Path file, long offset, long bytes) {
   private static final Pattern WORDS = Pattern.compile("While pread offset (\\d{1,18}) len (\\d{1,18}): (.+): ");
+  private static final Pattern MISSING = Pattern.compile("[Ww]hile [^:]+: (.+\\.(?:sst|blob)): No such file");
   private static final int PIECE_BYTES = 64 << 10;
 
   static Optional<Unread> of(String what, Exception cause) {
     boolean isRefused = cause instanceof RocksDBException refused && refused.getStatus() != null
         && refused.getStatus().getCode() == Status.Code.IOError;
-    var words = WORDS.matcher(isRefused ? EngineException.line(cause) : "");
-    return words.find()
-        ? Optional
-            .of(new Unread(what + " is damaged on the disk: " + EngineException.line(cause), Path.of(words.group(3)),
-                Long.parseLong(words.group(1)), Long.parseLong(words.group(2))))
-        : Optional.empty();
+    var line = isRefused ? EngineException.line(cause) : "";
+    var text = what + " is damaged on the disk: " + line;
+    var part = WORDS.matcher(line);
+    if (part.find()) {
+      return Optional
+          .of(new Unread(text, Path.of(part.group(3)), Long.parseLong(part.group(1)), Long.parseLong(part.group(2))));
+    }
+    return MISSING.matcher(line).results().findFirst().map(file -> new Unread(text, Path.of(file.group(1)), 0, 0));
   }
 
   /**
-   * Whether the disk returns this part now. True if the file was deleted, because RocksDB does not need it any more.
+   * Whether the disk returns this part now. True if the file was deleted after the error, because RocksDB does not need
+   * it any more.
    */
   boolean isReadable() {
     try (var channel = FileChannel.open(file, StandardOpenOption.READ)) {
@@ -45,7 +50,7 @@ record Unread(String text, Path file, long offset, long bytes) {
       }
       return true;
     } catch (NoSuchFileException gone) {
-      return true;
+      return bytes > 0;
     } catch (IOException unreadable) {
       return false;
     }
