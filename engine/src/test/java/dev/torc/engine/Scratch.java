@@ -77,6 +77,12 @@ public final class Scratch {
     return database;
   }
 
+  /** The engine does its work of each second now. */
+  public static void onSecond(RocksEngine engine) {
+    engine.onSecond();
+    engine.shards().forEach(StorageShard::wake);
+  }
+
   public static RocksReplicaStore store(Database database, long seed) {
     return new RocksReplicaStore(database, 0, new SplittableRandom(seed), new StoreMeters());
   }

@@ -29,7 +29,9 @@ class UpRecoverTest {
       }
       cluster.kill(1);
       var database = cluster.home(1).resolve("rocksdb");
-      Files.writeString(database.resolve("CURRENT"), "MANIFEST-that-never-was\n");
+      // A damaged file would be set aside without the operator.
+      Files.delete(database.resolve("LOCK"));
+      Files.createDirectory(database.resolve("LOCK"));
       var up = Torc.run("up", "--detach", "--data", cluster.data().toString());
       assertThat(up.exit()).isEqualTo(1);
       var advice = "up --recover n2 --data " + cluster.data();
@@ -50,7 +52,7 @@ class UpRecoverTest {
         }
       }
       assertThat(setAside(cluster)).hasSize(1).allSatisfy(name -> assertThat(
-          cluster.home(1).resolve(name).resolve("CURRENT")).hasContent("MANIFEST-that-never-was"));
+          cluster.home(1).resolve(name).resolve("LOCK")).isDirectory());
     }
   }
 

@@ -117,6 +117,25 @@ class DamageTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOldDirectoryMayBeRemovedOnlyIfAllItsDataWasReadOrFetched(boolean isLossAccepted) throws Exception {
+    Rot.fill(directory);
+    Rot.damage(directory, Table.RECORDS);
+    try (var database = Scratch.database(directory, BOOT)) {
+      var store = Scratch.store(database, 2);
+      Rot.readEverything(store);
+      heal(database, store);
+      var aside = database.salvage().databases().getFirst();
+      if (isLossAccepted) {
+        Rot.acceptLoss(database, store);
+      }
+      Rot.complete(database, store);
+      assertThat(database.salvage()).isNull();
+      assertThat(aside.isIncomplete()).isEqualTo(isLossAccepted);
+    }
+  }
+
   @Test
   void theCheckNoticesWhatNobodyReads() throws Exception {
     Rot.fill(directory);

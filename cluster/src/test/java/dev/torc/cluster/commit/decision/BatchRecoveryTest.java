@@ -84,6 +84,14 @@ class BatchRecoveryTest {
   }
 
   @Test
+  void aSalvagedYesCountsOnlyIfNoMajorityHasKeptItsPromises() {
+    var salvaged = new BatchAnswer.Outside(true);
+    assertThat(outcome(NO, salvaged, salvaged, YES, NO)).contains(Verdict.COMMITTED);
+    assertThat(outcome(NO, salvaged, LOST_DISK, YES, YES)).contains(Verdict.ABORTED);
+    assertThat(outcome(YES, NO, salvaged, YES, YES)).contains(Verdict.ABORTED);
+  }
+
+  @Test
   void aFirstRoundThatIsPreemptedIsSoonFollowedByAGreaterBallot() {
     var patient = new BatchHeader(7, 1, 0, 1_000, 1_000, 3_000, HEADER.places(), NODES);
     var upkeep = new Upkeep(NODES.getFirst(), new HybridClock(0, 500), new SplittableRandom(1),
