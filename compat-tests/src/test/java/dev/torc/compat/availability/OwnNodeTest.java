@@ -78,7 +78,7 @@ class OwnNodeTest {
         waiter.send(RespSocket.command("BRPOP", "jobs", "0"));
         Eventually.that("it waits", PATIENCE, () -> writer.call("INFO").toString().contains("blocked_clients:1"));
         assertThat(master(own)).isEqualTo(master(other));
-        Torc.signal("STOP", pid);
+        Torc.suspend(pid);
         writer.send(RespSocket.command("SET", "state", "old"));
         try (var sentinel = RespSocket.connect(cluster.sentinelPort(other))) {
           assertThat(sentinel.call("SENTINEL", "MASTER", "mymaster").toString())

@@ -167,18 +167,7 @@ public final class NetworkedCluster implements AutoCloseable {
 
   /** Returns when all threads of the node stand still. The signal CONT lets them go on. */
   public void suspend(int node) {
-    signal("STOP", node);
-    var threads = Path.of("/proc", Long.toString(processes.get(node).pid()), "task");
-    Eventually.that("node " + node + " is suspended", LIMIT, () -> {
-      try (var all = Files.list(threads)) {
-        for (var thread : all.toList()) {
-          if (!Files.readString(thread.resolve("status")).contains("(stopped)")) {
-            return false;
-          }
-        }
-        return true;
-      }
-    });
+    Torc.suspend(processes.get(node).pid());
   }
 
   /** Sends a signal, such as STOP, to a node's process. */

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -131,6 +132,22 @@ public final class Torc {
     if (sent.exit() != 0) {
       throw new IllegalStateException(sent.text());
     }
+  }
+
+  /** Returns when all threads stand still. After the signal alone, some of them may still read a request. */
+  public static void suspend(long pid) {
+    signal("STOP", pid);
+    var threads = Path.of("/proc", Long.toString(pid), "task");
+    Eventually.that("process " + pid + " is suspended", Duration.ofSeconds(100), () -> {
+      try (var all = Files.list(threads)) {
+        for (var thread : all.toList()) {
+          if (!Files.readString(thread.resolve("status")).contains("(stopped)")) {
+            return false;
+          }
+        }
+        return true;
+      }
+    });
   }
 
   /** Kills all remaining processes of these tests by their ids. Returns those ids. */
