@@ -87,7 +87,7 @@ class ReapingTest {
     return there;
   }
 
-  private static long reaped(Cluster cluster, int node) {
+  static long reaped(Cluster cluster, int node) {
     try (var socket = cluster.connect(node)) {
       return socket.call("INFO", "consistency").toString().lines().filter(line -> line.startsWith("reaped:"))
           .mapToLong(line -> Long.parseLong(line.substring("reaped:".length()).strip())).findFirst().orElseThrow();

@@ -59,8 +59,8 @@ class RestoredBackupTest {
   void itIsRecognisedAtTheStartAndWhatWasAcknowledgedSinceIsThere() throws IOException {
     putBackupInPlace("first");
     cluster.up();
-    assertThat(cluster.log(NODE)).containsPattern("n2 is an older copy: the other members know generation 2 of this"
-        + " node, and it has only 1\\. Its database was set aside as rocksdb\\.older-");
+    assertThat(cluster.log(NODE)).containsPattern("n2 is an older copy: the other members know a later state of this"
+        + " node\\. Its database was set aside as rocksdb\\.older-");
     assertCurrent();
   }
 

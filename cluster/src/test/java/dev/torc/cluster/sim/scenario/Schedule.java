@@ -82,6 +82,7 @@ class Schedule extends Mutant {
 
   private final List<Hold> holds = new ArrayList<>();
   SimCluster cluster;
+  long seed = 1;
 
   /** Requests wait long, so that a test has time between its steps. */
   @Override
@@ -95,7 +96,7 @@ class Schedule extends Mutant {
   }
 
   Schedule begin(SimConfig config, boolean moves, String... keys) {
-    cluster = new SimCluster(new SimKernel(1, Boolean.getBoolean("sim.trace")),
+    cluster = new SimCluster(new SimKernel(seed, Boolean.getBoolean("sim.trace")),
         config.losingDisks(), this, moves);
     cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
     cluster.oracle().rest();

@@ -1,0 +1,198 @@
+package dev.torc.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.commit.batch.Verdict;
+import dev.torc.cluster.copies.DiskVerdict;
+import dev.torc.cluster.disk.Disk;
+import dev.torc.cluster.disk.Disks;
+import dev.torc.cluster.disk.KnownDisks;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.ring.SlotSet;
+import dev.torc.cluster.storage.DiskStep;
+import dev.torc.cluster.storage.HintAnswer;
+import dev.torc.cluster.storage.HintStep;
+import dev.torc.cluster.storage.SlotStep;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.Wholeness;
+import dev.torc.engine.files.DisksFile;
+import dev.torc.engine.files.NodeIdentity;
+import dev.torc.protocol.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The directory has a record, a hint and a key of an open vote in each of two slots. Another disk has claimed the
+ * second slot.
+ */
+@Timeout(180)
+class OutdatedDatabaseTest {
+  private static final Key KEPT = key("{a}record");
+  private static final Key KEPT_VOTED = key("{a}voted");
+  private static final Key SUPERSEDED = key("{b}record");
+  private static final Key SUPERSEDED_VOTED = key("{b}voted");
+  private static final SlotSet UNCLAIMED = SlotSet.where(slot -> slot != SUPERSEDED.slot());
+  private static final long BATCH = 1;
+
+  @TempDir
+  Path directory;
+  private long actor;
+  private int openings;
+
+  @BeforeEach
+  void fill() {
+    NodeIdentity.comeBack(directory, Scratch.SELF, 1, "members", new byte[1]);
+    try (var engine = open()) {
+      for (var key : List.of(KEPT, SUPERSEDED)) {
+        perform(engine, key, new SlotStep.Complete(key.slot(), engine.slots().wholeness(key.slot()).since(), true));
+        perform(engine, key, new HintStep.Keep(new NodeId(9), key, Scratch.foreign("hint", 1)));
+      }
+      actor = put(engine, KEPT);
+      put(engine, SUPERSEDED);
+      assertThat(LedgerSteps.ask(engine.ledger(), LedgerSteps.creating(BATCH, KEPT_VOTED, SUPERSEDED_VOTED)))
+          .isEqualTo(LedgerSteps.YES);
+      ask(engine, new DiskStep.Raise(true));
+    }
+  }
+
+  @Test
+  void aFormerDiskKeepsItsWritesAndVotesOnlyWhereNoOtherDiskBecameWhole() {
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    assertSalvaged();
+  }
+
+  @Test
+  void aFormerDiskLeavesItsActorsAndItsHintsBehind() {
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    try (var engine = open()) {
+      assertThat(put(engine, KEPT)).isNotEqualTo(actor);
+      assertThat(((HintAnswer.Listed) perform(engine, KEPT, new HintStep.ListOldest(KEPT.slot(), 10))).hints())
+          .isEmpty();
+    }
+  }
+
+  /** The label changes last, so the verdict comes again. A start in doubt may come between. */
+  @Test
+  void aSalvageThatWasInterruptedBeforeItsSlotsWereNotedIsRepeated() throws IOException {
+    var before = DisksFile.read(directory);
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    Files.delete(directory.resolve("rocksdb.former-then/torc.current"));
+    DisksFile.write(directory, before);
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    assertThat(RocksEngine.label(directory).disk().id()).isPositive();
+    open().close();
+    follow(DiskVerdict.Kind.FORMER_DISK, SlotSet.ALL);
+    assertSalvaged();
+  }
+
+  @Test
+  void aSlotThatOneOfSeveralEmptyDisksHasClaimedStaysSuperseded() {
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    follow(DiskVerdict.Kind.FORMER_DISK, SlotSet.ALL);
+    assertSalvaged();
+  }
+
+  @Test
+  void anOlderCopyIsUsedOnlyInASlotWhoseLossIsAccepted() {
+    follow(DiskVerdict.Kind.OLDER_COPY, SlotSet.NONE);
+    open().close();
+    try (var engine = open()) {
+      assertThat(List.of(KEPT, SUPERSEDED))
+          .allMatch(key -> !holds(engine, key) && engine.slots().wholeness(key.slot()).lacksPromises());
+      perform(engine, KEPT, new SlotStep.AcceptLoss(List.of(new SlotRange(KEPT.slot(), KEPT.slot()))));
+      awaitSalvage(engine);
+      LedgerSteps.ask(engine.ledger(), LedgerSteps.end(BATCH, Verdict.COMMITTED));
+      assertThat(holds(engine, KEPT)).isTrue();
+      assertThat(List.of(SUPERSEDED, KEPT_VOTED, SUPERSEDED_VOTED)).noneMatch(key -> holds(engine, key));
+    }
+  }
+
+  @Test
+  void ifTheListOfItsSlotsIsDamagedAFormerDiskCountsNowhere() throws IOException {
+    follow(DiskVerdict.Kind.FORMER_DISK, UNCLAIMED);
+    Files.write(directory.resolve("rocksdb.former-then/torc.current"), new byte[9]);
+    try (var engine = open()) {
+      assertThat(List.of(KEPT, SUPERSEDED)).noneMatch(key -> holds(engine, key));
+    }
+  }
+
+  @Test
+  void aNumberIsInTheFileBeforeItsAnswerAndNoPeerChangesIt() {
+    try (var engine = open()) {
+      long before = RocksEngine.label(directory).disk().number();
+      put(engine, KEPT);
+      var raised = ask(engine, new DiskStep.Raise(false)).of(Scratch.SELF).latest();
+      assertThat(RocksEngine.label(directory).disk()).isEqualTo(raised).extracting(Disk::number).isEqualTo(before + 1);
+      ask(engine, new DiskStep.Witness(KnownDisks.NONE.with(Scratch.SELF, Disks.of(raised.raised(0, false)))));
+      assertThat(RocksEngine.label(directory).disk()).isEqualTo(raised);
+    }
+  }
+
+  private void assertSalvaged() {
+    try (var engine = open()) {
+      var kept = engine.slots().wholeness(KEPT.slot());
+      assertThat(kept).isEqualTo(new Wholeness(kept.since(), true, false));
+      assertThat(engine.slots().wholeness(SUPERSEDED.slot()).lacksPromises()).isTrue();
+      LedgerSteps.ask(engine.ledger(), LedgerSteps.end(BATCH, Verdict.COMMITTED));
+      assertThat(List.of(KEPT, KEPT_VOTED)).allMatch(key -> holds(engine, key));
+      assertThat(List.of(SUPERSEDED, SUPERSEDED_VOTED)).noneMatch(key -> holds(engine, key));
+    }
+  }
+
+  private void follow(DiskVerdict.Kind kind, SlotSet salvaged) {
+    RocksEngine.follow(new DiskVerdict(kind, 7, Disks.of(RocksEngine.label(directory).disk()), salvaged), directory, 0,
+        "then");
+  }
+
+  private RocksEngine open() {
+    var engine = RocksEngine.open(Scratch.config(directory), Scratch.host(Scratch.BOOT, ++openings));
+    engine.onRing(Scratch.ALONE, Scratch.SELF);
+    engine.onFormat(Format.CURRENT);
+    awaitSalvage(engine);
+    return engine;
+  }
+
+  /** A shard salvages between its batches. */
+  private static void awaitSalvage(RocksEngine engine) {
+    while (engine.slots().awaitsSalvage(KEPT.slot()) || engine.slots().awaitsSalvage(SUPERSEDED.slot())) {
+      holds(engine, KEPT);
+    }
+  }
+
+  /** Returns the actor of the write. */
+  private static long put(RocksEngine engine, Key key) {
+    return ((StoreAnswer.Stored) perform(engine, key, Scratch.put(key.bytes().text(), "v"))).dot().actor();
+  }
+
+  private static boolean holds(RocksEngine engine, Key key) {
+    return ((StoreAnswer.Held) perform(engine, key, Scratch.fetch(key.bytes().text())).content()).record().hasValue();
+  }
+
+  private static StoreAnswer perform(RocksEngine engine, Key key, StoreStep step) {
+    var answer = new CompletableFuture<StoreAnswer>();
+    engine.shardOf(key.slot()).submit(new StepBatch(List.of(step), answers -> answer.complete(answers.getFirst())));
+    return answer.orTimeout(1, TimeUnit.MINUTES).join();
+  }
+
+  private static KnownDisks ask(RocksEngine engine, DiskStep step) {
+    var answer = new CompletableFuture<StoreAnswer>();
+    engine.disks().submit(step, answer::complete);
+    return ((StoreAnswer.Witnessed) answer.orTimeout(1, TimeUnit.MINUTES).join()).known();
+  }
+
+  private static Key key(String name) {
+    return Key.of(Bytes.of(name));
+  }
+}
