@@ -47,7 +47,12 @@ public final class SlotSet {
   }
 
   public static SlotSet of(List<SlotRange> ranges) {
-    return of(ranges.stream().flatMapToInt(range -> IntStream.rangeClosed(range.from(), range.to())).toArray());
+    if (ranges.equals(SlotRange.ALL)) {
+      return ALL;
+    }
+    var bits = new BitSet(Slot.COUNT);
+    ranges.forEach(range -> bits.set(range.from(), range.to() + 1));
+    return new SlotSet(Arrays.copyOf(bits.toLongArray(), Slot.COUNT / Long.SIZE));
   }
 
   public static SlotSet where(IntPredicate condition) {
@@ -69,7 +74,7 @@ public final class SlotSet {
   }
 
   public boolean containsAll(List<SlotRange> ranges) {
-    return ranges.stream().allMatch(range -> IntStream.rangeClosed(range.from(), range.to()).allMatch(this::contains));
+    return equals(union(of(ranges)));
   }
 
   public SlotSet intersection(SlotSet other) {
@@ -84,6 +89,9 @@ public final class SlotSet {
 
   /** In ascending order. */
   public List<SlotRange> ranges() {
+    if (this == ALL) {
+      return SlotRange.ALL;
+    }
     var bits = BitSet.valueOf(words);
     var ranges = new ArrayList<SlotRange>();
     for (int from = bits.nextSetBit(0); from >= 0; from = bits.nextSetBit(ranges.getLast().to() + 1)) {
