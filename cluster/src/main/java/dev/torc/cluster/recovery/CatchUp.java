@@ -214,7 +214,7 @@ public final class CatchUp implements BackgroundTask {
         && isHeld(slot, context.ring(), context.self(), factors) && !isOwned(slot, factors, context);
   }
 
-  static boolean isOwned(int slot, List<Integer> factors, TaskContext context) {
+  private static boolean isOwned(int slot, List<Integer> factors, TaskContext context) {
     for (int n : factors) {
       if (context.ring().preferenceList(slot, n).isOwner(context.self())) {
         return true;

@@ -1,9 +1,10 @@
 package dev.torc.cluster.recovery;
 
-import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.SlotAnswer;
 import dev.torc.cluster.storage.SlotStep;
@@ -11,6 +12,7 @@ import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.TreeMap;
@@ -38,6 +40,7 @@ public final class LossWatch implements BackgroundTask {
   /** The peers that have reported since they are up, and since this node has lost slots. */
   private final TreeSet<NodeId> heard = new TreeSet<>();
   private final TreeSet<NodeId> asked = new TreeSet<>();
+  private List<Integer> factors = List.of(0);
   private ProofState state = ProofState.NONE;
   private boolean wasCatchingUp;
   private boolean isOutdated;
@@ -98,9 +101,12 @@ public final class LossWatch implements BackgroundTask {
   }
 
   private void look(TaskContext context) {
+    var present = replicas.get();
+    isOutdated |= !present.equals(factors);
+    factors = present;
     note(context.self(), slots.needingProof());
     var own = lost.get(context.self());
-    boolean asksAll = own != null && ownsAny(own, context);
+    boolean asksAll = own != null && !owned(context.self(), own, context.ring()).isEmpty();
     if (!asksAll) {
       heard.clear();
     }
@@ -113,24 +119,12 @@ public final class LossWatch implements BackgroundTask {
     }
   }
 
-  /** The slots that this node is only to own are no loss. */
-  private boolean ownsAny(SlotSet some, TaskContext context) {
-    var factors = replicas.get();
-    return some.ranges().stream().anyMatch(range -> {
-      int slot = range.from();
-      while (slot <= range.to() && !CatchUp.isOwned(slot, factors, context)) {
-        slot = context.ring().endOfRun(slot);
-      }
-      return slot <= range.to();
-    });
-  }
-
   private void ask(NodeId peer, TaskContext context) {
     if (asked.add(peer)) {
       context.ask(peer, new SlotStep.ReportLoss(), CatchUp.LOOK_MILLIS, (answer, later) -> {
         asked.remove(peer);
         if (answer instanceof SlotAnswer.Lost report) {
-          heard.add(peer);
+          isOutdated |= heard.add(peer);
           note(peer, SlotSet.of(report.ranges()));
         }
       });
@@ -138,8 +132,8 @@ public final class LossWatch implements BackgroundTask {
   }
 
   private void note(NodeId node, SlotSet some) {
+    isOutdated |= !some.equals(lost.getOrDefault(node, SlotSet.NONE));
     lost.compute(node, (same, before) -> some.isEmpty() ? null : some);
-    isOutdated = true;
   }
 
   private boolean hasLost(NodeId node, int slot) {
@@ -151,36 +145,52 @@ public final class LossWatch implements BackgroundTask {
     var withoutCopy = new BitSet();
     var proven = new BitSet();
     var nodes = new TreeSet<NodeId>();
-    var factors = replicas.get();
-    for (int from = 0, end; from < Slot.COUNT; from = end) {
-      end = endOfRun(from, context);
-      int slot = from;
+    for (var run : runs(context.ring())) {
+      int slot = run.from();
       var proofs = Proof.of(slot, context.ring(), factors);
       for (var proof : proofs) {
         if (!proof.isGivenBy(node -> !hasLost(node, slot))) {
           var emptied = proof.living().stream().filter(node -> hasLost(node, slot)).toList();
-          unproven.set(from, end);
-          withoutCopy.set(from, end, withoutCopy.get(from) || emptied.size() == proof.living().size());
+          unproven.set(slot, run.to() + 1);
+          withoutCopy.set(slot, run.to() + 1, withoutCopy.get(slot) || emptied.size() == proof.living().size());
           nodes.addAll(emptied);
         }
       }
-      proven.set(from, end, hasLost(context.self(), slot)
+      proven.set(slot, run.to() + 1, hasLost(context.self(), slot)
           && proofs.stream().allMatch(it -> it.isGivenBy(node -> heard.contains(node) && !hasLost(node, slot))));
     }
     return new ProofState(SlotSet.where(unproven::get), withoutCopy.cardinality(), List.copyOf(nodes),
         SlotSet.where(proven::get));
   }
 
-  /** The first slot behind this one that may have other owners or other losses. */
-  private int endOfRun(int from, TaskContext context) {
-    int end = context.ring().endOfRun(from);
-    for (var some : lost.values()) {
-      int slot = from + 1;
-      while (slot < end && some.contains(slot) == some.contains(from)) {
-        slot++;
-      }
-      end = slot;
+  /** The slots that an owner has lost, in ranges with the same owners and the same losses. */
+  private List<SlotRange> runs(Ring ring) {
+    var ends = new BitSet();
+    var concerned = new BitSet();
+    lost.forEach((node, some) -> owned(node, some, ring).forEach(run -> {
+      concerned.set(run.from(), run.to() + 1);
+      ends.set(run.from());
+      ends.set(run.to() + 1);
+    }));
+    var runs = new ArrayList<SlotRange>();
+    for (int from = concerned.nextSetBit(0); from >= 0; from = concerned.nextSetBit(runs.getLast().to() + 1)) {
+      runs.add(new SlotRange(from, ends.nextSetBit(from + 1) - 1));
     }
-    return end;
+    return runs;
+  }
+
+  /** Those of the slots that the node owns, in ranges with the same owners. One that it is to own is no loss. */
+  private List<SlotRange> owned(NodeId node, SlotSet some, Ring ring) {
+    var owned = new ArrayList<SlotRange>();
+    for (var range : some.ranges()) {
+      for (int from = range.from(), end; from <= range.to(); from = end) {
+        end = Math.min(range.to() + 1, ring.endOfRun(from));
+        int slot = from;
+        if (factors.stream().anyMatch(n -> ring.preferenceList(slot, n).isOwner(node))) {
+          owned.add(new SlotRange(from, end - 1));
+        }
+      }
+    }
+    return owned;
   }
 }

@@ -56,7 +56,11 @@ public final class SlotSet {
   }
 
   public static SlotSet where(IntPredicate condition) {
-    return of(IntStream.range(0, Slot.COUNT).filter(condition).toArray());
+    var words = new long[Slot.COUNT / Long.SIZE];
+    for (int slot = 0; slot < Slot.COUNT; slot++) {
+      words[slot >> 6] |= condition.test(slot) ? 1L << slot : 0;
+    }
+    return new SlotSet(words);
   }
 
   private static SlotSet all() {
