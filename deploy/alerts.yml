@@ -31,6 +31,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} does not serve: the cluster has not formed"
           runbook: "docs/start/production.md#4-start-and-check"
+      - alert: TorcSlotsUnproven
+        expr: torc_slots_unproven > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }}: slots refuse requests, because most of their replicas have lost their data"
+          runbook: "docs/operate/operations.md#most-disks-of-a-slot-are-lost"
+          description: "Start the nodes with their former data. If it is gone, torc topology accept-loss says what is lost"
       - alert: TorcCouncilLost
         expr: torc_council_lost == 1
         for: 2m

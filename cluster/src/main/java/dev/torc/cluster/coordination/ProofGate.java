@@ -44,7 +44,7 @@ final class ProofGate {
           + ProofState.REMEDY;
       return request instanceof Request.Once once && once.sending().isAgain()
           ? new Outcome.Uncertain("an earlier attempt may be applied; this one was refused: " + why)
-          : new Outcome.Refused(Reason.READ_LEVEL, why);
+          : new Outcome.Refused(request instanceof Request.Write ? Reason.WRITE_LEVEL : Reason.READ_LEVEL, why);
     });
   }
 

@@ -170,6 +170,7 @@ class ProofTranscriptTest extends RecoveryTranscript {
   private static Ring withDead(Ring ring, NodeId... dead) {
     var topology = ring.topology().orElseThrow();
     return Ring.of(topology.withMembers(topology.members().stream()
-        .map(it -> List.of(dead).contains(it.id()) ? new TopologyMember(it.place(), Standing.DEAD) : it).toList()), ring);
+        .map(it -> List.of(dead).contains(it.id()) ? new TopologyMember(it.place(), Standing.DEAD) : it).toList()),
+        ring);
   }
 }

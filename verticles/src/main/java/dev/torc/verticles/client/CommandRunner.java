@@ -39,6 +39,7 @@ import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.command.SessionCommands;
 import dev.torc.verticles.client.command.TopologyCommands;
 import dev.torc.verticles.client.command.WaitCommands;
+import dev.torc.verticles.client.command.Warnings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.CommandHandler;
 import dev.torc.verticles.client.reply.RingReplies;
@@ -94,7 +95,7 @@ public final class CommandRunner implements CommandHandler {
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
         new LossCommand(node, shell));
-    this.backups = new BackupCommands(vertx, node.backups());
+    this.backups = new BackupCommands(vertx, node.backups(), () -> Warnings.unproven(node));
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());

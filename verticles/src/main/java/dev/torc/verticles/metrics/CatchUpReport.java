@@ -16,6 +16,8 @@ public final class CatchUpReport implements Consumer<CatchUpState> {
   private final UpkeepFigures figures;
   private final Function<NodeId, String> name;
   private int loggedSoleSlots;
+  private int loggedUnproven;
+  private int lastUnproven;
 
   public CatchUpReport(UpkeepFigures figures, Function<NodeId, String> name) {
     this.figures = figures;
@@ -24,17 +26,28 @@ public final class CatchUpReport implements Consumer<CatchUpState> {
 
   public void onProof(ProofState now) {
     var before = figures.proof();
-    if (now.unproven().size() > before.unproven().size()) {
-      LOG.error("{}", now.complaint(name));
+    if (!before.hasUnproven() && now.hasUnproven()) {
+      complain(now);
     } else if (before.hasUnproven() && !now.hasUnproven()) {
       LOG.info("no slot waits for lost data any more");
     }
     figures.onProof(now);
   }
 
+  private void complain(ProofState proof) {
+    loggedUnproven = proof.unproven().size();
+    LOG.error("{}", proof.complaint(name));
+  }
+
   @Override
   public void accept(CatchUpState now) {
     var before = figures.catchUp();
+    // During a salvage the number grows each second. It is logged again when it has stopped.
+    int unproven = figures.proof().unproven().size();
+    if (unproven > loggedUnproven && unproven == lastUnproven) {
+      complain(figures.proof());
+    }
+    lastUnproven = unproven;
     if (before.pending() == 0 && now.pending() > 0) {
       LOG.warn(
           "this replica may have lost writes that it acknowledged; {} of its {} slots do not count in read quorums"

@@ -187,12 +187,12 @@ final class LostDisks {
     check(!away.containsKey(node.index()) || !owners(name).contains(node.index())
         || !node.disk().store().wholeness(slot).isWhole(), Law.STAYS_INCOMPLETE, name + " at " + node.index());
     var range = List.of(new SlotRange(slot, slot));
-    var requests = new ArrayList<Request>(List.of(SimPrograms.request("APPEND " + name + " x"),
-        write(key(name), "any", Level.ANY), new Request.Scan(0, SlotRange.ALL, ScanPoint.START, 10),
+    var requests = new ArrayList<Request>(List.of(SimPrograms.request("APPEND {" + name + "}beside x"),
+        write(beside(name), "any", Level.ANY), new Request.Scan(0, SlotRange.ALL, ScanPoint.START, 10),
         new Request.CountAll(0, SlotRange.ALL), new Request.CountHere(0, range),
         new Request.ScanHere(0, range, ScanPoint.START, 10)));
     READ_LEVELS.forEach(level -> requests.addAll(
-        List.of(new Request.Read(key(name), level), write(key(name), "refused", level))));
+        List.of(new Request.Read(key(name), level), write(beside(name), "refused", level))));
     requests.forEach(request -> ask(node, request,
         outcome -> check(outcome instanceof Outcome.Refused it && it.detail().contains("accept-loss"),
             Law.REFUSES_AND_SAYS_WHY, request + " at " + node.index() + ": " + outcome)));
@@ -239,7 +239,8 @@ final class LostDisks {
       // A hint on another node may bring a later value.
       allowed.get(name).add(text(left));
       cluster.nodes().forEach(node -> node.disk().store().hints().all().forEach(
-          (id, hint) -> allowed.get(name).addAll(id.key().equals(key(name)) ? List.of(text(hint.record())) : List.of())));
+          (id, hint) -> allowed.get(name)
+              .addAll(id.key().equals(key(name)) ? List.of(text(hint.record())) : List.of())));
     }
     var slots = SlotSet.of(NAMES.stream().filter(this::mayBeLost).mapToInt(name -> key(name).slot()).toArray());
     ask(anyUp(), new Request.AcceptLoss(slots.ranges()),

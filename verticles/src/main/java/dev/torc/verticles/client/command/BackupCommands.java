@@ -7,17 +7,24 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.backup.NodeBackups;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** KV.BACKUP. */
-public record BackupCommands(Vertx vertx, NodeBackups backups) {
+/**
+ * KV.BACKUP.
+ *
+ * @param unproven the complaint about slots without proof. A restore would refuse the copies of such a cluster
+ */
+public record BackupCommands(Vertx vertx, NodeBackups backups, Supplier<Optional<String>> unproven) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCommands.class);
 
   public void run(KvCommand.Backup command, Consumer<RespValue> reply) {
     Future<RespValue> result = switch (command) {
-      case KvCommand.BackupPrepare prepare -> step(steps -> steps.prepare(prepare.name()));
+      case KvCommand.BackupPrepare prepare -> unproven.get().map(Future::<RespValue>failedFuture)
+          .orElseGet(() -> step(steps -> steps.prepare(prepare.name())));
       case KvCommand.BackupHold hold -> step(BackupSteps::hold);
       case KvCommand.BackupTake take -> step(BackupSteps::take);
       case KvCommand.BackupFinish finish -> vertx.executeBlocking(() -> {
