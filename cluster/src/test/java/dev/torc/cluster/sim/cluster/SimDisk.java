@@ -175,12 +175,6 @@ public final class SimDisk {
     return node.directory();
   }
 
-  /** A test has put records into the store while the process did not run. They are on the disk. */
-  public void onRestored() {
-    sync();
-    synced.become(store, rows);
-  }
-
   private void loseHints() {
     store.hints().all()
         .forEach((id, hint) -> cluster.oracle().onHintRolledBack(node.index(), id.key(), hint.record(),

@@ -225,7 +225,7 @@ final class LostDisks {
       }
     }
     store.forget(false);
-    node.disk().onRestored();
+    node.directory().returnTo(node.directory().snapshot());
     node.start();
   }
 
