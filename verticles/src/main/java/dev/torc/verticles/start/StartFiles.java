@@ -96,7 +96,7 @@ public record StartFiles(Path directory) {
 
   public void keep(MemberClaim claim) {
     write(CLAIM, claim.encode());
-    LOG.error("{} claims this node as a member of an older cluster. This node has stopped serving", claim.claimant());
+    LOG.error("{} claims the name and address of this node. This node has stopped serving", claim.claimant());
   }
 
   /** The identity for the next run. It is on the disk, unless the node only waits. */

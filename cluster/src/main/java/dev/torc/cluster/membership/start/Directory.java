@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param label empty if the directory has no lasting identity, or if that file is damaged
  * @param founder the id under which the node looks for other founders, until it has a lasting identity
  * @param members empty until the node has joined, or has published its set of founders
- * @param claim by which another cluster has ended the node's work
+ * @param claim by which another cluster, or the original of this copy, has ended the node's work
  * @param hasLeft whether it holds the files of a node that has left its cluster
  */
 public record Directory(Optional<DirectoryLabel> label, Optional<NodeId> founder, List<Member> members,

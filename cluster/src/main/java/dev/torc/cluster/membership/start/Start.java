@@ -359,7 +359,8 @@ public final class Start {
    */
   private boolean yieldsToTwin(Optional<Member> twin, Optional<Member> known) {
     var latest = known.orElse(self());
-    if (Address.of(latest).equals(config.address())) {
+    boolean hasGivenWay = directory.claim().filter(claim -> claim.claimantId().equals(label.id())).isPresent();
+    if (Address.of(latest).equals(config.address()) && !(hasGivenWay && twin.isPresent())) {
       return false;
     }
     quietRounds = elsewhere.filter(it -> !latest.digest().isNewerThan(it)).isPresent() ? quietRounds + 1 : 0;
@@ -476,6 +477,9 @@ public final class Start {
       heardOf.add(claimant);
     } else if (claim.founders() == directory.cluster()) {
       if (claim.claimantId().equals(self().id()) && !claimant.equals(config.address())) {
+        // Otherwise a service manager would bring the copy back before its heartbeats count as ended.
+        close();
+        effects.add(new StartEffect.KeepClaim(claim));
         failAsCopy(claimant);
       }
     } else if (origin.isFounder() && claim.sinceMillis() < origin.sinceMillis()) {

@@ -258,6 +258,21 @@ class StartTest {
   }
 
   @Test
+  void aCopyThatHasGivenWayDoesNotReturnBeforeTheOriginal() {
+    var original = at(1, 3, "elsewhere");
+    isMemberIn(1);
+    answer(1, PEER, SELF);
+    round();
+    round();
+    var claim = new MemberClaim("torc", CLUSTER, 0, Named.of(SELF), Named.of(original), SELF.id());
+    assertThat(perform(start.onClaim(claim))).last().asString().contains("is a copy");
+
+    start = start(false);
+    alsoAnswer(Address.of(original), 1, original, PEER);
+    assertThat(round()).singleElement().asString().contains("is a copy");
+  }
+
+  @Test
   void aNodeThatHasMovedWaitsUntilItsHeartbeatsFromTheFormerAddressEnd() {
     isMemberIn(1);
     for (int beat = 0; beat < 100; beat++) {
