@@ -42,6 +42,10 @@ final class NewNode implements AutoCloseable {
     return member;
   }
 
+  Path directory() {
+    return directory;
+  }
+
   RocksEngine engine() {
     return engine;
   }

@@ -1,5 +1,6 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.message.Member;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DirectoryTree;
@@ -13,6 +14,8 @@ import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.Seed;
 import dev.torc.verticles.start.Inquiry;
 import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.start.StartFiles;
+import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +74,8 @@ record OwnRestore(NodeConfig config) {
     var restored = new Restore(copies, founders(), scratch.resolve("nodes"), false, secret(manifest), self::equals)
         .run().getFirst();
     DirectoryTree.delete(scratch.resolve("copies"));
+    // Like any founder, this node may only lack its volume. So the members of an older cluster can claim it.
+    new StartFiles(restored.directory()).keep(new Directory.Origin(SystemClock.wallMillis(), true));
     try (var files = Files.list(restored.directory())) {
       // The identity comes last, and marks the directory as complete.
       for (var file : files.sorted(Comparator.comparing(it -> it.endsWith(NodeIdentity.FILE))).toList()) {

@@ -3,6 +3,7 @@ package dev.torc.verticles;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.membership.Founding;
+import dev.torc.cluster.membership.start.Directory;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
@@ -30,6 +31,8 @@ import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import dev.torc.verticles.security.Credential;
 import dev.torc.verticles.start.StartException;
+import dev.torc.verticles.start.StartFiles;
+import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -240,5 +243,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     // Without votes, the node would have no seat in the council.
     files.votes(AcceptorState.none(Seat.ofFounder(node.member().id()).number()));
     plan.place.keep(node.engine());
+    // The restored cluster is younger than the one whose backup it holds.
+    new StartFiles(node.directory()).keep(new Directory.Origin(SystemClock.wallMillis(), false));
   }
 }

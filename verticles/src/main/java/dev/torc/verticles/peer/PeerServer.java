@@ -84,7 +84,10 @@ public final class PeerServer {
     claims = receiver;
   }
 
-  /** Links are closed while this holds. A peer may not have noticed the restart, and must not count an older copy. */
+  /**
+   * Links and joins are refused while this holds. A peer may not have noticed the restart, and must not count an older
+   * copy.
+   */
   public void refuseLinksWhile(BooleanSupplier condition) {
     isInDoubt = condition;
   }
@@ -216,6 +219,10 @@ public final class PeerServer {
       if (!request.cluster().equals(hello.cluster())) {
         proof.answer(JoinRequest.Answer.refused("this is the cluster " + hello.cluster() + ", not " + request.cluster()
             + " (torc.cluster.name)").encode());
+        return;
+      }
+      if (isInDoubt.getAsBoolean()) {
+        proof.answer(JoinRequest.Answer.LATER.encode());
         return;
       }
       joins.ask(request, frames::isOpen, answer -> proof.answer(answer.encode(request.newcomer().format())));

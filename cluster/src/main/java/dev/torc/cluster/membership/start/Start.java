@@ -123,7 +123,9 @@ public final class Start {
     if (role.isPresent()) {
       isSettled = directory.isFormed() && role.get() != Role.IN_DOUBT;
       neverLeft |= isSettled;
-      if (!isSettled) {
+      // A node in doubt must know the entry of this run, to tell its own answers from those of a copy.
+      if (!isSettled && role.get() != Role.MEMBER
+          && (role.get() != Role.IN_DOUBT || self().generation() > label.generation())) {
         ask();
       }
     } else if (isOfYoungerCluster()) {
@@ -177,10 +179,11 @@ public final class Start {
     directory.others().forEach(member -> nodes.add(Address.of(member)));
     directory.claim().ifPresent(claim -> nodes.add(address(claim.claimant())));
     nodes.addAll(heardOf);
-    nodes.remove(config.address());
-    effects.add(new StartEffect.Ask(List.copyOf(nodes), role.equals(Optional.of(Role.FOUNDER))
-        ? Optional.empty()
-        : directory.self(), directory.members()));
+    var self = directory.self().filter(any -> !role.equals(Optional.of(Role.FOUNDER)));
+    // The own address of a cloned machine leads to its original.
+    nodes.removeIf(node -> self.isEmpty() && node.equals(config.address()));
+    self.ifPresent(any -> nodes.add(config.address()));
+    effects.add(new StartEffect.Ask(List.copyOf(nodes), self, directory.members()));
     heardOf.addAll(nodes);
   }
 
@@ -220,7 +223,8 @@ public final class Start {
       hold("nodes of the clusters " + members.clusters().stream().map(Long::toHexString).toList() + " answer at its"
           + " seeds. Stop the nodes of the wrong one");
     } else if (latest.isPresent()) {
-      enter(latest.get(), now);
+      var able = members.where(answer -> answer.epoch() == latest.get().epoch()).all();
+      enter(able.get(random.nextInt(able.size())), now);
     } else {
       begin(now);
     }
@@ -272,10 +276,10 @@ public final class Start {
   public List<StartEffect> onJoinAnswer(NodeId self, Optional<JoinRequest.Answer> answer, Moment now) {
     var state = answer.flatMap(JoinRequest.Answer::state);
     var entry = state.stream().flatMap(it -> it.entries().stream()).filter(it -> it.id().equals(self)).findFirst();
-    if (answer.isPresent() && answer.get().refusal().isPresent()) {
+    if (answer.isPresent() && answer.get().refusal().isPresent() && !answer.get().equals(JoinRequest.Answer.LATER)) {
       fail("the cluster does not take this node in: " + answer.get().refusal().get());
     } else if (entry.isEmpty()) {
-      hold("no member has answered its request to join");
+      hold("no member can take it in yet");
     } else if (joinsAgain) {
       takeOver(entry.get(), state.orElseThrow(), now);
     } else {
@@ -329,9 +333,13 @@ public final class Start {
     var cluster = all.of(directory.cluster());
     var peers = cluster.where(answer -> !answer.isFrom(id));
     var topology = peers.topology();
+    var twins = cluster.where(answer -> answer.isFrom(id)).entries()
+        .filter(it -> it.id().equals(id) && !isOfThisRun(it)).toList();
     var known = peers.entry(id).filter(it -> !isOfThisRun(it));
     if (refusal.isPresent()) {
       fail(refusal.get());
+    } else if (twins.stream().anyMatch(it -> Address.of(it).equals(config.address()))) {
+      failAsCopy(config.address());
     } else if (known.map(Address::of).filter(it -> !it.equals(config.address()) && heardOf.add(it)).isPresent()) {
       effects.add(new StartEffect.Read());
     } else if (topology.isPresent() && !topology.get().hasMember(id)
@@ -340,8 +348,7 @@ public final class Start {
       effects.add(new StartEffect.Remove());
       fail("this node was removed from the cluster while it was off; its files are in the directory removed.… of its"
           + " data directory. torc join adds a new node here");
-    } else if (yieldsToTwin(cluster.where(answer -> answer.isFrom(id)).entries()
-        .filter(it -> it.id().equals(id) && !Address.of(it).equals(config.address())).findFirst(), known)) {
+    } else if (yieldsToTwin(twins.stream().findFirst(), known)) {
       stayInDoubt();
     } else {
       // Founders that have not formed their cluster know of no other disk.

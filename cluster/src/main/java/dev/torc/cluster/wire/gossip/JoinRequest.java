@@ -29,6 +29,9 @@ public record JoinRequest(String cluster, Member newcomer, String replaced, bool
    * @param state all members and the topology, if it is one
    */
   public record Answer(Optional<String> refusal, Optional<GossipMessage.State> state) {
+    /** The answer of a member that is in doubt. */
+    public static final Answer LATER = refused("the member has just started, and reaches no other one yet; try again");
+
     public static Answer refused(String why) {
       return new Answer(Optional.of(why), Optional.empty());
     }

@@ -6,6 +6,7 @@ import dev.torc.cluster.copies.DirectoryLabel;
 import dev.torc.cluster.disk.DiskReport;
 import dev.torc.cluster.disk.KnownDisks;
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.Founding;
 import dev.torc.cluster.membership.start.Answers.Answer;
 import dev.torc.cluster.membership.start.Directory.Origin;
 import dev.torc.cluster.message.GossipMessage.State;
@@ -15,6 +16,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.wire.gossip.JoinRequest;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import dev.torc.cluster.wire.gossip.MemberClaim.Named;
 import java.util.ArrayDeque;
@@ -70,6 +72,13 @@ class StartTest {
     directory = new Directory(directory.label(), directory.founder(), members, directory.topology(), origin,
         directory.claim(),
         directory.hasLeft());
+  }
+
+  /** The running node has written its entry. */
+  private Member runs() {
+    var entry = member(1, 4).inLife(5);
+    holds(List.of(entry, PEER), Origin.UNKNOWN);
+    return entry;
   }
 
   /** The first member answers, and is the only node that does. */
@@ -205,6 +214,7 @@ class StartTest {
     isMemberIn(3);
     answer(2, PEER);
     assertThat(round()).containsExactly("IN_DOUBT");
+    runs();
     answer(9, foreign(PEER));
     assertThat(round()).isEmpty();
     answer(4, PEER);
@@ -215,7 +225,7 @@ class StartTest {
   void aNodeWhoseSeedsNameItselfDoesNotConfirmItself() {
     isMemberIn(1);
     assertThat(round()).containsExactly("IN_DOUBT");
-    alsoAnswer(Address.of(PEER), 1, SELF, PEER);
+    alsoAnswer(Address.of(PEER), 1, runs(), PEER);
     assertThat(round()).isEmpty();
     answer(1, PEER, SELF);
     assertThat(round()).containsExactly("Confirm");
@@ -234,15 +244,14 @@ class StartTest {
   void theEntryOfThisRunIsNoLaterLifeButAnotherOneOfItsGenerationIs() {
     isMemberIn(1);
     round();
-    holds(List.of(member(1, 4).inLife(5), PEER), Origin.UNKNOWN);
-    answer(1, PEER, member(1, 4).inLife(5));
+    answer(1, PEER, runs());
     assertThat(round()).containsExactly("Confirm");
 
     start = start(false);
     answers.clear();
     isMemberIn(1);
     round();
-    holds(List.of(member(1, 4).inLife(5), PEER), Origin.UNKNOWN);
+    runs();
     answer(1, PEER, member(1, 4).inLife(6));
     assertThat(round()).containsExactly("Close", "Supersede", "MEMBER");
   }
@@ -255,6 +264,39 @@ class StartTest {
     alsoAnswer(Address.of(original), 1, original, PEER);
 
     assertThat(round()).singleElement().asString().contains("another process runs as this node", "elsewhere:17001");
+  }
+
+  @Test
+  void aCloneThatAnnouncesTheAddressOfItsOriginalStopsWhenItReachesIt() {
+    isMemberIn(1);
+    assertThat(round()).containsExactly("IN_DOUBT");
+    runs();
+    answer(1, PEER, SELF);
+    alsoAnswer(Address.of(SELF), 1, SELF, PEER);
+
+    assertThat(round()).last().asString().contains("is a copy");
+  }
+
+  @Test
+  void aNodeWaitsIfTheMemberThatItAsksToJoinIsInDoubt() {
+    start = start(true);
+    answer(1, PEER);
+    round();
+
+    assertThat(perform(start.onJoinAnswer(SELF.id(), Optional.of(JoinRequest.Answer.LATER), new Moment(0, 0))))
+        .containsExactly("Wait", "WAITING");
+  }
+
+  @Test
+  void anEmptyNodeTakesThePlaceOfAFounderThatTheOthersWaitFor() {
+    var founders = Stream.of(PEER, SELF).map(it -> it.withStanding(MemberState.FOUNDING, 0, 0)).toList();
+    var published = founders.stream().map(it -> it.withStanding(it.state(), Founding.digest(founders), 0)).toList();
+    answers.add(new Answer(Address.of(PEER), new State("torc", published, List.of())));
+    assertThat(round()).containsExactly("TakeOver 3", "MEMBER");
+
+    isMemberIn(1);
+    holds(published, Origin.UNKNOWN);
+    assertThat(round()).isEmpty();
   }
 
   @Test
@@ -278,6 +320,7 @@ class StartTest {
     for (int beat = 0; beat < 100; beat++) {
       answer(1, PEER, at(1, 3, "elsewhere").withHeartbeat(beat / 4));
       assertThat(round()).isSubsetOf("IN_DOUBT");
+      runs();
     }
 
     assertThat(Stream.generate(this::round).limit(10).flatMap(List::stream)).containsExactly("Confirm");

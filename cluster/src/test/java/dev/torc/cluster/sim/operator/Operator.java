@@ -120,8 +120,11 @@ final class Operator {
 
   private void startWithoutVolumes() {
     var empty = some();
-    var stopped = kernel.happens(0.5) ? members : empty;
+    var stopped = new ArrayList<>(kernel.happens(0.5) ? members : empty);
     stopInTurn(stopped);
+    // This member learns nothing of the empty disks, and may be the first one that their volumes meet.
+    var absent = stopped.stream().filter(it -> !empty.contains(it)).findFirst().filter(any -> kernel.happens(0.5));
+    absent.ifPresent(stopped::remove);
     var volumes = empty.stream().map(it -> it.volume).toList();
     for (int times = kernel.happens(0.2) ? 2 : 1; times > 0; times--) {
       empty.forEach(Machine::stop);
@@ -130,16 +133,18 @@ final class Operator {
       makeUsers();
       pause(16_000);
     }
-    boolean isAtOnce = kernel.happens(0.3);
+    boolean isAtOnce = absent.isPresent() || kernel.happens(0.3);
     if (isAtOnce) {
-      empty.forEach(Machine::stop);
+      (absent.isPresent() ? members : empty).forEach(Machine::stop);
     }
+    absent.ifPresent(Machine::start);
     for (var machine : shuffled(empty)) {
       machine.stop();
       machine.volume = volumes.get(empty.indexOf(machine));
       machine.start();
       pause(isAtOnce ? 500 : 8_000);
     }
+    pause(8_000);
   }
 
   /** A cluster that was founded by mistake reaches a later epoch than the first one. */

@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.operator;
 
+import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.TopologyMessage;
-import dev.torc.cluster.membership.start.Start;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
@@ -122,8 +122,8 @@ final class Topologies {
   /** @param replaces the name of a member; empty for none */
   void takeIn(Member newcomer, String replaces, BooleanSupplier isWaiting, Consumer<JoinRequest.Answer> answer) {
     var others = node.gossiper.members().stream().filter(it -> !it.id().equals(newcomer.id())).toList();
-    if (others.stream().anyMatch(it -> it.name().equals(newcomer.name()))) {
-      answer.accept(JoinRequest.Answer.refused("another node has the name"));
+    if (node.isInDoubt() || others.stream().anyMatch(it -> it.name().equals(newcomer.name()))) {
+      answer.accept(node.isInDoubt() ? JoinRequest.Answer.LATER : JoinRequest.Answer.refused("the name is taken"));
       return;
     }
     var join = new OperatorChange.Join(new RingMember(newcomer.id(), 0, 1, "", ""),
