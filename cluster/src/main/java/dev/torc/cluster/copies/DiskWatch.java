@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 /**
  * Raises the number of this node's disk each second in which the node has written, and has its peers store it. So a
  * snapshot is recognised even if nothing was reaped. Only {@value #PEERS_AT_ONCE} peers get each number, in turn. So
- * the traffic does not grow with the cluster, and an idle node sends nothing.
+ * the traffic does not grow with the cluster, and a node without writes sends nothing.
  *
  * <p>
  * The peers are the nodes that share slots with this one. When such a peer comes up, both exchange what they know of

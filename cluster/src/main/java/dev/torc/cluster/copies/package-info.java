@@ -3,6 +3,7 @@
  * bring deleted keys back, and it lacks what the node has acknowledged since.
  *
  * <p>
- * Start with {@link dev.torc.cluster.copies.DiskVerdict}.
+ * Start with {@link dev.torc.cluster.copies.DiskVerdict}. {@link dev.torc.cluster.copies.DiskWatch} gives the peers
+ * what it needs.
  */
 package dev.torc.cluster.copies;
