@@ -30,5 +30,5 @@ sealed interface Call {
    *
    * @param askedAt in steady milliseconds
    */
-  record OfWriter(long origin, long id, NodeId store, long askedAt) implements Call {}
+  record OfWriter(long origin, long id, NodeId store, int slot, long askedAt) implements Call {}
 }

@@ -72,7 +72,7 @@ public final class Coordinator {
   private final Executor executor;
   private final ContendedWrites contended = new ContendedWrites();
   final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
-  private final ProofGate gate = new ProofGate();
+  final ProofGate gate = new ProofGate();
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -297,7 +297,7 @@ public final class Coordinator {
         spread.further().forEach(it -> event.open(new PassOnCoordination(origin, spread, it, event)));
       }
       case PeerMessage.Forward forward -> coordinate(origin, forward, event);
-      case PeerMessage.Performed done -> onAnswer(done.id(), done.answer(), event);
+      case PeerMessage.Performed done -> onPerformed(done, event);
       case PeerMessage.OfTopology other -> {
         // The shell passes it to the agreement on the topology.
       }
@@ -311,6 +311,15 @@ public final class Coordinator {
         }
       }
     }
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  private void onPerformed(PeerMessage.Performed done, CoordinatorEvent event) {
+    var answer = done.answer().withoutLoss();
+    if (answer != done.answer() && open.expected(done.id()) instanceof Call.OfOperation call) {
+      call.operation().onLostSynced(call.replica());
+    }
+    onAnswer(done.id(), answer, event);
   }
 
   /** A peer that does not coordinate the request itself forwarded it to this replica. */
@@ -361,7 +370,8 @@ public final class Coordinator {
           step.among(shared.with(step.scope().asker(), step.scope().replicas()))));
       case StoreStep.Merge step ->
         event.effects.add(
-            new Effect.Store(open.expectMergeFor(origin, id, self, event.now), EpochStep.of(epoch, step)));
+            new Effect.Store(open.expectMergeFor(origin, id, self, step.key().slot(), event.now),
+                EpochStep.of(epoch, step)));
       default -> event.effects.add(new Effect.Store(open.expectFor(origin, id), perform.step()));
     }
   }
@@ -423,7 +433,8 @@ public final class Coordinator {
         call.operation().onAnswer(call.replica(), answer, event);
       }
       case Call.OfPeer peer -> event.answer(peer.origin(), peer.id(), answer);
-      case Call.OfWriter peer -> event.answer(peer.origin(), peer.id(), answer);
+      case Call.OfWriter peer ->
+        event.answer(peer.origin(), peer.id(), event.needsProof(peer.slot()) ? answer.withLoss() : answer);
       case null -> {
       }
     }

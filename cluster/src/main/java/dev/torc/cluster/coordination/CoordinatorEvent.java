@@ -9,6 +9,7 @@ import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -310,6 +311,11 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public boolean isCatchingUp(int slot) {
     return coordinator.isCatchingUp.test(slot);
+  }
+
+  @Override
+  public boolean needsProof(int slot) {
+    return coordinator.format > Format.FOURTH && coordinator.gate.needsProof(slot);
   }
 
   @Override

@@ -119,9 +119,9 @@ final class OpenOperations {
   }
 
   /** @param store this node */
-  long expectMergeFor(long origin, long peersId, NodeId store, Moment now) {
+  long expectMergeFor(long origin, long peersId, NodeId store, int slot, Moment now) {
     long id = nextId++;
-    calls.put(id, new Call.OfWriter(origin, peersId, store, now.steadyMillis()));
+    calls.put(id, new Call.OfWriter(origin, peersId, store, slot, now.steadyMillis()));
     latencies.onAsked(store, false, now.steadyMillis());
     return id;
   }

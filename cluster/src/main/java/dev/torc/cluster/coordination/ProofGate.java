@@ -2,7 +2,6 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
@@ -19,8 +18,8 @@ import java.util.stream.IntStream;
  *
  * <p>
  * A node needs a moment to learn of such slots. Until then, answers of replicas that have lost synced writes count in
- * no read and no vote. And such a replica stamps no write before it has heard of proof. So two empty replicas cannot
- * acknowledge a write that the return of their real disks would remove.
+ * no read, no vote and no majority of a write. And such a replica stamps no write before it has heard of proof. So
+ * empty replicas cannot acknowledge a write that the return of their real disks would remove.
  */
 final class ProofGate {
   static final Outcome NOT_PROVEN_YET = new Outcome.Refused(Reason.WRITE_LEVEL,
@@ -32,6 +31,10 @@ final class ProofGate {
   void follow(IntPredicate ofOwnStore, Supplier<ProofState> known) {
     needsProof = ofOwnStore;
     state = known;
+  }
+
+  boolean needsProof(int slot) {
+    return needsProof.test(slot);
   }
 
   Optional<Outcome> refusal(Request request) {
@@ -51,8 +54,7 @@ final class ProofGate {
   /** Keys of a prefix with N 1 need no proof. */
   boolean mayStamp(Request.Write write, EventContext context) {
     int slot = write.key().slot();
-    return !needsProof.test(slot) || state.get().proven().contains(slot) || write.terms().replicas() == 1
-        || context.format() <= Format.FOURTH
+    return !context.needsProof(slot) || state.get().proven().contains(slot) || write.terms().replicas() == 1
         || !context.ring().preferenceList(slot, write.terms().replicas()).isOwner(context.self());
   }
 

@@ -23,14 +23,19 @@ import java.util.function.Supplier;
 
 /**
  * Finds the slots of the cluster that cannot have {@link Proof}, so that this node refuses their requests and reports
- * them. It asks the nodes that are catching up which slots they have lost. A node that has lost slots itself asks all
- * peers. A healthy cluster sends nothing.
+ * them. It asks the nodes that are catching up which slots they have lost. A node that has lost slots itself asks their
+ * other owners. A healthy cluster sends nothing.
  *
  * <p>
  * The result may be a second old. So no slot becomes whole by it: a {@link Stretch} takes its proof from the answers
  * that carry the records.
  */
 public final class LossWatch implements BackgroundTask {
+  /** Within this time after a new topology, the state is that of this topology. */
+  public static final long KNOWN_MILLIS = 2 * CatchUp.LOOK_MILLIS;
+  /** After a power cut all nodes catch up, and none has lost synced writes. So such a node is asked seldom. */
+  private static final int QUIET_LOOKS = 10;
+
   private final SlotStates slots;
   private final Supplier<List<Integer>> replicas;
   private final Predicate<NodeId> isCatchingUp;
@@ -40,6 +45,8 @@ public final class LossWatch implements BackgroundTask {
   /** The peers that have reported since they are up, and since this node has lost slots. */
   private final TreeSet<NodeId> heard = new TreeSet<>();
   private final TreeSet<NodeId> asked = new TreeSet<>();
+  private final TreeMap<NodeId, Long> quietUntil = new TreeMap<>();
+  private long epoch;
   private List<Integer> factors = List.of(0);
   private ProofState state = ProofState.NONE;
   private boolean wasCatchingUp;
@@ -84,6 +91,9 @@ public final class LossWatch implements BackgroundTask {
   @Override
   public void onRing(TaskContext context) {
     lost.keySet().retainAll(context.ring().members().stream().map(RingMember::id).toList());
+    List.copyOf(lost.keySet()).forEach(node -> dropMoved(node, epoch, context.ring()));
+    epoch = context.ring().epoch();
+    quietUntil.clear();
     isOutdated = true;
   }
 
@@ -98,6 +108,7 @@ public final class LossWatch implements BackgroundTask {
   @Override
   public void onPeerDown(NodeId peer, TaskContext context) {
     isOutdated |= heard.remove(peer);
+    quietUntil.remove(peer);
   }
 
   private void look(TaskContext context) {
@@ -105,29 +116,55 @@ public final class LossWatch implements BackgroundTask {
     isOutdated |= !present.equals(factors);
     factors = present;
     note(context.self(), slots.needingProof());
-    var own = lost.get(context.self());
-    boolean asksAll = own != null && !owned(context.self(), own, context.ring()).isEmpty();
-    if (!asksAll) {
-      heard.clear();
-    }
+    var partners = partners(context);
+    heard.retainAll(partners);
+    long now = context.now().steadyMillis();
+    quietUntil.entrySet().removeIf(it -> it.getValue() <= now || !isCatchingUp.test(it.getKey()));
     for (var member : context.ring().members()) {
       var peer = member.id();
-      if (!peer.equals(context.self()) && context.isLive(peer)
-          && (asksAll || lost.containsKey(peer) || isCatchingUp.test(peer))) {
+      if (!peer.equals(context.self()) && context.isLive(peer) && (partners.contains(peer) || lost.containsKey(peer)
+          || isCatchingUp.test(peer) && !quietUntil.containsKey(peer))) {
         ask(peer, context);
       }
     }
   }
 
+  /** The owners of the slots that this node has lost. */
+  private TreeSet<NodeId> partners(TaskContext context) {
+    var partners = new TreeSet<NodeId>();
+    var ring = context.ring();
+    for (var run : owned(context.self(), lost.getOrDefault(context.self(), SlotSet.NONE), ring)) {
+      factors.forEach(n -> partners.addAll(ring.preferenceList(run.from(), n).owned().nodes()));
+    }
+    return partners;
+  }
+
   private void ask(NodeId peer, TaskContext context) {
+    long askedIn = context.ring().epoch();
     if (asked.add(peer)) {
       context.ask(peer, new SlotStep.ReportLoss(), CatchUp.LOOK_MILLIS, (answer, later) -> {
         asked.remove(peer);
         if (answer instanceof SlotAnswer.Lost report) {
           isOutdated |= heard.add(peer);
           note(peer, SlotSet.of(report.ranges()));
+          dropMoved(peer, askedIn, later.ring());
+          quietUntil.put(peer, later.now().steadyMillis() + QUIET_LOOKS * CatchUp.LOOK_MILLIS);
         }
       });
+    }
+  }
+
+  /** A next owner reports the slots that it gains. If it has become their owner since, it has lost nothing. */
+  private void dropMoved(NodeId node, long reportedIn, Ring ring) {
+    var reported = lost.get(node);
+    if (reported == null || ring.epoch() == reportedIn) {
+      return;
+    }
+    var valid = SlotSet.where(slot -> reported.contains(slot) && ring.since(slot) <= reportedIn);
+    if (!valid.equals(reported)) {
+      note(node, valid);
+      heard.remove(node);
+      nextLookMillis = 0;
     }
   }
 

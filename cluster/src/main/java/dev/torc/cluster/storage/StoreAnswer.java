@@ -162,6 +162,26 @@ public sealed interface StoreAnswer permits StoreAnswer.Held, StoreAnswer.HeldVe
     return this;
   }
 
+  /** The same answer to a merge, from a replica that has lost synced writes of the slot. From format 5 on. */
+  default StoreAnswer withLoss() {
+    return switch (this) {
+      case Merged merged -> new CatchingUp(merged, true);
+      case Locked it -> new Locked(it.answer().withLoss(), it.batches(), it.isContended());
+      default -> this;
+    };
+  }
+
+  /** The reverse of {@link #withLoss}. It is the same object if there is no such mark. */
+  @SuppressWarnings("ReferenceEquality")
+  default StoreAnswer withoutLoss() {
+    return switch (this) {
+      case CatchingUp it when it.content() instanceof Merged -> it.content();
+      case Locked it when it.answer().withoutLoss() != it.answer() ->
+        new Locked(it.answer().content(), it.batches(), it.isContended());
+      default -> this;
+    };
+  }
+
   /** As {@link CatchingUp#hasLostSynced}. */
   default boolean hasLostSynced() {
     return false;

@@ -119,7 +119,7 @@ public final class Upkeep {
 
   private void take(PeerMessage.Single message, Event event) {
     if (message instanceof PeerMessage.Performed done) {
-      answered(done.id(), done.answer(), event);
+      answered(done.id(), done.answer().withoutLoss(), event);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.torc.engine.slot;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.storage.slot.SlotStates;
@@ -44,6 +45,9 @@ public final class SlotBook implements SlotStates {
   private final AtomicInteger catchingUp = new AtomicInteger();
   private final AtomicInteger awaiting = new AtomicInteger();
   private final AtomicLong acceptedLosses = new AtomicLong();
+  /** Rises after each change of a mark or an acceptance. */
+  private final AtomicLong changes = new AtomicLong();
+  private volatile Report report = new Report(0, SlotSet.NONE);
   private volatile boolean hasSalvage;
   private volatile boolean isInDoubt;
   /** The era since which slots lack only the writes that this node missed while it was absent; 0 if there is none. */
@@ -201,12 +205,28 @@ public final class SlotBook implements SlotStates {
   public void onGained(int slot, long epoch) {
     gainedIn.set(slot, epoch);
     accepted.set(slot, 0);
+    changes.incrementAndGet();
   }
 
   /** The operator accepts what the slot has lost so far. Any thread may call this. */
   public void acceptLoss(int slot) {
     accepted.set(slot, wholeness(slot).since());
     awaitUncertain(slot);
+    changes.incrementAndGet();
+  }
+
+  private record Report(long changes, SlotSet slots) {}
+
+  /** Each member may ask for this once a second. */
+  @Override
+  public SlotSet needingProof() {
+    long now = changes.get();
+    var known = report;
+    if (known.changes != now) {
+      known = new Report(now, SlotStates.super.needingProof());
+      report = known;
+    }
+    return known.slots;
   }
 
   @Override
@@ -321,6 +341,7 @@ public final class SlotBook implements SlotStates {
     long before = marks.getAndSet(slot, mark);
     catchingUp.addAndGet((mark == WHOLE ? 0 : 1) - (before == WHOLE ? 0 : 1));
     awaiting.addAndGet((mark < 0 ? 1 : 0) - (before < 0 ? 1 : 0));
+    changes.incrementAndGet();
   }
 
   private interface Entry {

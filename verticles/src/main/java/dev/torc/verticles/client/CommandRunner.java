@@ -94,7 +94,7 @@ public final class CommandRunner implements CommandHandler {
     this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
-        new LossCommand(node, shell));
+        new LossCommand(vertx, node, shell));
     this.backups = new BackupCommands(vertx, node.backups(), () -> Warnings.unproven(node));
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);

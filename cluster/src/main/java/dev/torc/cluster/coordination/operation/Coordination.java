@@ -96,6 +96,9 @@ public abstract class Coordination {
   /** The replica has answered, and waits for the end of a lock. So it is not silent. */
   public void onLocked(NodeId replica) {}
 
+  /** Comes before the answer to a merge, if the replica has lost synced writes of the slot. */
+  public void onLostSynced(NodeId replica) {}
+
   /** An answer is later than expected. */
   public void onLate(EventContext context) {}
 

@@ -33,6 +33,8 @@ public final class Quorum {
   private int size;
   private long succeeded;
   private long failed;
+  /** The replicas that count towards the level, but not towards the majority that it promises. */
+  private long lostSynced;
 
   /** @param places of the replicas of which so many must succeed */
   private record Part(long places, int required) {}
@@ -116,6 +118,15 @@ public final class Quorum {
     failed &= ~(1L << replica);
   }
 
+  /** The replica may run on an empty disk, which its former disk may replace again. Its writes are then gone. */
+  public void onLostSynced(int replica) {
+    lostSynced |= 1L << replica;
+  }
+
+  public boolean hasLostSynced() {
+    return lostSynced != 0;
+  }
+
   /** Does not change an earlier success. */
   public void onFailure(int replica) {
     if (!hasSucceeded(replica)) {
@@ -189,10 +200,16 @@ public final class Quorum {
   /** @param replicas their places, one bit each */
   public boolean isReachedBy(long replicas) {
     for (var part : parts) {
-      if (Long.bitCount(replicas & part.places) < part.required) {
+      if (!isEnough(replicas, part.places, part.required)) {
         return false;
       }
     }
-    return Long.bitCount(replicas & owners) >= required && Long.bitCount(replicas & next) >= requiredNext;
+    return isEnough(replicas, owners, required) && isEnough(replicas, next, requiredNext);
+  }
+
+  private boolean isEnough(long replicas, long places, int least) {
+    int majority = Long.bitCount(places) / 2 + 1;
+    return Long.bitCount(replicas & places) >= least
+        && (least < majority || Long.bitCount(replicas & places & ~lostSynced) >= majority);
   }
 }

@@ -20,6 +20,7 @@ public final class PassOnCoordination extends Coordination {
   private final long origin;
   private final Spread asked;
   private final Spread.Further further;
+  private boolean hasLostSynced;
 
   /** @param origin the connection of the coordinator */
   public PassOnCoordination(long origin, Spread asked, Spread.Further further, EventContext context) {
@@ -42,8 +43,13 @@ public final class PassOnCoordination extends Coordination {
   }
 
   @Override
+  public void onLostSynced(NodeId replica) {
+    hasLostSynced = true;
+  }
+
+  @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    context.passBack(origin, further.id(), answer);
+    context.passBack(origin, further.id(), hasLostSynced ? answer.withLoss() : answer);
     context.end(this);
   }
 

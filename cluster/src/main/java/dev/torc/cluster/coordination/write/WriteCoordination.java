@@ -149,7 +149,23 @@ public final class WriteCoordination extends Coordination {
   }
 
   private WriteReplication newReplication(EventContext context) {
-    return new WriteReplication(this, write.key(), write.level(), replicas, counting, context.ring());
+    var made = new WriteReplication(this, write.key(), write.level(), replicas, counting, context.ring());
+    if (context.needsProof(write.key().slot()) && needsProof()) {
+      made.onLostSynced(context.self());
+    }
+    return made;
+  }
+
+  /** Keys of a prefix with N 1 go with their disk. */
+  private boolean needsProof() {
+    return write.terms().replicas() != 1;
+  }
+
+  @Override
+  public void onLostSynced(NodeId replica) {
+    if (needsProof()) {
+      replication.onLostSynced(replica);
+    }
   }
 
   @Override
@@ -557,6 +573,9 @@ public final class WriteCoordination extends Coordination {
   private Outcome uncertain(String within) {
     return new Outcome.Uncertain(
         replication.quorum().successes() + " of " + replication.quorum().required() + " acknowledged" + within
-            + ", the write may be applied" + Refusals.because(disk));
+            + ", the write may be applied" + Refusals.because(disk)
+            + (replication.quorum().hasLostSynced()
+                ? "; a replica that has lost its data is part of no majority"
+                : ""));
   }
 }

@@ -185,6 +185,13 @@ final class WriteReplication {
     }
   }
 
+  /** A next owner has lost nothing, and a level that counts fallbacks promises no majority. */
+  void onLostSynced(NodeId node) {
+    if (!countsHints && counting.isOwner(node)) {
+      quorum.onLostSynced(counting.indexOf(node));
+    }
+  }
+
   /** The replica has stored the record, and waits for the end of a lock. No fallback replaces it for its silence. */
   void onLocked(NodeId node) {
     int place = replicas.indexOf(node);

@@ -46,7 +46,8 @@ public record ProofState(SlotSet unproven, int withoutCopy, List<NodeId> nodes, 
             : ". " + withCopy + " of them lose the writes and deletions that their intact replicas have missed")
         + (withoutCopy == 0
             ? ""
-            : ". " + withoutCopy + " of them have no intact replica, and lose each key that was not salvaged");
+            : ". " + withoutCopy + " of them have no intact replica, and lose each key that was not salvaged")
+        + ". Deleted keys may return from an older copy or a damaged database";
   }
 
   private String cause(Function<NodeId, String> name) {

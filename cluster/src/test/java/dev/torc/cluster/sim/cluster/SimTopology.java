@@ -8,7 +8,6 @@ import dev.torc.cluster.ring.Holders;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.ring.Seat;
-import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.kernel.SimKernel;
@@ -166,7 +165,7 @@ public final class SimTopology {
         case TopologyEffect.Ended ended -> {
         }
         case TopologyEffect.Recovered recovered ->
-          node.onRequest(Clients.NO_CLIENT, new Request.AcceptLoss(SlotRange.ALL));
+          node.onRequest(Clients.NO_CLIENT, new Request.AcceptLoss(node.proof().unproven().ranges()));
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.mutant;
 import dev.torc.cluster.commit.ledger.Ledger;
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -64,6 +65,16 @@ public final class ProofMutants {
     @Override
     public void gate(Coordinator coordinator, IntPredicate needsProof, Supplier<ProofState> state) {
       coordinator.onProof(slot -> false, state);
+    }
+  }
+
+  /** The acknowledgement of an empty replica counts as any other. */
+  public static final class CountsAnEmptyDiskInAMajority extends Mutant {
+    @Override
+    public List<PeerMessage.Single> received(SimNode node, PeerMessage.Single message) {
+      return List.of(message instanceof PeerMessage.Performed done
+          ? new PeerMessage.Performed(done.id(), done.hlc(), done.answer().withoutLoss())
+          : message);
     }
   }
 

@@ -46,7 +46,7 @@ final class LostDisks {
     NO_SILENT_LOSS,
     /** No read at any level takes the answer of an empty replica for the key. */
     EMPTY_IS_NOT_ABSENT,
-    /** Empty replicas alone acknowledge no write. */
+    /** Empty replicas alone acknowledge no write, and are part of no majority. */
     NO_WRITE_ON_EMPTY_DISKS,
     /** A slot without proof does not become whole. */
     STAYS_INCOMPLETE,
@@ -165,11 +165,13 @@ final class LostDisks {
             || allowed.get(name).contains(text(found.record())), Law.NO_SILENT_LOSS, name + ": " + outcome);
       }
     });
-    boolean mayBeLost = mayBeLost(name);
-    ask(node, write(beside(name), "v" + writes++, Level.QUORUM), outcome -> check(
-        !mayBeLost || !(outcome instanceof Outcome.Written) || owners(name).stream()
-            .anyMatch(it -> !away.containsKey(it) && cluster.node(it).isUp()),
-        Law.NO_WRITE_ON_EMPTY_DISKS, name + ": " + outcome));
+    var writeLevel = random.nextBoolean() ? Level.QUORUM : Level.ONE;
+    ask(node, write(beside(name), "v" + writes++, writeLevel), outcome -> {
+      long intact = owners(name).stream().map(cluster::node)
+          .filter(it -> it.isUp() && !it.disk().store().needsProof(key(name).slot())).count();
+      check(!isSuccess(outcome) || intact >= writeLevel.required(owners(name).size()), Law.NO_WRITE_ON_EMPTY_DISKS,
+          name + " at " + writeLevel + ": " + outcome);
+    });
   }
 
   private void judge() {

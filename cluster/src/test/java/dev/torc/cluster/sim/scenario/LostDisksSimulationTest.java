@@ -51,6 +51,11 @@ class LostDisksSimulationTest {
   }
 
   @Test
+  void anEmptyReplicaMustBePartOfNoMajority() {
+    assertBreaks(ProofMutants.CountsAnEmptyDiskInAMajority::new, Law.NO_WRITE_ON_EMPTY_DISKS);
+  }
+
+  @Test
   void theAnswerOfAnEmptyReplicaMustCountAtNoLevel() {
     assertBreaks(ProofMutants.ReadsAnEmptyDisk::new, Law.EMPTY_IS_NOT_ABSENT);
   }

@@ -1,13 +1,15 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
-import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.recovery.LossWatch;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
+import dev.torc.verticles.loop.Scopes;
+import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,10 +18,12 @@ import org.slf4j.LoggerFactory;
 public final class LossCommand {
   private static final Logger LOG = LoggerFactory.getLogger(LossCommand.class);
 
+  private final Vertx vertx;
   private final NodeState node;
   private final Requests requests;
 
-  public LossCommand(NodeState node, Requests requests) {
+  public LossCommand(Vertx vertx, NodeState node, Requests requests) {
+    this.vertx = vertx;
     this.node = node;
     this.requests = requests;
   }
@@ -43,12 +47,17 @@ public final class LossCommand {
             : OutcomeReplies.error(outcome)));
   }
 
-  /** A change that gives up data accepts each present loss. If a node misses that, its slots go on waiting. */
-  void acceptAll(RespValue answer, Consumer<RespValue> reply) {
-    if (node.view().format() <= Format.FOURTH) {
+  /**
+   * A change that gives up data accepts the loss of the slots that have no proof under its topology. The node needs a
+   * moment to find them. If it misses one, that slot waits for the operator's command.
+   */
+  void acceptAfterChange(RespValue answer, Consumer<RespValue> reply) {
+    var view = node.view();
+    if (view.ringMembers().stream().noneMatch(it -> view.fitness(it).has(Fitness.Trouble.CATCHING_UP))) {
       reply.accept(answer);
-    } else {
-      requests.request(new Request.AcceptLoss(SlotRange.ALL), outcome -> reply.accept(answer));
+      return;
     }
+    Consumer<Long> accept = Scopes.nextStep(timer -> run(true, accepted -> reply.accept(answer)));
+    vertx.setTimer(LossWatch.KNOWN_MILLIS, accept::accept);
   }
 }

@@ -127,7 +127,7 @@ public final class TopologyCommands {
   private void conclude(TopologyRequest.Result result, boolean acceptsLoss, String remedy, Consumer<RespValue> reply) {
     if (acceptsLoss
         && (result instanceof TopologyRequest.Result.Made || result instanceof TopologyRequest.Result.Recovered)) {
-      loss.acceptAll(reply(result, remedy), reply);
+      loss.acceptAfterChange(reply(result, remedy), reply);
     } else {
       reply.accept(reply(result, remedy));
     }
