@@ -46,6 +46,9 @@ static int copy_one(const char *path, const struct stat *status, int kind, struc
     mkdir(to, 0700);
     return 0;
   }
+  if (strcmp(name, "/unsynced") == 0) {
+    return 0;
+  }
   int in = open(path, O_RDONLY), out = open(to, O_WRONLY | O_CREAT, 0600);
   long long synced;
   while (sendfile(out, in, NULL, 1 << 30) > 0) {

@@ -361,7 +361,7 @@ public final class RocksEngine implements AutoCloseable {
   @Override
   public void close() {
     try {
-      stopping.countDown();
+      stopUpkeep();
       upkeep.join();
       disks.close();
       ledger.stop();
@@ -378,6 +378,10 @@ public final class RocksEngine implements AutoCloseable {
     } finally {
       lock.close();
     }
+  }
+
+  void stopUpkeep() {
+    stopping.countDown();
   }
 
   /** The work of the upkeep thread. */

@@ -83,6 +83,11 @@ public final class Scratch {
     engine.shards().forEach(StorageShard::wake);
   }
 
+  /** The engine no longer syncs by itself. */
+  public static void stopUpkeep(RocksEngine engine) {
+    engine.stopUpkeep();
+  }
+
   public static RocksReplicaStore store(Database database, long seed) {
     return new RocksReplicaStore(database, 0, new SplittableRandom(seed), new StoreMeters());
   }

@@ -58,9 +58,6 @@ record Disk(Path root) {
     for (var line : Files.readAllLines(watched().resolve("unsynced"))) {
       int space = line.indexOf(' ');
       var file = watched().resolve(line.substring(space + 1));
-      if (!Files.exists(file)) {
-        continue;
-      }
       int synced = Integer.parseInt(line.substring(0, space));
       int size = (int) Files.size(file);
       harm.apply(file,

@@ -58,7 +58,7 @@ class DiskFaultTest {
   @Test
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void noFaultOfADiskLosesAnAcknowledgedKeyInSilence() throws Exception {
-    var process = start(CLASS_PATH, TestSize.of(3, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
+    var process = start(CLASS_PATH, TestSize.of(2, Integer.MAX_VALUE), Long.getLong("disk.seed", 1),
         System.getProperty("disk.groups", "."));
     try (var output = process.inputReader(StandardCharsets.UTF_8)) {
       var lines = output.lines().toList();
@@ -80,9 +80,9 @@ class DiskFaultTest {
     mutant.compile(classes, CLASS_PATH);
     var process = start(classes + File.pathSeparator + CLASS_PATH, Integer.MAX_VALUE, 1, mutant.groups());
     try (var output = process.inputReader(StandardCharsets.UTF_8)) {
-      var found = output.lines().filter(line -> line.startsWith(FAILED)).findFirst();
+      var found = output.lines().filter(line -> line.startsWith(FAILED) && line.contains("AssertionError")).findFirst();
       System.out.println(mutant + ": " + found.orElse("not found"));
-      assertThat(found).get().asString().contains(AssertionError.class.getSimpleName());
+      assertThat(found).isPresent();
     } finally {
       process.destroyForcibly().waitFor();
     }

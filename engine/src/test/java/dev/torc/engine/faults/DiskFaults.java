@@ -73,8 +73,13 @@ final class DiskFaults {
 
   /** @param arguments the most cases of a group, a seed, and a pattern for the names of the groups */
   public static void main(String[] arguments) throws IOException {
+    // The threads of an open engine would keep the process alive.
+    Thread.setDefaultUncaughtExceptionHandler((thread, cause) -> {
+      cause.printStackTrace(System.out);
+      Runtime.getRuntime().halt(1);
+    });
     for (int count : new int[] {1, 3}) {
-      if (arguments[2].endsWith("with " + (4 - count))) {
+      if (arguments[2].matches("[^|]*with [^" + count + "]")) {
         continue;
       }
       var faults = new DiskFaults(Path.of(System.getenv("DISK_ROOT")), count, arguments);
@@ -227,6 +232,7 @@ final class DiskFaults {
       }
       var acknowledged = stock.copy();
       var serving = serve(sync, acknowledged, false);
+      assertThat(Files.readAllLines(serving.resolve("unsynced"))).filteredOn(it -> it.endsWith(".log")).hasSize(count);
       var cases = new ArrayList<Case>();
       for (int i = 0; i < 10 * Harm.OF_TAILS.size(); i++) {
         var harm = Harm.OF_TAILS.get(i % Harm.OF_TAILS.size());
@@ -271,6 +277,9 @@ final class DiskFaults {
     disk.restore(stopped);
     try (var replicas = new Replicas(disk.watched(), count, 0)) {
       replicas.openAll(BOOT, sync);
+      IntStream.range(0, count).forEach(node -> Scratch.stopUpkeep(replicas.engine(node)));
+      // The first write of an opening extends the lease of the clock, with a sync.
+      acknowledged.end(replicas, acknowledged.vote(replicas, Stock.key("first", 0), 100));
       acknowledged.end(replicas, acknowledged.vote(replicas, Stock.key("torn", 0), 12_000));
       if (votesAgain) {
         acknowledged.vote(replicas, Stock.key("behind", 1), 100);
