@@ -53,7 +53,7 @@ public final class AsideDatabase implements AutoCloseable {
     /** All files that can be opened. A read may give a version that was overwritten, or deleted and reaped. */
     REBUILT,
 
-    /** The same without the files that have a damaged block. */
+    /** The same without the small files that have a damaged block. */
     VERIFIED
   }
 
@@ -176,7 +176,8 @@ public final class AsideDatabase implements AutoCloseable {
     var opened = openWithLog(files.current().isPresent() ? place() : withCurrent(view), log);
     try {
       long last = opened.sequence();
-      if (last < aside.sequence() || log.reliable(last) != last) {
+      // If nothing is known to be synced, a hole in the log may be anywhere.
+      if (last < aside.sequence() || log.reliable(last) != last || aside.sequence() == 0 && log.last() > last) {
         throw Damage.of(LogRecovery.lacks(Math.max(1, aside.sequence() - log.reliable(last))));
       }
       // Without its journal, any record may be older than the one that was acknowledged.

@@ -107,7 +107,7 @@ final class DataDirectory implements AutoCloseable {
       if (!Damage.preventsOpening(cause) || !files.holdData() || SetAside.unread(directory).size() >= MAX_UNREAD) {
         throw cause;
       }
-      new DiskSpace(directory).probe();
+      requireRoom(cause);
       var aside = SetAside.ofPresent(suffix(), directory, boot);
       LOG.error(
           "the database cannot be opened: {}. It is set aside as {}. Its readable records are kept, and the rest is"
@@ -116,6 +116,15 @@ final class DataDirectory implements AutoCloseable {
       take(aside);
       openPresent(Forgotten.WRITES);
     }
+  }
+
+  private void requireRoom(RocksDBException damage) throws IOException {
+    var space = new DiskSpace(directory);
+    if (space.usedBytes(Tables.DIRECTORY) > space.usableBytes() - config.lowSpaceBytes()) {
+      throw new IOException(EngineException.line(damage) + "; the repair needs free space for a second database",
+          damage);
+    }
+    space.probe();
   }
 
   private void openPresent(Forgotten known) throws IOException, RocksDBException {
@@ -133,7 +142,8 @@ final class DataDirectory implements AutoCloseable {
       tables.hints().load(tables);
       book.load(tables, salvage != null);
       ForgottenMark.remove(directory);
-      note(tables, false);
+      SetAside.onVotesCopied(directory);
+      note(tables, true);
     } catch (IOException | RocksDBException failed) {
       boot.giveUp();
       closeTables();
@@ -167,7 +177,10 @@ final class DataDirectory implements AutoCloseable {
    */
   private Forgotten forgotten(Forgotten known) throws IOException, RocksDBException {
     if (salvage == null || tables.meta(MetaKey.ERA.bytes()) != null) {
-      return ForgottenMark.isThere(directory) ? Forgotten.EVERYTHING : known;
+      boolean lacksVotes = salvage != null && SetAside.isOfFormatFour(directory);
+      return ForgottenMark.isThere(directory) || lacksVotes && !salvage.copyVotes(tables)
+          ? Forgotten.EVERYTHING
+          : lacksVotes ? Forgotten.WRITES : known;
     }
     // The notes of these databases are the mark.
     ForgottenMark.remove(directory);

@@ -45,7 +45,7 @@ final class LogRecovery {
       throw Damage.of("its manifest or the file CURRENT is missing or incomplete");
     }
     if (!boot.isOfThisBoot()) {
-      files.cutTornManifest();
+      files.cutTornManifest(written.manifest(), boot.isOfAnotherBoot());
     }
     var least = boot.least(written);
     var log = WriteAheadLog.inspect(files);

@@ -2,6 +2,7 @@ package dev.torc.engine.database;
 
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.DatabaseFiles;
 import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NativeLibrary;
 import dev.torc.engine.table.MetaKey;
@@ -25,14 +26,17 @@ public final class MetadataCopies {
   /** The value in a directory that is not open. Empty if there is none, or if both copies are lost. */
   public static Optional<byte[]> read(Path directory, String name) throws IOException {
     var files = new MetadataBackup(directory);
-    if (!files.isDamaged(name)) {
+    var place = new DatabaseFiles(directory.resolve(Tables.DIRECTORY));
+    // Format 4 writes no checksums, so nothing shows there that a copy is missing.
+    boolean isLost = files.isDamaged(name) || files.read(name).isEmpty() && place.holdData() && !files.hasChecksums();
+    if (!isLost) {
       return files.read(name);
     }
     NativeLibrary.load(directory);
-    try (var tables = Tables.openForReading(directory.resolve(Tables.DIRECTORY), EngineConfig.of(directory, 0))) {
+    try (var tables = Tables.openForReading(place.place(), EngineConfig.of(directory, 0))) {
       return Optional.ofNullable(tables.meta(MetaKey.blob(name)));
     } catch (RocksDBException lost) {
-      LOG.error("the metadata {} is damaged, and its copy in the database cannot be read: {}", name,
+      LOG.warn("the metadata {} has no intact file, and its copy in the database cannot be read: {}", name,
           EngineException.line(lost));
       return Optional.empty();
     }

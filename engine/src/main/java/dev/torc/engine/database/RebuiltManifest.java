@@ -51,6 +51,9 @@ final class RebuiltManifest {
   private static final int END_OF_FILE_FIELDS = 1;
   private static final int OLDEST_BLOB_FILE = 4;
 
+  /** A block of a larger file hides at most a thousandth of the file's range, and its check would hold up the shard. */
+  private static final long MAX_VERIFIED_BYTES = 4 << 20;
+
   private static final long LATEST = 1L << 55;
   private static final long ABOVE_ALL_FILES = 1L << 40;
 
@@ -73,8 +76,8 @@ final class RebuiltManifest {
 
   /**
    * @param view a directory for the new files; its content is replaced
-   * @param verified its files are left out if one of their blocks is damaged. An iterator fails in the whole range of
-   *   such a block, which may be wide in a small file
+   * @param verified its small files are left out if one of their blocks is damaged. An iterator fails in the whole
+   *   range of such a block, which may be wide in a small file
    */
   static Tables open(DatabaseFiles files, Path view, Optional<Table> verified, EngineConfig config)
       throws IOException, RocksDBException {
@@ -132,11 +135,11 @@ final class RebuiltManifest {
       var properties = reader.getTableProperties();
       long family = properties.getColumnFamilyId();
       addFamily(family, properties.getColumnFamilyName());
-      if (verified.isPresent() && verified.get() == families.get(family)) {
+      long bytes = Files.size(file);
+      if (bytes <= MAX_VERIFIED_BYTES && verified.isPresent() && verified.get() == families.get(family)) {
         reader.verifyChecksum();
       }
       long number = DatabaseFiles.number(file);
-      long bytes = Files.size(file);
       var edit = edit(family).varint(NEW_FILE).varint(0).varint(number).varint(bytes).bytes(Bytes.of(LEAST_KEY))
           .bytes(Bytes.of(GREATEST_KEY)).varint(0).varint(number);
       if (oldestBlobs.containsKey(family)) {

@@ -45,6 +45,7 @@ public record SetAside(String name, long sequence) {
   private static final String LATEST = "torc.salvage";
   private static final String NOTE = "torc.unread";
   private static final String NONE = "-";
+  private static final String FORMAT_FOUR = "4";
 
   /** A name, a sequence, and in a note the name before. */
   private static final Pattern LINE = Pattern.compile("(rocksdb\\.[\\w-]+) (-?\\d{1,18})(?: (\\S+))?\n");
@@ -124,12 +125,27 @@ public record SetAside(String name, long sequence) {
         noted.complete(directory);
       }
     }
-    var latest = line(directory.resolve(LATEST)).map(it -> new SetAside(it.group(1), UNCERTAIN)).orElse(null);
+    var latest = line(directory.resolve(LATEST)).map(SetAside::of).orElse(null);
     if (latest != null && !SyncedFile.exists(latest.in(directory))) {
       LOG.warn("{} is missing; its records are fetched from the other replicas", latest.in(directory));
       breakChain(directory);
     } else if (latest != null && !SyncedFile.exists(latest.in(directory).resolve(NOTE))) {
-      // Format 4 writes no note, and copies no votes.
+      // Format 4 writes no note. After --recover it knows no sequence, although the database may be intact.
+      new SetAside(latest.name, Math.max(0, latest.sequence)).write(latest.in(directory).resolve(NOTE),
+          " " + FORMAT_FOUR);
+    }
+  }
+
+  /** Whether format 4 has begun to read the latest database. It has then copied no votes. */
+  static boolean isOfFormatFour(Path directory) throws IOException {
+    var latest = line(directory.resolve(LATEST)).map(SetAside::of);
+    return latest.isPresent()
+        && line(latest.get().in(directory).resolve(NOTE)).filter(it -> FORMAT_FOUR.equals(it.group(3))).isPresent();
+  }
+
+  static void onVotesCopied(Path directory) throws IOException {
+    if (isOfFormatFour(directory)) {
+      var latest = unread(directory).getFirst();
       latest.write(latest.in(directory).resolve(NOTE), " " + NONE);
     }
   }

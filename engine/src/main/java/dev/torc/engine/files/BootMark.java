@@ -50,6 +50,11 @@ public final class BootMark {
     return !boot.id().isEmpty() && boot.id().equals(line(0)) && (opening().isEmpty() || reach().isPresent());
   }
 
+  /** Whether the machine may have restarted since the mark was written. */
+  public boolean isOfAnotherBoot() throws IOException {
+    return boot.id().isEmpty() || !boot.id().equals(line(0));
+  }
+
   /**
    * Whether every write of the marked opening was on disk before its answer. Older writes are on disk too, because
    * RocksDB turns the log that it reads into sorted files when it opens.

@@ -3,6 +3,7 @@ package dev.torc.engine.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -58,6 +59,10 @@ public record DatabaseFiles(Path place) {
 
   /** The manifest that {@code CURRENT} names; empty if that file is missing or damaged. */
   public Optional<Path> current() throws IOException {
+    if (SyncedFile.exists(place.resolve(CURRENT))) {
+      // A missing permission is no damage.
+      place.getFileSystem().provider().checkAccess(place.resolve(CURRENT), AccessMode.READ);
+    }
     var name = SyncedFile.readable(place.resolve(CURRENT)).map(it -> new String(it, StandardCharsets.ISO_8859_1));
     return manifests().stream().filter(file -> name.equals(Optional.of(file.getFileName() + "\n"))).findAny();
   }
@@ -71,34 +76,49 @@ public record DatabaseFiles(Path place) {
     if (all.isEmpty() || number(all.getLast()) != noted.number()) {
       return !all.isEmpty() && number(all.getLast()) > noted.number();
     }
-    return wholeBytes(all.getLast()) >= noted.bytes();
+    return FirstFault.of(all.getLast()).offset >= noted.bytes();
   }
 
   /**
-   * Called after a power cut, if the manifest {@linkplain #have has} all that is known to be synced. RocksDB takes a
-   * torn end for damage. A copy of the whole file stays beside it.
+   * Called if writes may be lost, and the manifest {@linkplain #have has} all that is known to be synced. RocksDB takes
+   * a torn end for damage. A copy of the whole file stays beside it.
+   *
+   * @param isRestarted whether the machine was restarted. Only then may an end be torn of which nothing is noted
    */
-  public void cutTornManifest() throws IOException {
+  public void cutTornManifest(Manifest noted, boolean isRestarted) throws IOException {
     var manifest = current().orElseThrow();
-    long whole = wholeBytes(manifest);
-    if (whole < Files.size(manifest)) {
+    var fault = FirstFault.of(manifest);
+    if (fault.offset < Files.size(manifest) && (number(manifest) == noted.number() || isRestarted && fault.isLast)) {
       SyncedFile.write(place.resolve("torn-" + manifest.getFileName()), Files.readAllBytes(manifest));
-      LogFile.cut(manifest, whole);
+      LogFile.cut(manifest, fault.offset);
     }
   }
 
-  private static long wholeBytes(Path manifest) throws IOException {
-    var whole = new long[] {Files.size(manifest)};
-    LogFile.read(manifest, new LogFile.Visitor() {
-      @Override
-      public void onRecord(byte[] record) {}
+  private static final class FirstFault implements LogFile.Visitor {
+    private long offset;
+    private boolean isFound;
 
-      @Override
-      public void onFault(long offset, boolean isCutShort) {
-        whole[0] = Math.min(whole[0], offset);
-      }
-    });
-    return whole[0];
+    /** Whether no readable record follows. */
+    private boolean isLast = true;
+
+    /** At the end of the file if it has none. */
+    static FirstFault of(Path file) throws IOException {
+      var fault = new FirstFault();
+      fault.offset = Files.size(file);
+      LogFile.read(file, fault);
+      return fault;
+    }
+
+    @Override
+    public void onRecord(byte[] record) {
+      isLast &= !isFound;
+    }
+
+    @Override
+    public void onFault(long at, boolean isCutShort) {
+      offset = Math.min(offset, at);
+      isFound = true;
+    }
   }
 
   private List<Path> named(String pattern) throws IOException {

@@ -12,8 +12,8 @@ import java.util.zip.CRC32C;
 /**
  * The file {@code torc.written}. It holds the number of a write and the length of the manifest that were on disk about
  * a second before the process ended. A power cut removes neither, so a log or a manifest that ends earlier is damaged.
- * The file is synced only at a clean stop, because older numbers in it are true as well. If it is damaged, it says
- * nothing.
+ * The file is synced only at a start and at a clean stop, because older numbers in it are true as well. If it is
+ * damaged, it says nothing.
  *
  * <pre>
  * file = write (8) opening (8) manifest (8) its length (8) checksum (4); before format 5 only the first two

@@ -1,6 +1,7 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.NodeId;
@@ -47,7 +48,8 @@ import org.rocksdb.WriteBatch;
  * <p>
  * Only certain records are copied. An uncertain one may be the value of a key whose deletion was lost here, and reaped
  * on the other replicas. It is copied only where nothing can replace it: after the operator has accepted the loss of
- * its slot, or if its key has one replica. The same holds where another disk of the node has superseded a database.
+ * its slot, or if its key has one replica. A cluster of format 4 cannot accept a loss, so it is copied there too. The
+ * same holds where another disk of the node has superseded a database.
  *
  * <p>
  * If the database is opened again, the current slot starts from its beginning, because writes that were not synced may
@@ -140,7 +142,7 @@ final class SalvageRun {
   }
 
   /** Moves to the next slot that waits for salvage. */
-  private void seek(int from, Salvage salvage) {
+  private void seek(int from, Salvage salvage) throws RocksDBException {
     slot = from;
     while (slot < Slot.COUNT && !database.book().awaitsSalvage(slot)) {
       slot += shards;
@@ -151,7 +153,7 @@ final class SalvageRun {
     }
   }
 
-  private void begin(Salvage salvage) {
+  private void begin(Salvage salvage) throws RocksDBException {
     isLossAccepted = database.book().isLossAccepted(slot);
     isCatchingUp = false;
     lacksPromises = false;
@@ -203,17 +205,29 @@ final class SalvageRun {
   }
 
   /** Plans to read the part in this view, if its records may be used. */
-  private void add(Part part, View view) {
+  private void add(Part part, View view) throws RocksDBException {
     var reading = new Reading(part, view);
     var table = reading.range().table();
     if (view == View.REBUILT && table == Table.HINTS) {
       missed.add(HintKey.owner(reading.range().prefix()));
     }
-    if (view == View.CERTAIN || isLossAccepted
-        || view == View.REBUILT && table == Table.RECORDS && replicaCounts().inUse().contains(1)) {
+    if (takesAll(reading) || table == Table.RECORDS && replicaCounts().inUse().contains(1)) {
       reading.range().begin(slot);
       readings.add(reading);
     }
+  }
+
+  private boolean takesAll(Reading reading) throws RocksDBException {
+    return reading.view == View.CERTAIN || isLossAccepted
+        || reading.view == View.REBUILT && reading.part.database.current().isEmpty() && needsNoProof();
+  }
+
+  /** A cluster of format 4 completes a slot with whatever its replicas have. */
+  private boolean needsNoProof() throws RocksDBException {
+    if (database.format() == 0) {
+      throw new RocksDBException("the cluster's format is not known yet");
+    }
+    return database.format() <= Format.FOURTH;
   }
 
   private ReplicaCounts replicaCounts() {
@@ -250,7 +264,7 @@ final class SalvageRun {
     for (var entry : entries) {
       try {
         var key = DiskKey.parse(entry.key(), 0);
-        if (reading.view == View.CERTAIN || isLossAccepted || replicaCounts().of(key.bytes()) == 1) {
+        if (takesAll(reading) || replicaCounts().of(key.bytes()) == 1) {
           merges.add(new StoreStep.Merge(key, RecordCodec.decode(entry.value())));
         }
       } catch (MalformedException damaged) {
@@ -290,7 +304,8 @@ final class SalvageRun {
 
   /** Completes a slot after all its usable data was copied. */
   private void end(Salvage salvage) throws IOException {
-    if (isLossAccepted || !missed.isEmpty() || isTorn && replicaCounts().inUse().contains(1)) {
+    boolean isUnproven = database.format() != 0 && database.format() <= Format.FOURTH;
+    if (isLossAccepted || !missed.isEmpty() || isTorn && (isUnproven || replicaCounts().inUse().contains(1))) {
       salvage.onLostForGood();
     }
     var wholeness = database.book().salvaged(slot, isCatchingUp, lacksPromises);

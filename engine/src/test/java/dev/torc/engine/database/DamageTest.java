@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.migration.FormerStateBytes;
 import dev.torc.cluster.storage.MigrationStep;
@@ -303,6 +304,7 @@ class DamageTest {
     var now = new AtomicReference<>(Scratch.NOW);
     var host = new EngineHost(now::get, new SplittableRandom(1), Scratch.boot(BOOT), broken -> {});
     try (var database = Database.open(Scratch.config(directory), host)) {
+      database.onFormat(Format.CURRENT);
       var store = Scratch.store(database, 2);
       Rot.readEverything(store);
       heal(database, store);

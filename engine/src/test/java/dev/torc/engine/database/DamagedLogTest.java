@@ -4,6 +4,7 @@ import static dev.torc.engine.Scratch.BOOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.migration.FormerState;
 import dev.torc.cluster.migration.FormerStateBytes;
 import dev.torc.cluster.storage.MigrationStep;
@@ -11,6 +12,7 @@ import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.Rot;
 import dev.torc.engine.Scratch;
+import dev.torc.engine.files.LogFile;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.Bytes;
 import java.io.IOException;
@@ -97,6 +99,19 @@ class DamagedLogTest {
       bytes.write(~before);
     }
     assertIsHealed(1);
+  }
+
+  @Test
+  void aClusterOfFormatFourUsesAllThatCanBeRead() throws Exception {
+    refill(true);
+    LogFile.cut(log(), Files.size(log()) / 2);
+    try (var database = Scratch.database(directory, BOOT)) {
+      database.onFormat(Format.FOURTH);
+      var store = Scratch.store(database, 2);
+      Rot.readAll(store);
+      assertThat(Scratch.read(store, "k1")).isEqualTo(values[1]);
+      assertThat(database.salvage().databases().getFirst().isIncomplete()).isTrue();
+    }
   }
 
   @Test
