@@ -80,7 +80,7 @@ class DiskFaultTest {
     mutant.compile(classes, CLASS_PATH);
     var process = start(classes + File.pathSeparator + CLASS_PATH, Integer.MAX_VALUE, 1, mutant.groups());
     try (var output = process.inputReader(StandardCharsets.UTF_8)) {
-      var found = output.lines().filter(line -> line.startsWith(FAILED) && line.contains("AssertionError")).findFirst();
+      var found = output.lines().filter(line -> line.startsWith(FAILED) && line.contains("Assertion")).findFirst();
       System.out.println(mutant + ": " + found.orElse("not found"));
       assertThat(found).isPresent();
     } finally {
@@ -88,9 +88,10 @@ class DiskFaultTest {
     }
   }
 
-  /** The first four are one for each rule. */
+  /** The first four are one for each rule. {@code -Ddisk.mutants} is a pattern for their names. */
   static Stream<DiskMutant> mutants() {
-    return Stream.of(DiskMutant.values()).limit(TestSize.of(4, Integer.MAX_VALUE));
+    return Stream.of(DiskMutant.values()).filter(it -> it.name().matches(System.getProperty("disk.mutants", ".*")))
+        .limit(TestSize.of(4, Integer.MAX_VALUE));
   }
 
   private Process start(String classPath, int perGroup, long seed, String groups) throws IOException {

@@ -40,6 +40,7 @@ record Judge(Replicas replicas, Stock stock) {
    * @param harmed the content of that file before the fault
    */
   void acceptLoss(byte[] harmed) {
+    replicas.tick();
     replicas.perform(0, List.of(new SlotStep.AcceptLoss(SlotRange.ALL)));
     for (int tick = 0; tick < MAX_TICKS && (tick == 0 || !replicas.isSettled()); tick++) {
       replicas.tick();
