@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** {@code up} with a greater number of nodes than those that run. */
+/** {@code up} with a greater number of nodes than the cluster has. */
 @Tag("long")
 class LargerClusterTest {
   private static final int KEYS = 50;
@@ -30,6 +30,26 @@ class LargerClusterTest {
       var fewer = Torc.run("up", "--detach", "--data", cluster.data().toString(), "--nodes", "1");
       assertThat(fewer.exit()).isEqualTo(1);
       assertThat(fewer.err()).contains("leave n2");
+    }
+  }
+
+  @Test
+  void upAddsANodeToAStoppedClusterAndKeepsItsData() {
+    try (var cluster = Cluster.start("larger-stopped", 3, "request.timeout=10s")) {
+      try (var socket = cluster.connect(0)) {
+        IntStream.range(0, KEYS).forEach(i -> assertThat(socket.call("SET", "key:" + i, "v" + i)).isEqualTo("OK"));
+      }
+      assertThat(cluster.down().exit()).isZero();
+      var up = Torc.run("up", "--detach", "--data", cluster.data().toString(), "--nodes", "4", "--set",
+          "request.timeout=10s");
+      assertThat(up.exit()).as(up.text()).isZero();
+      try (var socket = cluster.connect(3)) {
+        Eventually.that("the fourth node has its slots", Duration.ofSeconds(300), () -> {
+          var topology = socket.call("KV.TOPOLOGY").toString();
+          return topology.contains(", 4 members") && topology.contains("all slots are where they belong");
+        });
+        IntStream.range(0, KEYS).forEach(i -> assertThat(socket.call("GET", "key:" + i)).isEqualTo("v" + i));
+      }
     }
   }
 }

@@ -66,7 +66,7 @@ class RestoredBackupTest {
 
   @Test
   @Order(2)
-  void itIsRecognisedByGossipWhenItStartsAloneAndMeetsTheOthersLater() throws Exception {
+  void itIsRecognisedWhenItStartsAloneAndMeetsTheOthersLater() throws Exception {
     putBackupInPlace("second");
     cluster.kill(0);
     cluster.kill(2);
@@ -79,7 +79,7 @@ class RestoredBackupTest {
         }
       });
       cluster.up();
-      Eventually.that("n2 starts again", PATIENCE, () -> cluster.log(NODE).contains(". The node starts again"));
+      Eventually.that("n2 sets its database aside", PATIENCE, () -> cluster.log(NODE).contains("n2 is an older copy"));
       assertCurrent();
       assertThat(alone.isAlive()).as("the process is still the same").isTrue();
     } finally {
