@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
 public final class MetadataCopies {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataCopies.class);
 
+  /** Each member has saved this. Without its checksum, the directory may be one of format 4. */
+  private static final String OF_EACH_MEMBER = "members";
+
   private MetadataCopies() {}
 
   /** The value in a directory that is not open. Empty if there is none, or if both copies are lost. */
@@ -28,7 +31,8 @@ public final class MetadataCopies {
     var files = new MetadataBackup(directory);
     var place = new DatabaseFiles(directory.resolve(Tables.DIRECTORY));
     // Format 4 writes no checksums, so nothing shows there that a copy is missing.
-    boolean isLost = files.isDamaged(name) || files.read(name).isEmpty() && place.holdData() && !files.hasChecksums();
+    boolean isLost = files.isDamaged(name)
+        || files.read(name).isEmpty() && place.holdData() && !files.hasChecksum(OF_EACH_MEMBER);
     if (!isLost) {
       return files.read(name);
     }

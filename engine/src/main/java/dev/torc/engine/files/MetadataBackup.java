@@ -55,12 +55,6 @@ public final class MetadataBackup {
     return SyncedFile.exists(directory.resolve(CHECKSUM + name));
   }
 
-  public boolean hasChecksums() throws IOException {
-    try (var files = Files.newDirectoryStream(directory, CHECKSUM + "*")) {
-      return files.iterator().hasNext();
-    }
-  }
-
   /** The names of all copies. */
   public List<String> names() throws IOException {
     var names = new ArrayList<String>();
