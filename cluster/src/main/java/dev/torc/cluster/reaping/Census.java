@@ -1,12 +1,8 @@
 package dev.torc.cluster.reaping;
 
-import dev.torc.cluster.disk.Disks;
-import dev.torc.cluster.disk.KnownDisks;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
-import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.ReapAnswer;
@@ -14,7 +10,6 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.TaskContext;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,7 +35,7 @@ final class Census {
   private final Map<NodeId, ReapAnswer.Reported> answers = new TreeMap<>();
   /** The clear members that hold hints. */
   private final Map<NodeId, HintAnswer.Tally> holding = new TreeMap<>();
-  private final TreeMap<NodeId, Disks> raised = new TreeMap<>();
+  private Set<NodeId> unwitnessed = new TreeSet<>();
   private long ofAll;
   /** The horizon by the members that are not clear. */
   private long ofUnclear;
@@ -67,43 +62,28 @@ final class Census {
     });
   }
 
+  /** The members that have answered, each with whether it holds anything for other nodes. */
+  Map<NodeId, Boolean> holders() {
+    var holders = new TreeMap<NodeId, Boolean>();
+    answers.forEach((member, answer) -> holders.put(member, !answer.tally().isEmpty()));
+    return holders;
+  }
+
   /**
-   * As {@link #take}. Then each member raises the number of its disk, and the replicas of this node's slots store these
-   * numbers. So a copy of a disk from before the census is recognised. A member that fails in either counts as silent.
+   * The numbers of the disks are stored.
+   *
+   * @param failed members that count as silent from now on
+   * @param notRaised members whose numbers were not asked for
    */
-  static void takeWitnessed(ReapingConfig config, TaskContext context, BiConsumer<Census, TaskContext> then) {
-    take(config, context, (census, later) -> {
-      if (later.format() <= Format.FOURTH || census.answers.isEmpty()) {
-        then.accept(census, later);
-      } else {
-        later.askEach(List.copyOf(census.answers.keySet()), node -> new DiskStep.Raise(true), config.timeoutMillis(),
-            census::onRaised, last -> census.witness(config, last, then));
-      }
-    });
+  void onWitnessed(Set<NodeId> failed, Set<NodeId> notRaised, Moment now) {
+    answers.keySet().removeAll(failed);
+    unwitnessed = notRaised;
+    end(now);
   }
 
-  private void onRaised(NodeId member, StoreAnswer answer) {
-    if (answer instanceof StoreAnswer.Witnessed(var known)) {
-      raised.put(member, known.of(member));
-    } else {
-      answers.remove(member);
-    }
-  }
-
-  private void witness(ReapingConfig config, TaskContext context, BiConsumer<Census, TaskContext> then) {
-    var step = new DiskStep.Witness(new KnownDisks(raised));
-    raised.clear();
-    var replicas = new TreeSet<>(ring.partners(context.self(), 0));
-    replicas.retainAll(answers.keySet());
-    replicas.add(context.self());
-    context.askEach(List.copyOf(replicas), node -> step, config.timeoutMillis(), (replica, answer) -> {
-      if (!(answer instanceof StoreAnswer.Witnessed)) {
-        answers.remove(replica);
-      }
-    }, later -> {
-      end(later.now());
-      then.accept(this, later);
-    });
+  /** Whether a copy of each keeper's disk from before this census is recognised. */
+  boolean isWitnessed(int slot, int replicas) {
+    return unwitnessed.isEmpty() || ring.keepers(slot, replicas).stream().noneMatch(unwitnessed::contains);
   }
 
   private void onAnswer(NodeId member, StoreAnswer answer) {

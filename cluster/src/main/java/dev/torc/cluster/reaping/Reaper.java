@@ -24,8 +24,8 @@ import java.util.function.ToIntFunction;
  * period covers messages on their way, which are refused after their deadline, and hints that a slow write leaves.
  *
  * <p>
- * A snapshot of a member's disk is such a copy, too. So the replicas store the numbers of all disks before each pass,
- * and then recognise the snapshot if it returns.
+ * A snapshot of a member's disk is such a copy, too. So the replicas store the numbers of the disks before each pass
+ * ({@link Witnessing}), and then recognise the snapshot if it returns.
  *
  * <p>
  * A member that does not answer stops the slots of which it is a {@link Ring#keepers keeper}. It stops all slots while
@@ -37,6 +37,7 @@ import java.util.function.ToIntFunction;
 public final class Reaper implements BackgroundTask {
   private final ReapingConfig config;
   private final ToIntFunction<Key> replicasOf;
+  private final Witnessing witnessing;
   /** The latest census that is old enough to begin a window, and all later ones. */
   private final List<Census> taken = new ArrayList<>();
   private final Set<NodeId> clear = new TreeSet<>();
@@ -49,7 +50,8 @@ public final class Reaper implements BackgroundTask {
   /** @param replicasOf N of a key by the policy of its prefix; 0: the ring's */
   public Reaper(ReapingConfig config, ToIntFunction<Key> replicasOf) {
     this.config = config;
-    this.replicasOf = replicasOf;
+    this.witnessing = new Witnessing(config);
+    this.replicasOf = key -> witnessing.onKey(replicasOf.applyAsInt(key));
   }
 
   @Override
@@ -68,7 +70,9 @@ public final class Reaper implements BackgroundTask {
       nextRoundMillis = now + config.intervalMillis();
       if (Census.canAskAll(context) || isDivided(context.ring())) {
         round = new Round(now);
-        Census.takeWitnessed(config, context, round::onCensus);
+        var begun = round;
+        Census.take(config, context,
+            (census, later) -> witnessing.begin(census, later, last -> begun.onCensus(census, last)));
       }
     }
   }
@@ -77,6 +81,7 @@ public final class Reaper implements BackgroundTask {
   public void onRing(TaskContext context) {
     forget();
     isDivided = Optional.empty();
+    witnessing.onRing(ringDigest != context.ring().digest());
     if (ringDigest != context.ring().digest()) {
       ringDigest = context.ring().digest();
       clear.clear();

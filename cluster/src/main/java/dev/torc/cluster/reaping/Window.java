@@ -32,6 +32,9 @@ record Window(Census first, Census last) {
    */
   boolean allows(Key key, int replicas, StoredRecord deleted) {
     long hlc = deleted.version().greatestHlc();
+    if (replicas > 0 && !last.isWitnessed(key.slot(), replicas)) {
+      return false;
+    }
     return FarWrites.isAnyIn(deleted)
         ? hlc < least(Census::horizon)
         : replicas == 0 || hlc < least(census -> census.horizon(key.slot(), replicas));
