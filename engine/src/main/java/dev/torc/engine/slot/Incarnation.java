@@ -72,7 +72,8 @@ public record Incarnation(long era, Optional<SlotCounts> counts, long clockFloor
       SlotExpiries.remove(tables, batch);
       removeSizes(tables, batch);
       if (fresh && salvage) {
-        SlotBook.awaitSalvage(tables, batch, era, forgotten);
+        SlotBook.awaitSalvage(tables, batch, era,
+            wasAway && forgotten == Forgotten.NOTHING ? Forgotten.WRITES : forgotten);
       } else if (fresh ? forgotten != Forgotten.NOTHING : !kept) {
         SlotBook.forgetAll(tables, batch, era, forgotten == Forgotten.EVERYTHING);
         SlotBook.writeAway(tables, batch, era, hasAll);
