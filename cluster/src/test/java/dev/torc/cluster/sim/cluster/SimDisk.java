@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
@@ -116,7 +117,9 @@ public final class SimDisk {
       opened.continueFrom(store);
     }
     store = opened;
-    store.disks().syncBy(this::sync);
+    if (cluster.mutant().isSynced(new DiskStep.Raise(true))) {
+      store.disks().syncBy(this::sync);
+    }
     sync();
     ledger.open();
     if (cluster.config().diskLoss()) {

@@ -115,6 +115,7 @@ class CollectionBesideDeletionTest {
     cluster.oracle().rest();
     cluster.compare();
     cluster.nodes().forEach(SimNode::start);
+    cluster.nodes().forEach(node -> node.disk().take(1));
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     pass(100);

@@ -46,7 +46,6 @@ class ListOrderTest {
 
   @BeforeEach
   void begin() {
-    // With this seed, no request is slower than the wait in ask.
     cluster = new SimCluster(new SimKernel(18, false), SimConfig.calm(3, SimConfig.Sync.ALWAYS, 60_000), Mutant.NONE);
     cluster.oracle().of(KEY);
     cluster.oracle().rest();
@@ -55,6 +54,7 @@ class ListOrderTest {
       cluster.node(i).setClock((i - 1) * OFFSET_MILLIS);
     }
     cluster.nodes().forEach(SimNode::start);
+    cluster.nodes().forEach(node -> node.disk().take(1));
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     pass(100);

@@ -12,6 +12,7 @@ import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
+import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
@@ -87,11 +88,11 @@ class RemovedTooSoonTest {
         outcome -> {});
   }
 
-  /** Reports what is in memory, whether it is synced or not. */
+  /** Reports what is in memory, whether it is synced or not, and does not sync for the reaper's census either. */
   private static final class InspectsMemory extends Mutant {
     @Override
     public boolean isSynced(StoreStep step) {
-      return !(step instanceof ReapStep) && super.isSynced(step);
+      return !(step instanceof ReapStep || step instanceof DiskStep) && super.isSynced(step);
     }
   }
 

@@ -64,7 +64,8 @@ class RivalExecutorsTest {
     schedule.hold((node, effect) -> node.index() == nodes[0] && effect instanceof Effect.Answer it
         && it.message() instanceof PeerMessage.Forwarded && duplicates() == duplicates).awaitOne();
     schedule.pass(50);
-    schedule.cluster.network().disturbConnections(it -> it.from() == nodes[0] ? SimNetwork.LOST : 0);
+    schedule.cluster.network()
+        .disturbConnections(it -> it.from() == nodes[0] && isAnswer(it.message()) ? SimNetwork.LOST : 0);
     schedule.passUntil(() -> duplicates() > duplicates);
     schedule.cluster.network().disturbConnections(it -> 0);
   }
@@ -101,6 +102,12 @@ class RivalExecutorsTest {
     votes.release();
     assertThat(sent.reply()).isEqualTo(":1");
     assertThat(schedule.count(Effect.Event.STRONG_HANDED_ON)).isZero();
+  }
+
+  private static boolean isAnswer(PeerMessage message) {
+    return message instanceof PeerMessage.Together together
+        ? isAnswer(together.parts().getFirst())
+        : message instanceof PeerMessage.Performed || message instanceof PeerMessage.Forwarded;
   }
 
   private int duplicates() {
