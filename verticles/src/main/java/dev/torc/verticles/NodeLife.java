@@ -177,7 +177,7 @@ public final class NodeLife {
     return List.of();
   }
 
-  /** A node opens its ports for clients while the start goes on. */
+  /** A node opens its ports for clients before the start has ended. */
   private void watch(TorcNode opened, Events its) {
     opened.serving().onSuccess(served -> serving.tryComplete(this)).onFailure(failed -> its.post(() -> {
       onFailure(failed);

@@ -84,8 +84,8 @@ public final class Database implements AutoCloseable {
       database.directory.close();
       throw new EngineException(
           "the database in " + config.directory() + " cannot be opened: " + EngineException.line(cause)
-              + ". If the disk works, start the node with --recover to set it aside and fetch its records from the other"
-              + " replicas",
+              + ". If the disk works, start the node with --recover to set it aside and fetch its records from the"
+              + " other replicas",
           cause);
     }
   }

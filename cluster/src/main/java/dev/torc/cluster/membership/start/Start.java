@@ -506,8 +506,8 @@ public final class Start {
     return "this node has founded the cluster " + Long.toHexString(directory.cluster()) + " on an empty directory, and"
         + " has accepted writes there. But " + claim.claimant() + " knows it as a member of the older cluster "
         + Long.toHexString(claim.founders()) + ". To return to the older cluster without these writes, start this node"
-        + " on its former volume or on an empty directory, with a member in torc.cluster.seeds. To keep the new cluster,"
-        + " stop all nodes of the older one, and delete the file torc.claim in the data directory";
+        + " on its former volume or on an empty directory, with a member in torc.cluster.seeds. To keep the new"
+        + " cluster, stop all nodes of the older one, and delete the file torc.claim in the data directory";
   }
 
   // The effects.

@@ -19,8 +19,8 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * One seed of an operator who returns to snapshots and forgets volumes. A read at {@code QUORUM} gives the last
- * acknowledged value or an error, and after each episode all nodes serve again.
+ * One seed of an operator who returns to snapshots and starts nodes without volumes. A read at {@code QUORUM} gives the
+ * last acknowledged value or an error, and after each episode all nodes serve again.
  */
 class OutdatedDisksRun extends DiskSchedule {
   private static final String[] KEYS = {"a", "b", "c", "d", "e", "f"};
