@@ -24,7 +24,9 @@ import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,8 @@ public final class Inquiry {
   private final ClusterKey key;
   private final KeySearch search;
   private final PeerCall call;
+  /** The nodes that have accepted a connection for the last question, and ended it. Empty if another one answered. */
+  private final Set<Address> ending = ConcurrentHashMap.newKeySet();
 
   public Inquiry(NodeConfig config) {
     this.config = config;
@@ -61,19 +65,30 @@ public final class Inquiry {
   /**
    * Gets the key that the other nodes demand. Blocks for some seconds at most.
    *
-   * @return why this node cannot get it
+   * @return why this node cannot get it, or why the seeds of a node that is to join do not talk to it
    */
   public Optional<String> findKey(StartEffect.Ask ask, boolean isRunning) {
     if (ask.self().isPresent()) {
       return isRunning ? Optional.empty() : search.beginAsMember(ask.self().get(), ask.members());
     }
-    return isRunning ? search.askAsNew(ask.nodes()) : search.beginAsNew(ask.nodes());
+    return isRunning ? search.askAsNew(ask.nodes()).or(this::mismatch) : search.beginAsNew(ask.nodes());
+  }
+
+  private Optional<String> mismatch() {
+    return ending.stream().filter(any -> config.topology().join()).findFirst()
+        .map(node -> node + " ends each connection. Either its torc.cluster.name is not " + config.cluster().name()
+            + ", or the settings torc.tls.peers and the certificates of both nodes do not fit");
   }
 
   /** Asks all nodes at once for their state. Blocks for at most two seconds, and leaves later answers out. */
   public Answers ask(List<Address> nodes) {
     var questions = nodes.stream().<Callable<Optional<Answer>>>map(node -> () -> ask(node)).toList();
-    return new Answers(AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList());
+    ending.clear();
+    var answers = AtOnce.results(questions, 2L * TIMEOUT_MILLIS).stream().flatMap(Optional::stream).toList();
+    if (!answers.isEmpty()) {
+      ending.clear();
+    }
+    return new Answers(answers);
   }
 
   /**
@@ -91,12 +106,25 @@ public final class Inquiry {
 
   private Optional<Answer> ask(Address node) {
     try {
-      return call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS)
+      var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS);
+      if (answer.isEmpty()) {
+        ending.add(node);
+      }
+      return answer
           .map(bytes -> GossipCodec.decode(bytes) instanceof GossipMessage.State it ? new Answer(node, it) : null);
     } catch (IOException | MalformedException unreached) {
+      if (isEnding(unreached)) {
+        ending.add(node);
+      }
       LOG.debug("{} did not answer which members it knows: {}", node, unreached.toString());
       return Optional.empty();
     }
+  }
+
+  /** Whether the other node has accepted the connection, and then ended it. */
+  private static boolean isEnding(Exception cause) {
+    return cause instanceof SSLException || cause instanceof SocketException
+        && String.valueOf(cause.getMessage()).matches("Connection reset.*|Broken pipe.*");
   }
 
   /** Blocks. Empty if the node does not answer. A node that ends the connection instead refuses the request. */

@@ -15,6 +15,8 @@ import dev.torc.verticles.OneNode;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.ClusterKey.Stage;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +74,30 @@ class InquiryTest {
     seed.says(member(2).withStanding(MemberState.FOUNDING, 0, Member.NO_POSITION));
 
     assertThat(begun("requirepass", "password").key().stage()).isEqualTo(Stage.PROVISIONAL);
+  }
+
+  @Test
+  void aNodeThatIsToJoinIsRefusedByASeedThatEndsItsConnectionsAndNotByASilentOne() throws IOException {
+    var inquiry = begun("topology.join", "yes");
+    StartEffect.Ask ask;
+    try (var other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      ask = new StartEffect.Ask(List.of(new Address("127.0.0.1", other.getLocalPort())), Optional.empty(), List.of());
+      Thread.ofVirtual().start(() -> endEachConnection(other));
+      inquiry.ask(ask.nodes());
+      assertThat(inquiry.findKey(ask, true).orElseThrow()).contains("torc.cluster.name", "torc.tls.peers");
+    }
+    inquiry.ask(ask.nodes());
+    assertThat(inquiry.findKey(ask, true)).isEmpty();
+  }
+
+  private static void endEachConnection(ServerSocket server) {
+    try {
+      while (!server.isClosed()) {
+        server.accept().close();
+      }
+    } catch (IOException closed) {
+      assertThat(server.isClosed()).isTrue();
+    }
   }
 
   @Test
