@@ -179,7 +179,8 @@ final class Operator {
     pause(4_000);
     site.isolated.add(isUnheard ? original : clone);
     clone.start();
-    pause(15_000);
+    // After some seconds without the original, the members accept the copy.
+    pause(isUnheard ? 40_000 : 15_000);
     site.isolated.clear();
     kernel.runUntil(kernel.now() + 30_000);
     Law.THE_ORIGINAL_STAYS.require(isUnheard || original.closings == closings, original + " was disturbed");
