@@ -113,9 +113,15 @@ public final class FormerRelease {
 
   /** Starts the program in the foreground. Its output goes to a file, and the caller must end it. */
   public Process start(Path output, String... arguments) {
+    return start(List.of(), output, arguments);
+  }
+
+  /** @param options further options of Java */
+  public Process start(List<String> options, Path output, String... arguments) {
     var line = new ArrayList<>(List.of(java("java"), "@" + HOME.resolve("deploy/jvm.options"),
         "-XX:TieredStopAtLevel=1"));
     line.addAll(Stream.of(Torc.cores().split(" ")).filter(option -> !option.isEmpty()).toList());
+    line.addAll(options);
     line.addAll(List.of("-cp", classPath, mainClass));
     line.addAll(List.of(arguments));
     try {

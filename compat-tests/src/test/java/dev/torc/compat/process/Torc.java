@@ -54,6 +54,11 @@ public final class Torc {
     return start(List.of(), Map.of(), output, arguments);
   }
 
+  /** @param environment in addition to that of all tests */
+  public static Process start(Map<String, String> environment, Path output, String... arguments) {
+    return start(List.of(), environment, output, arguments);
+  }
+
   /** @param prefix of the command line, such as a command that runs it on another host */
   static Process start(List<String> prefix, Map<String, String> environment, Path output, String... arguments) {
     var line = new ArrayList<>(prefix);
