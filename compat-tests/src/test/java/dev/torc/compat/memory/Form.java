@@ -61,7 +61,7 @@ record Form(String shapes, String marks, String template, String inRedis) {
   }
 
   boolean runsInScripts() {
-    return template.equals(inRedis) && !template.startsWith("KV.")
+    return !template.startsWith("KV.") && !template.startsWith("CLUSTER")
         && specs().stream().noneMatch(spec -> spec.flags().contains("noscript"));
   }
 

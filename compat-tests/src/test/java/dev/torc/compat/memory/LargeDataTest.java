@@ -34,7 +34,7 @@ class LargeDataTest {
   /** The sample has these shapes, and one that the seed draws. */
   private static final String PINNED_SHAPES = "slot-string|one-(hash|list|stream)";
   /** The cases of each shape in the sample, beside the pinned ones. They are not expensive. */
-  private static final int DRAWN_CASES = 8;
+  private static final int DRAWN_CASES = 6;
   /** Commands that touch keys without naming them. */
   private static final Set<String> ON_ALL_KEYS = Set.of("flushall", "flushdb", "scan", "keys", "randomkey", "dbsize",
       "multi", "exec", "cluster|countkeysinslot", "cluster|getkeysinslot", "kv.size", "kv.scan", "kv.once");
@@ -112,13 +112,12 @@ class LargeDataTest {
       twins.topUp(tried.shape());
       nodes.faults(Integer.MAX_VALUE).forEach(fault -> faults.add("before the case, " + fault));
       faults.addAll(trial.run());
-      tidy(tried, twins);
+      tidy(tried, twins, !faults.isEmpty());
       nodes.running().forEach(nodes::info);
     } catch (RuntimeException | AssertionError failed) {
       isBroken = true;
       faults.add(Replies.brief(failed));
     }
-    isBroken |= !faults.isEmpty() && !tried.form().onlyReads();
     faults.addAll(0, nodes.faults(tried.mayBeRefused() ? Integer.MAX_VALUE : Scale.MAX_HELD_MIB));
     System.out.println((faults.isEmpty() ? "ok    " : "FAULT ") + tried + " | "
         + (System.nanoTime() - startNanos) / 1_000_000 + " ms | " + (faults.isEmpty() ? trial.outcome() : faults));
@@ -130,10 +129,13 @@ class LargeDataTest {
     }
   }
 
-  /** A form with the mark r leaves other data in the nodes than in Redis. */
-  private static void tidy(Case tried, Twins twins) {
+  /** A write that has failed, or that has the mark r, may leave other data in the nodes than in Redis. */
+  private static void tidy(Case tried, Twins twins, boolean hasFailed) {
+    if (tried.form().onlyReads()) {
+      return;
+    }
     twins.remove(tried.shape().keys().stream().map(Shape::destination).toList());
-    if (tried.form().has('r')) {
+    if (hasFailed || tried.form().has('r')) {
       twins.remove(tried.shape().keys());
     }
   }

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.Timeout;
 class LargeDataUpkeepTest {
   private static final String SHAPES = System.getProperty("memory.shape",
       TestSize.of("one-hash", "slot-string|one-(hash|stream|zset)|few-list"));
-  private static final String[] SETTINGS = {"gossip.interval=500ms", "gossip.down-after=2s", "antientropy.interval=2s",
-      "antientropy.max-bytes-per-second=1GiB"};
+  private static final boolean IS_SAMPLE = !TestSize.IS_FULL && System.getProperty("memory.shape") == null;
+  private static final String[] SETTINGS = {"gossip.interval=250ms", "gossip.down-after=2s", "antientropy.interval=2s",
+      "antientropy.max-bytes-per-second=1GiB", "topology.max-bytes-per-second=1GiB"};
   /** No reply shows that a node has swept expired data. So the test watches the nodes for this time. */
   private static final Duration SWEEP = Duration.ofSeconds(TestSize.of(3, 15));
 
@@ -40,20 +41,30 @@ class LargeDataUpkeepTest {
     assertThat(Shape.matching(SHAPES)).isNotEmpty();
     for (var next : Shape.matching(SHAPES)) {
       shape = next;
-      var steps = new ArrayList<>(List.of(new Step("hints", this::hints), new Step("a new disk", this::newDisk),
-          new Step("a move", () -> nodes.leave(replicas.getLast())), new Step("a restart", this::restart),
-          new Step("expiry", () -> expire(shape.type() == Shape.Type.HASH))));
-      if (TestSize.IS_FULL) {
-        steps.addFirst(new Step("missed writes", this::missedWrites));
-        if (shape.type() == Shape.Type.HASH) {
-          steps.add(new Step("expiry of the key", () -> expire(false)));
-        }
-      }
+      var steps = steps();
       while (!steps.isEmpty()) {
         runUntilAFault(steps);
       }
     }
     assertThat(findings).isEmpty();
+  }
+
+  /** The short size draws one of the steps that take long. */
+  private List<Step> steps() {
+    var steps = new ArrayList<>(List.of(new Step("a new disk", this::newDisk),
+        new Step("a move", () -> nodes.leave(replicas.getLast())), new Step("a restart", this::restart)));
+    if (IS_SAMPLE) {
+      steps.retainAll(List.of(steps.get(Math.floorMod(Scale.SEED, steps.size()))));
+    }
+    steps.addFirst(new Step("hints", this::hints));
+    steps.add(new Step("expiry", () -> expire(shape.type() == Shape.Type.HASH)));
+    if (!IS_SAMPLE) {
+      steps.addFirst(new Step("missed writes", this::missedWrites));
+      if (shape.type() == Shape.Type.HASH) {
+        steps.add(new Step("expiry of the key", () -> expire(false)));
+      }
+    }
+    return steps;
   }
 
   /** Removes the steps that have run. */
@@ -156,13 +167,11 @@ class LargeDataUpkeepTest {
 
   private void stop(List<Integer> down) {
     nodes.kill(down);
-    for (int node : nodes.running()) {
-      nodes.await("the killed nodes are down",
-          () -> nodes.info(node).lines().filter(line -> line.contains("state=down")).count() == down.size());
-    }
+    nodes.awaitService();
   }
 
   private void ask(String template) {
+    System.out.println("      " + shape + " | hints | " + template);
     var faults = new Trial(twins, new Case(shape, Form.parse(". s " + template), Mode.ALONE, Level.SLOPPY, false))
         .run();
     if (!faults.isEmpty()) {

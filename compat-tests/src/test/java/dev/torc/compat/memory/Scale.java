@@ -10,9 +10,11 @@ import java.util.SplittableRandom;
 final class Scale {
   static final long SEED = Long.getLong("memory.seed", 1);
   /** The large values of one shape. */
-  static final int VALUES = TestSize.of(96, 27);
+  static final int VALUES = Integer.getInteger("memory.values", TestSize.of(96, 27));
   /** The full size leaves a few bytes below {@code client.max-bulk}, for APPEND. */
-  static final int VALUE_BYTES = TestSize.of(1 << 20, (10 << 20) - 16);
+  static final int VALUE_BYTES = Integer.getInteger("memory.bytes", TestSize.of(1 << 20, (10 << 20) - 16));
+  /** With the default, the budget for commands would take a third of the small heap. */
+  static final String MAX_BULK = TestSize.of("2MiB", "10MiB");
   /** The heap of the short size. The budgets of a node follow from its heap. */
   static final List<String> SMALL_HEAP = List.of("-Xms96m", "-Xmx96m", "-Xmn18m");
   /** The most live heap after a full collection, for work that needs no value. The full size has only its heap. */

@@ -64,7 +64,7 @@ final class SmallNodes implements AutoCloseable {
     var seeds = nodes.ports().stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     for (int node : some) {
       var line = new ArrayList<>(List.of("server", "--name", name(node), "--port", "" + nodes.port(node), "--seeds",
-          seeds, "--expect", "" + size, "--set", "memory=512MiB"));
+          seeds, "--expect", "" + size, "--set", "memory=512MiB", "--set", "client.max-bulk=" + Scale.MAX_BULK));
       settings.forEach(setting -> line.addAll(List.of("--set", setting)));
       nodes.start((output, words) -> {
         running.put(node, release.start(output, words));

@@ -60,7 +60,7 @@ record Twins(SmallNodes nodes, RedisServer redis) {
   /** Removes those of the keys that exist, one by one. */
   void remove(List<String> keys) {
     try (var node = connect(); var model = redis.connect()) {
-      keys.stream().filter(key -> model.call("EXISTS", key).equals(1L))
+      keys.stream().filter(key -> model.call("EXISTS", key).equals(1L) || node.call("EXISTS", key).equals(1L))
           .forEach(key -> write(node, model, List.of("DEL", key)));
     }
   }
