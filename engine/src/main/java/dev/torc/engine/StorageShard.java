@@ -312,6 +312,14 @@ public final class StorageShard {
     return held.isStalled();
   }
 
+  /**
+   * So many more bytes of answers wait for an event loop, or fewer if the number is negative. They count against the
+   * limit of further reads.
+   */
+  public void onUndelivered(long bytes) {
+    store.undeliveredBytes().addAndGet(bytes);
+  }
+
   /** The number of steps that wait or are being performed. */
   public int queuedSteps() {
     return queuedSteps.get();

@@ -9,7 +9,7 @@ import java.util.Objects;
  * as on disk. It uses the given array and returns its own array without a copy, because two copies of each value would
  * cost more than the request. So no code may write to the array.
  */
-public final class Bytes implements Comparable<Bytes> {
+public final class Bytes implements Comparable<Bytes>, Payload {
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] array;
@@ -28,7 +28,18 @@ public final class Bytes implements Comparable<Bytes> {
     return of(text.getBytes(StandardCharsets.UTF_8));
   }
 
+  @Override
   public int size() {
+    return array.length;
+  }
+
+  @Override
+  public Bytes bytes() {
+    return this;
+  }
+
+  @Override
+  public int heldBytes() {
     return array.length;
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.antientropy;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -11,6 +12,8 @@ import dev.torc.cluster.storage.slot.TreeNodes;
 import dev.torc.cluster.storage.slot.Trees;
 import dev.torc.cluster.upkeep.Pace;
 import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.function.BiConsumer;
@@ -27,7 +30,8 @@ import java.util.function.BiConsumer;
  *
  * <p>
  * The walk goes down before it goes sideways, and pauses while many keys wait for their second look. So it needs little
- * memory even if all keys differ. All requests are paced, and new ones start only in {@link #onTick}.
+ * memory even if all keys differ. The second look reads outlines, and large records then travel one at a time. All
+ * requests are paced, and new ones start only in {@link #onTick}.
  */
 final class TreeExchange implements LeafLook.Exchange {
   static final long SECOND_LOOK_MILLIS = 1_000;
@@ -40,6 +44,9 @@ final class TreeExchange implements LeafLook.Exchange {
   private static final int CHILDREN_BYTES = 132;
   private static final int RECORD_BYTES = 40;
 
+  /** A record whose outline has shown that the other node lacks it. */
+  private record Large(Key key, boolean isMine, long bytes) {}
+
   private record Waiting(LeafLook.Differing first, long sinceMillis) {}
 
   private final NodeId peer;
@@ -51,6 +58,14 @@ final class TreeExchange implements LeafLook.Exchange {
   private final ArrayDeque<Integer> nodes = new ArrayDeque<>();
   private final ArrayDeque<TreeStep.Digests> leaves = new ArrayDeque<>();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Large> large = new ArrayDeque<>();
+
+  /** Of the names in both queues. That of an element may be as large as a value. */
+  private long nameBytes;
+
+  /** The bytes of large names and values that are on their way. */
+  private long openBytes;
+
   private int underWay;
   private boolean incomplete;
   private boolean isGivenUp;
@@ -69,7 +84,9 @@ final class TreeExchange implements LeafLook.Exchange {
     nodes.add(TreeNodes.ROOT);
   }
 
-  boolean isDone() { return underWay == 0 && nodes.isEmpty() && leaves.isEmpty() && waiting.isEmpty(); }
+  boolean isDone() {
+    return underWay == 0 && nodes.isEmpty() && leaves.isEmpty() && waiting.isEmpty() && large.isEmpty();
+  }
 
   boolean isComplete() { return isDone() && !incomplete; }
 
@@ -92,14 +109,18 @@ final class TreeExchange implements LeafLook.Exchange {
     nodes.clear();
     leaves.clear();
     waiting.clear();
+    large.clear();
+    nameBytes = 0;
   }
 
   void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    while (pace.mayAsk(now)) {
-      if (!waiting.isEmpty() && now - waiting.peek().sinceMillis >= SECOND_LOOK_MILLIS) {
+    while (openBytes < Outlines.PIECE_BYTES && pace.mayAsk(now)) {
+      if (!large.isEmpty()) {
+        send(large.poll(), context);
+      } else if (!waiting.isEmpty() && now - waiting.peek().sinceMillis >= SECOND_LOOK_MILLIS) {
         lookAgain(new DifferenceRecheck(waiting.poll().first), context);
-      } else if (!leaves.isEmpty() && waiting.size() < WAITING_KEYS) {
+      } else if (!leaves.isEmpty() && waiting.size() < WAITING_KEYS && nameBytes < Outlines.PIECE_BYTES) {
         new LeafLook(leaves.poll(), peer, config.mostListed(), this).begin(context);
       } else if (!nodes.isEmpty() && leaves.size() < WAITING_LEAVES) {
         compare(context);
@@ -144,6 +165,7 @@ final class TreeExchange implements LeafLook.Exchange {
 
   @Override
   public void onDiffering(LeafLook.Differing key, TaskContext context) {
+    nameBytes += key.key().bytes().size();
     waiting.add(new Waiting(key, context.now().steadyMillis()));
   }
 
@@ -155,19 +177,21 @@ final class TreeExchange implements LeafLook.Exchange {
   }
 
   private void lookAgain(DifferenceRecheck look, TaskContext context) {
+    nameBytes -= look.key().bytes().size();
     fetch(context.self(), look, context);
     fetch(peer, look, context);
   }
 
   private void fetch(NodeId node, DifferenceRecheck look, TaskContext context) {
-    ask(node, new StoreStep.Fetch(look.key(), StoreStep.Fetch.NO_LIMIT), context, (answer, then) -> {
+    var fetch = new StoreStep.Fetch(look.key(), StoreStep.Fetch.NO_LIMIT).outlining(Outlines.LARGE_BYTES);
+    ask(node, fetch, 0, context, (answer, then) -> {
       // A record from a replica that is catching up is fine here, because it is merged.
       if (!(answer.content() instanceof StoreAnswer.Held held)) {
         onFailure(answer);
         return;
       }
       boolean isMine = node.equals(then.self());
-      count(isMine ? 0 : RECORD_BYTES + held.record().valueBytes());
+      count(isMine ? 0 : RECORD_BYTES + held.record().heldBytes());
       look.onHeld(isMine, held.record());
       if (look.isComplete()) {
         repair(look, then);
@@ -180,11 +204,10 @@ final class TreeExchange implements LeafLook.Exchange {
     boolean lacksHere = look.lacks(true);
     boolean lacksThere = look.lacks(false);
     if (lacksHere) {
-      merge(context.self(), new StoreStep.Merge(look.key(), look.theirs()), context);
+      copy(look.key(), look.theirs(), false, context);
     }
     if (lacksThere) {
-      count(RECORD_BYTES + look.mine().valueBytes());
-      merge(peer, new StoreStep.Merge(look.key(), look.mine()), context);
+      copy(look.key(), look.mine(), true, context);
     }
     if (lacksHere || lacksThere) {
       repaired++;
@@ -192,12 +215,46 @@ final class TreeExchange implements LeafLook.Exchange {
     }
   }
 
-  private void merge(NodeId node, StoreStep.Merge merge, TaskContext context) {
-    ask(node, merge, context, (answer, then) -> {
-      if (!(answer instanceof StoreAnswer.Merged)) {
-        onFailure(answer);
-      }
+  private void send(Large record, TaskContext context) {
+    nameBytes -= record.key.bytes().size();
+    count(record.isMine ? 0 : RECORD_BYTES + record.bytes);
+    ask(record.isMine ? context.self() : peer, new StoreStep.Fetch(record.key, StoreStep.Fetch.NO_LIMIT), record.bytes,
+        context, (answer, then) -> {
+          if (answer.content() instanceof StoreAnswer.Held held) {
+            copy(record.key, held.record(), record.isMine, then);
+          } else {
+            onFailure(answer);
+          }
+        });
+  }
+
+  /** Counts the name and the values of the step until it is answered. */
+  private void ask(NodeId node, StoreStep.OnKey step, long valueBytes, TaskContext context,
+      BiConsumer<StoreAnswer, TaskContext> then) {
+    long held = step.key().bytes().size() + valueBytes;
+    openBytes += held;
+    ask(node, step, context, (answer, later) -> {
+      openBytes -= held;
+      then.accept(answer, later);
     });
+  }
+
+  /** Merges the record of one node into the other. */
+  private void copy(Key key, StoredRecord record, boolean isMine, TaskContext context) {
+    if (!Outlines.isWhole(record)) {
+      if (!isGivenUp) {
+        nameBytes += key.bytes().size();
+        large.add(new Large(key, isMine, record.valueBytes()));
+      }
+      return;
+    }
+    count(isMine ? RECORD_BYTES + record.valueBytes() : 0);
+    ask(isMine ? peer : context.self(), new StoreStep.Merge(key, record), record.valueBytes(), context,
+        (answer, then) -> {
+          if (!(answer instanceof StoreAnswer.Merged)) {
+            onFailure(answer);
+          }
+        });
   }
 
   @Override

@@ -9,6 +9,7 @@ import dev.torc.cluster.coordination.operation.Coordination.Failure;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.HeldValues;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
@@ -31,8 +32,10 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SharedSlots;
 import dev.torc.cluster.ring.SlotSet;
 import dev.torc.cluster.ring.Topology;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.EpochStep;
+import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.TreeStep;
@@ -73,6 +76,7 @@ public final class Coordinator {
   private final ContendedWrites contended = new ContendedWrites();
   final BorrowedWrites borrowed = new BorrowedWrites(contended::takes);
   final ProofGate gate = new ProofGate();
+  final HeldValues values = new HeldValues();
   final Operations operations;
   final StalenessBounds stalenessBounds = new StalenessBounds();
   final CoordinatorAffinity affinity = new CoordinatorAffinity();
@@ -182,6 +186,11 @@ public final class Coordinator {
    */
   public void reportTimes(ObjLongConsumer<Spent> listener) {
     times = listener;
+  }
+
+  /** @param bytes of stored data that the open operations may hold together */
+  public void limitValues(long bytes) {
+    values.limitTo(bytes);
   }
 
   /** For the settings of this event loop's executor. */
@@ -412,7 +421,11 @@ public final class Coordinator {
       clock.fold(stored.dot().hlc(), event.now);
     }
     if (answer instanceof StoreAnswer.Locked locked && open.expected(id) instanceof Call.OfOperation call) {
-      onLocked(call, locked, event);
+      if (admitted(call, locked, event) instanceof StoreAnswer.Failed refusal) {
+        onAnswer(id, refusal, event);
+      } else {
+        onLocked(call, locked, event);
+      }
       return;
     }
     switch (open.answered(id, event.now)) {
@@ -430,7 +443,7 @@ public final class Coordinator {
         if (call.replica().equals(self)) {
           call.operation().spend(Spent.onDisk(event.now.steadyMillis() - call.askedAt()));
         }
-        call.operation().onAnswer(call.replica(), answer, event);
+        call.operation().onAnswer(call.replica(), admitted(call, answer, event), event);
       }
       case Call.OfPeer peer -> event.answer(peer.origin(), peer.id(), answer);
       case Call.OfWriter peer ->
@@ -438,6 +451,13 @@ public final class Coordinator {
       case null -> {
       }
     }
+  }
+
+  /** Only a read can be refused afterwards. */
+  private StoreAnswer admitted(Call.OfOperation call, StoreAnswer answer, CoordinatorEvent event) {
+    return call.step() instanceof ReadStep
+        ? values.admit(call.operation().holder(event), answer, AnswerSizes.of(answer))
+        : answer;
   }
 
   /** The request stays open until the answer counts. */

@@ -4,6 +4,7 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.HeldValues;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.effect.Bundles;
@@ -38,6 +39,7 @@ final class CoordinatorEvent implements EventContext {
 
   /** All effects, with one message for each destination. */
   List<Effect> bundled() {
+    coordinator.values.grant(this);
     return Bundles.of(effects);
   }
 
@@ -225,6 +227,7 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public void end(Coordination operation) {
     coordinator.open.end(operation, now);
+    coordinator.values.release(operation);
   }
 
   @Override
@@ -275,6 +278,11 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public StalenessBounds stalenessBounds() {
     return coordinator.stalenessBounds;
+  }
+
+  @Override
+  public HeldValues values() {
+    return coordinator.values;
   }
 
   @Override

@@ -46,6 +46,11 @@ final class LockWait extends Coordination {
   }
 
   @Override
+  public Coordination holder(EventContext context) {
+    return context.isOpen(call.operation()) ? call.operation().holder(context) : this;
+  }
+
+  @Override
   public void start(EventContext context) {
     chose(call.operation().epoch());
     context.ask(this, call.replica(), new BatchStep.Await(locked.batches(), leftMillis(context)));

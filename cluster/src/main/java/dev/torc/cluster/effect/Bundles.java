@@ -4,18 +4,12 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Single;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.storage.BatchAnswer;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.DiskStep;
 import dev.torc.cluster.storage.EpochStep;
-import dev.torc.cluster.storage.HintAnswer;
 import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.MigrationAnswer;
-import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
-import dev.torc.cluster.storage.SlotAnswer;
-import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.TreeAnswer;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -31,8 +25,6 @@ import java.util.List;
  * limited. A bundle that is full is followed by another.
  */
 public final class Bundles {
-  /** Approximate size of the disks of one member. */
-  private static final int DISKS_BYTES = 200;
   /** Maximum bytes of keys and values in one bundle. */
   static final int MOST_BYTES = 128 * 1024;
   /** Maximum bytes of the key and values of one part. A larger message is sent alone. */
@@ -159,11 +151,20 @@ public final class Bundles {
     };
   }
 
+  /** The approximate size of the keys and values in a message. */
+  public static long bytes(PeerMessage message) {
+    return switch (message) {
+      case Single single -> bytesOf(single);
+      case PeerMessage.Together together -> together.parts().stream().mapToLong(Bundles::bytesOf).sum();
+      case PeerMessage.Notice notice -> (long) notice.name().size() + notice.text().size();
+    };
+  }
+
   private static long bytesOf(Single message) {
     return switch (message) {
       case PeerMessage.Perform perform -> bytesOf(perform.step());
       case PeerMessage.Spread spread -> bytesOf(spread.perform().step());
-      case PeerMessage.Performed performed -> bytesOf(performed.answer());
+      case PeerMessage.Performed performed -> AnswerSizes.sent(performed.answer());
       case PeerMessage.Forward forward -> forward.request().key().bytes().size() + bytesOf(forward.request());
       case PeerMessage.Forwarded forwarded -> bytesOf(forwarded.outcome());
       case PeerMessage.OfTopology other -> 0;
@@ -180,7 +181,7 @@ public final class Bundles {
   private static long bytesOf(Outcome outcome) {
     return switch (outcome) {
       case Outcome.Found found ->
-        found.record().valueBytes() + found.surveys().stream().mapToLong(Survey::valueBytes).sum();
+        found.record().heldBytes() + found.surveys().stream().mapToLong(Survey::heldBytes).sum();
       case Outcome.Incremented number -> 0;
       case Outcome.NotIncremented error -> 0;
       case Outcome.Listed listed -> listed.keys().stream().mapToLong(key -> key.bytes().size()).sum();
@@ -203,51 +204,22 @@ public final class Bundles {
     return keyBytes(step) + step.valueBytes();
   }
 
-  private static int keyBytes(StoreStep step) {
+  private static long keyBytes(StoreStep step) {
     return switch (EpochStep.within(step)) {
+      case StoreStep.Fetch fetch -> fetch.key().bytes().size() + bytesOf(fetch.elements());
       case StoreStep.OnKey onKey -> onKey.key().bytes().size();
       case HintStep.Keep keep -> keep.key().bytes().size();
       case ReapStep reap -> reap.key().bytes().size();
-      case DiskStep.Witness witness -> DISKS_BYTES * witness.told().members().size();
+      case DiskStep.Witness witness -> AnswerSizes.DISKS_BYTES * witness.told().members().size();
       default -> 0;
     };
   }
 
-  private static long bytesOf(StoreAnswer answer) {
-    return switch (answer) {
-      case StoreAnswer.Held held -> held.record().valueBytes();
-      case StoreAnswer.HeldPage held -> held.record().valueBytes();
-      case StoreAnswer.HeldPageSum held -> held.record().valueBytes();
-      case StoreAnswer.ElementSums sums -> 2L * Long.BYTES * sums.parts().size();
-      case StoreAnswer.Lent lent -> 0;
-      case StoreAnswer.LentActor lent -> lent.record().valueBytes();
-      case StoreAnswer.Seen seen -> seen.record().valueBytes() + seen.survey().valueBytes();
-      case StoreAnswer.HeldRange held -> held.record().valueBytes() + held.others().valueBytes();
-      case StoreAnswer.Stored stored -> stored.record().valueBytes();
-      case StoreAnswer.Page page -> page.keys().stream().mapToLong(key -> key.bytes().size()).sum();
-      case StoreAnswer.HeldVersion version -> 0;
-      case StoreAnswer.Merged merged -> 0;
-      case StoreAnswer.Counted counted -> 0;
-      case StoreAnswer.Confirmed confirmed -> 0;
-      case StoreAnswer.Locked locked -> bytesOf(locked.answer());
-      case BatchAnswer.Done done ->
-        done.replies().stream().flatMap(it -> it.reply().stream()).mapToLong(Bytes::size).sum();
-      case BatchAnswer.Ended ended -> ended.rows().stream().mapToLong(Bytes::size).sum();
-      case BatchAnswer other -> 0;
-      case StoreAnswer.Moved moved -> 0;
-      case StoreAnswer.Witnessed witnessed -> DISKS_BYTES * witnessed.known().members().size();
-      case StoreAnswer.Failed failed -> 0;
-      case HintAnswer other -> 0;
-      case MigrationAnswer.Held held -> held.state().size() + held.record().valueBytes();
-      case MigrationAnswer.Open open -> open.keys().stream().mapToLong(key -> key.bytes().size()).sum();
-      case ReapAnswer reap -> 0;
-      case TreeAnswer.Digested digested ->
-        digested.keys().stream().mapToLong(digest -> digest.key().bytes().size()).sum();
-      case TreeAnswer.Compared other -> 0;
-      case TreeAnswer.Divided other -> 0;
-      case SlotAnswer.Lost lost -> (long) Integer.BYTES * lost.ranges().size();
-      case StoreAnswer.CatchingUp catchingUp -> bytesOf(catchingUp.content());
-      case SlotAnswer.Records page -> page.records().stream().mapToLong(kept -> kept.record().size()).sum();
-    };
+  private static long bytesOf(List<Bytes> ids) {
+    long bytes = 0;
+    for (int i = 0; i < ids.size(); i++) {
+      bytes += ids.get(i).size();
+    }
+    return bytes;
   }
 }

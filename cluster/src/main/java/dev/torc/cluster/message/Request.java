@@ -31,6 +31,20 @@ public sealed interface Request {
       this(key, Terms.of(level), ReadBound.NONE);
     }
 
+    public Read with(ReadBound other) {
+      return new Read(key, terms, other, selected);
+    }
+
+    /** The same for a reader that needs no value. */
+    public Read withoutValues() {
+      int records = switch (selected) {
+        case Selected.Ids some -> 1 + some.ids().size();
+        case Selected.Page page -> page.limit();
+        case Selected.Range range -> 1 + range.limit();
+      };
+      return with(bound.withoutValues(records));
+    }
+
     public Level level() {
       return terms.level();
     }

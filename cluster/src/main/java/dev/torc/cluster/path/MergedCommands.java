@@ -10,6 +10,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
@@ -29,9 +30,6 @@ import java.util.function.Function;
 
 /** Runs commands on the merged path: the interpreter works on what reads have found, and its writes are plain ones. */
 final class MergedCommands {
-  /** What an element takes in memory, apart from its name and its value. */
-  private static final long ELEMENT_BYTES = 150;
-
   private final KeyRequests requests;
   private final CommandInterpreter interpreter;
 
@@ -138,8 +136,11 @@ final class MergedCommands {
     }
 
     private void read(List<Need.Look> looks) {
-      var reads = looks.stream().map(look -> requests.read(look.key(), terms.apply(look.key()), look.selected(), by))
-          .toList();
+      var thresholds = run.thresholds(looks);
+      var reads = looks.stream().map(look -> {
+        var read = requests.read(look.key(), terms.apply(look.key()), look.selected(), by);
+        return read.with(read.bound().outlining(thresholds.applyAsInt(look)));
+      }).toList();
       requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
     }
 
@@ -152,7 +153,7 @@ final class MergedCommands {
             : outcomes[i];
         if (outcomes[i] instanceof Outcome.Found found) {
           long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
-          by.memory().charge((found.record().elements().size() + listed) * ELEMENT_BYTES);
+          by.memory().charge((found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES);
           run.onFound(look, found).ifPresent(following::add);
         } else if (command.access() != Access.READ && look.isCount()) {
           run.onUncounted(look);

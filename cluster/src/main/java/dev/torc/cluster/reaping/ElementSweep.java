@@ -8,6 +8,8 @@ import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
+import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
@@ -45,6 +47,7 @@ public final class ElementSweep implements BackgroundTask {
   private long beganMillis;
   private int open;
   private boolean hasDeleted;
+  private long keptBytes;
 
   /** @param patienceMillis how long after a deletion it leaves the elements to the store, from format 3 on */
   public ElementSweep(long patienceMillis) {
@@ -62,6 +65,7 @@ public final class ElementSweep implements BackgroundTask {
     if (open == 0 && now >= restUntilMillis && !context.ring().isEmpty()) {
       beganMillis = now;
       hasDeleted = false;
+      keptBytes = 0;
       open++;
       context.ask(context.self(), new StoreStep.Scan(StoreStep.ELEMENTS, SlotRange.ALL, next, PAGE), TIMEOUT_MILLIS,
           this::onPage);
@@ -74,13 +78,15 @@ public final class ElementSweep implements BackgroundTask {
       var collections = new TreeMap<Key, TreeSet<Bytes>>();
       page.keys().forEach(
           key -> collections.computeIfAbsent(key.collection(), unknown -> new TreeSet<>()).add(key.elementId()));
-      collections.forEach((key, ids) -> {
-        open++;
-        context.ask(context.self(), new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT, false, List.copyOf(ids)),
-            TIMEOUT_MILLIS, (found, later) -> onFound(key, found, later));
-      });
+      collections.forEach((key, ids) -> fetch(key, List.copyOf(ids), Outlines.SMALL_BYTES, context));
     }
     end(context);
+  }
+
+  private void fetch(Key key, List<Bytes> ids, int aboveBytes, TaskContext context) {
+    open++;
+    context.ask(context.self(), new StoreStep.Fetch(key, StoreStep.Fetch.NO_LIMIT, false, ids, aboveBytes),
+        TIMEOUT_MILLIS, (found, later) -> onFound(key, found, later));
   }
 
   private void onFound(Key key, StoreAnswer answer, TaskContext context) {
@@ -92,17 +98,25 @@ public final class ElementSweep implements BackgroundTask {
       for (var element : held.record().elements()) {
         var collapsed = element.record().collapse(deleted).withoutForgotten(deleted, forgottenHlc);
         if (collapsed != element.record() && !(isRecent && element.record().isDroppedBy(held.record()))) {
-          delete(key.element(element.id()), collapsed, context);
+          delete(key, new Element(element.id(), collapsed), context);
         }
       }
     }
     end(context);
   }
 
-  private void delete(Key element, StoredRecord collapsed, TaskContext context) {
+  /** A value that stays is written again. One piece of these is read for a page, and the next pass finds the others. */
+  private void delete(Key key, Element collapsed, TaskContext context) {
     hasDeleted = true;
+    if (!Outlines.isWhole(collapsed.record())) {
+      if (keptBytes < Outlines.PIECE_BYTES) {
+        keptBytes += collapsed.record().valueBytes();
+        fetch(key, List.of(collapsed.id()), Outlines.WHOLE, context);
+      }
+      return;
+    }
     open++;
-    context.ask(context.self(), new StoreStep.Merge(element, collapsed), TIMEOUT_MILLIS,
+    context.ask(context.self(), new StoreStep.Merge(key.element(collapsed.id()), collapsed.record()), TIMEOUT_MILLIS,
         (merged, later) -> end(later));
   }
 

@@ -22,6 +22,8 @@ final class Pass {
   static final int LARGE_PAGE = 4;
   private static final int PART_WITH_PAUSES = 10;
 
+  private static final int BYTES_OF_A_KEY = 4 << 10;
+
   interface Ended {
     void on();
   }
@@ -79,9 +81,10 @@ final class Pass {
       if (page.next().isEnd()) {
         parts.removeFirst();
       }
-      atWork += page.keys().size();
+      atWork += page.keys().stream().mapToInt(Pass::weight).sum();
       for (var key : page.keys()) {
-        new KeyReaping(key, replicasOf.applyAsInt(key), config, window, isOver, this::onDone).begin(context);
+        new KeyReaping(key, replicasOf.applyAsInt(key), config, window, isOver, later -> onDone(key, later))
+            .begin(context);
       }
     } else {
       parts.clear();
@@ -89,8 +92,13 @@ final class Pass {
     goOn(context);
   }
 
-  private void onDone(TaskContext context) {
-    atWork--;
+  /** An element with a long name counts as several keys. */
+  private static int weight(Key key) {
+    return 1 + key.bytes().size() / BYTES_OF_A_KEY;
+  }
+
+  private void onDone(Key key, TaskContext context) {
+    atWork -= weight(key);
     if (!isOver.getAsBoolean()) {
       goOn(context);
     }

@@ -23,7 +23,7 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
   public Request.Read read(Request.Read read) {
     int proves = read.bound().after().isNothing() ? provesReaped(read.key(), read.terms()) : 0;
     var bound = new ReadBound(Session.bound(read.bound().after(), session.seen(read.key())),
-        read.bound().maxStaleMillis(), read.bound().latestOnly(), proves);
+        read.bound().maxStaleMillis(), read.bound().latestOnly(), proves, read.bound().outlineAboveBytes());
     var level = session.atLeast(read.level(), read.key(), replicasOf(read.terms()));
     return new Request.Read(read.key(), read.terms().at(level), bound, read.selected());
   }
@@ -39,7 +39,7 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     }
     var bound = new ReadBound(Session.bound(Context.NOTHING, session.seen(key)), ReadBound.ANY_AGE, false,
         provesReaped(key, terms));
-    return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound));
+    return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound).withoutValues());
   }
 
   /** The keys that an ordered request names; empty for other requests. */

@@ -43,7 +43,7 @@ public record Hint(long sinceMillis, long lastMillis, long actor, long era, Stor
   }
 
   /** Replaces the record only. */
-  private Hint holding(StoredRecord other) {
+  public Hint holding(StoredRecord other) {
     return new Hint(sinceMillis, lastMillis, actor, era, other);
   }
 

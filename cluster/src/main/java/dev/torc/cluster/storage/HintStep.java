@@ -2,6 +2,7 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
@@ -42,6 +43,11 @@ public sealed interface HintStep extends StoreStep {
      */
     Applied apply(List<Hint> current, StepContext at);
 
+    /** As {@link StoreStep.OnKey#isEnough(Bytes, StoredRecord)}, for the hint of an element. */
+    default boolean isEnough(Bytes id, StoredRecord outline) {
+      return false;
+    }
+
     /** Whether a store that cannot write can perform it. */
     default boolean isReadOnly() { return false; }
 
@@ -60,9 +66,18 @@ public sealed interface HintStep extends StoreStep {
 
   /** Keeps a record for its owner. Answered with {@link StoreAnswer.Merged}. */
   record Keep(NodeId owner, Key key, StoredRecord incoming) implements OnKey {
+    public Keep {
+      Outlines.requireWhole(incoming);
+    }
+
     @Override
     public List<Bytes> elements() {
       return new StoreStep.Merge(key, incoming).elements();
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return Outlines.allOmitted(outline, it -> incoming.element(id).hasSuperseded(it.dot()));
     }
 
     @Override
@@ -88,7 +103,7 @@ public sealed interface HintStep extends StoreStep {
 
     @Override
     public long valueBytes() {
-      return incoming.valueBytes();
+      return incoming.heldBytes();
     }
   }
 
@@ -115,6 +130,11 @@ public sealed interface HintStep extends StoreStep {
     @Override
     public List<Bytes> elements() {
       return put.elements();
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return put.isEnough(id, outline);
     }
 
     @Override
@@ -146,15 +166,30 @@ public sealed interface HintStep extends StoreStep {
   }
 
   /** Reads the merged hints of a key for all its replicas. Answered like {@link StoreStep.Fetch}. */
-  record FetchKept(Key key, List<NodeId> owners, int valueLimitBytes, List<Bytes> elements) implements OnKey {
+  record FetchKept(Key key, List<NodeId> owners, int valueLimitBytes, List<Bytes> elements,
+      int outlineAboveBytes) implements OnKey, ReadStep {
     public FetchKept {
       owners = List.copyOf(owners);
       elements = List.copyOf(elements);
     }
 
+    public FetchKept(Key key, List<NodeId> owners, int valueLimitBytes, List<Bytes> elements) {
+      this(key, owners, valueLimitBytes, elements, Outlines.WHOLE);
+    }
+
+    @Override
+    public FetchKept outlining(int aboveBytes) {
+      return new FetchKept(key, owners, valueLimitBytes, elements, aboveBytes);
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return Outlines.hasUpTo(outline, outlineAboveBytes);
+    }
+
     @Override
     public Applied apply(List<Hint> current, StepContext at) {
-      var fetch = new StoreStep.Fetch(key, valueLimitBytes);
+      var fetch = new StoreStep.Fetch(key, valueLimitBytes).outlining(outlineAboveBytes);
       return new Applied(current, fetch.apply(merged(current), at).answer().content());
     }
 

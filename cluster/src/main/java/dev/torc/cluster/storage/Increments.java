@@ -2,7 +2,6 @@ package dev.torc.cluster.storage;
 
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.error.Errors;
-import dev.torc.protocol.resp.Decimal;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -12,7 +11,7 @@ final class Increments {
 
   /** Why nothing can be added to the value; empty if it can. A missing value counts as 0. */
   static Optional<String> refusal(Optional<Content> held, long by) {
-    var number = held.isEmpty() ? OptionalLong.of(0) : Decimal.parse(held.get().value());
+    var number = held.isEmpty() ? OptionalLong.of(0) : held.get().number();
     if (number.isEmpty()) {
       return Optional.of(Errors.NOT_AN_INTEGER);
     }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.storage;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
@@ -16,21 +17,41 @@ public sealed interface LoanStep extends StoreStep.OnKey {
    *
    * @param loan a number that the borrower uses for no other loan
    */
-  record Take(Key key, long loan, List<Bytes> elements) implements LoanStep {
+  record Take(Key key, long loan, List<Bytes> elements, int outlineAboveBytes) implements LoanStep, ReadStep {
 
     public Take {
       elements = List.copyOf(elements);
     }
 
+    public Take(Key key, long loan, List<Bytes> elements) {
+      this(key, loan, elements, Outlines.WHOLE);
+    }
+
+    @Override
+    public Take outlining(int aboveBytes) {
+      return new Take(key, loan, elements, aboveBytes);
+    }
+
+    @Override
+    public boolean isEnough(StoredRecord outline) {
+      return Outlines.hasUpTo(outline, outlineAboveBytes);
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return isEnough(outline);
+    }
+
     @Override
     public StoreStep.Applied apply(StoredRecord current, StepContext at) {
-      var held = StoreAnswer.CatchingUp.unless(key.slot(), at, new StoreAnswer.Held(current));
+      var told = Outlines.of(current, outlineAboveBytes);
+      var held = StoreAnswer.CatchingUp.unless(key.slot(), at, new StoreAnswer.Held(told));
       if (held instanceof StoreAnswer.CatchingUp) {
         return new StoreStep.Applied(current, held);
       }
       var actor = at.loans().lend(key, loan, at);
       return new StoreStep.Applied(current,
-          actor.isPresent() ? new StoreAnswer.LentActor(actor.getAsLong(), current) : held);
+          actor.isPresent() ? new StoreAnswer.LentActor(actor.getAsLong(), told) : held);
     }
 
     /** A full disk refuses the write here, where nothing is applied yet. */

@@ -15,6 +15,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.EarlyTombstones;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Publication;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.Sibling;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -91,12 +93,36 @@ public sealed interface StoreStep
     default boolean isReadOnly() { return false; }
 
     /**
-     * Whether the step has the same result with the {@link StoredRecord#outline} of a record as with the whole record.
-     * So a store that has only the outline in memory does not have to read the value.
+     * Whether the step has the same result with this outline of the key's record as with the whole record. The store
+     * then neither reads nor keeps the omitted values.
      */
     default boolean isEnough(StoredRecord outline) {
       return false;
     }
+
+    /** The same for the outline of one of the {@link #elements()}. */
+    default boolean isEnough(Bytes id, StoredRecord outline) {
+      return false;
+    }
+
+    /** Steps with the same effect, each on one record; empty if the step is indivisible. */
+    default List<StoreStep> pieces() {
+      return List.of();
+    }
+  }
+
+  /** Whether the incoming record has replaced each value that the outline omits. */
+  private static boolean replacesOmitted(StoredRecord incoming, StoredRecord outline) {
+    return Outlines.allOmitted(outline, omitted -> incoming.hasSuperseded(omitted.dot()));
+  }
+
+  /** The record of the key comes last, because its version covers the elements. */
+  private static List<StoreStep> pieces(Key key, StoredRecord incoming,
+      BiFunction<Key, StoredRecord, StoreStep> step) {
+    var pieces = new ArrayList<StoreStep>();
+    incoming.elements().forEach(it -> pieces.add(step.apply(key.element(it.id()), it.record())));
+    pieces.add(step.apply(key, incoming.withElements(List.of())));
+    return pieces;
   }
 
   /** The record after a step. It is the same object if the step changed nothing. */
@@ -110,11 +136,16 @@ public sealed interface StoreStep
    *   does not count, and one whose migration of the key is open gives no record
    * @param elements the ids of the elements that the answer contains
    */
-  record Fetch(Key key, int valueLimitBytes, boolean withLocks, List<Bytes> elements) implements OnKey {
+  record Fetch(Key key, int valueLimitBytes, boolean withLocks, List<Bytes> elements,
+      int outlineAboveBytes) implements OnKey, ReadStep {
     public static final int NO_LIMIT = Integer.MAX_VALUE;
 
     public Fetch {
       elements = List.copyOf(elements);
+    }
+
+    public Fetch(Key key, int valueLimitBytes, boolean withLocks, List<Bytes> elements) {
+      this(key, valueLimitBytes, withLocks, elements, Outlines.WHOLE);
     }
 
     public Fetch(Key key, int valueLimitBytes) {
@@ -125,11 +156,31 @@ public sealed interface StoreStep
       this(key, valueLimitBytes, withLocks, List.of());
     }
 
+    /** Whether no outline is enough. */
+    public boolean needsValues() {
+      return valueLimitBytes == NO_LIMIT && outlineAboveBytes == Outlines.WHOLE;
+    }
+
+    @Override
+    public Fetch outlining(int aboveBytes) {
+      return new Fetch(key, valueLimitBytes, withLocks, elements, aboveBytes);
+    }
+
+    @Override
+    public boolean isEnough(StoredRecord outline) {
+      return outline.valueBytes() > valueLimitBytes || Outlines.hasUpTo(outline, outlineAboveBytes);
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return isEnough(outline);
+    }
+
     @Override
     public Applied apply(StoredRecord current, StepContext context) {
       boolean small = valueLimitBytes == NO_LIMIT || current.valueBytes() <= valueLimitBytes;
       var told = small
-          ? new StoreAnswer.Held(current)
+          ? new StoreAnswer.Held(Outlines.of(current, outlineAboveBytes))
           : new StoreAnswer.HeldVersion(current.version(), current.siblings().size());
       if (withLocks && context.awaitsMigration(key)) {
         return new Applied(current, MigrationStep.UNFINISHED);
@@ -151,28 +202,60 @@ public sealed interface StoreStep
    *
    * @param mostSent if the page has more elements, the answer contains only their sum
    */
-  record FetchPage(Key key, Selected.Page page, int mostSent) implements StoreStep {
+  record FetchPage(Key key, Selected.Page page, int mostSent, int outlineAboveBytes) implements StoreStep, ReadStep {
+    public FetchPage(Key key, Selected.Page page, int mostSent) {
+      this(key, page, mostSent, Outlines.WHOLE);
+    }
+
     public FetchPage(Key key, Selected.Page page) {
       this(key, page, Fetch.NO_LIMIT);
+    }
+
+    @Override
+    public FetchPage outlining(int aboveBytes) {
+      return new FetchPage(key, page, mostSent, aboveBytes);
     }
 
     /** @param own the record of the key */
     public StoreAnswer answer(StoredRecord own, List<Element> found, int lastPlace) {
       return found.size() <= mostSent
-          ? new StoreAnswer.HeldPage(own.withElements(found), lastPlace)
-          : new StoreAnswer.HeldPageSum(own, lastPlace, RecordHash.of(found));
+          ? new StoreAnswer.HeldPage(Outlines.of(own.withElements(found), outlineAboveBytes), lastPlace)
+          : new StoreAnswer.HeldPageSum(Outlines.of(own, outlineAboveBytes), lastPlace, RecordHash.of(found));
     }
   }
 
   /** Reads a record with a survey of its elements. Answered with {@link StoreAnswer.HeldRange}. */
-  record FetchRange(Key key, Selected.Range range) implements StoreStep {}
+  record FetchRange(Key key, Selected.Range range, int outlineAboveBytes) implements StoreStep, ReadStep {
+    public FetchRange(Key key, Selected.Range range) {
+      this(key, range, Outlines.WHOLE);
+    }
+
+    @Override
+    public FetchRange outlining(int aboveBytes) {
+      return new FetchRange(key, range, aboveBytes);
+    }
+  }
 
   /**
    * Reads a record with its {@link dev.torc.cluster.storage.element.Summary} and some of its elements, all of one
    * state. Answered with {@link StoreAnswer.Seen}, or with {@link StoreAnswer.Cause#COUNTING} while the collection has
    * no summary yet. Each further step then counts more of it.
    */
-  record Look(Key key, Selected selected) implements StoreStep {}
+  record Look(Key key, Selected selected, int outlineAboveBytes) implements StoreStep, ReadStep {
+    public Look(Key key, Selected selected) {
+      this(key, selected, Outlines.WHOLE);
+    }
+
+    /** Enough for the fingerprint of the key. */
+    public static Look atOutline(Key key) {
+      return new Look(key, Selected.NONE, Outlines.SMALL_BYTES);
+    }
+
+    @Override
+    public Look outlining(int aboveBytes) {
+      return new Look(key, selected, aboveBytes);
+    }
+  }
 
   /**
    * Divides a range of places evenly, and sums up the live elements of each part as a {@link Summary} does. Answered
@@ -261,12 +344,23 @@ public sealed interface StoreStep
       return applyAs(Hint.NO_ACTOR, current, at);
     }
 
-    /** A write that supersedes the only sibling replaces its value, whatever it is. */
+    /** A write needs no value that it supersedes. */
     @Override
     public boolean isEnough(StoredRecord outline) {
       return hidden.isEmpty() && writes.isEmpty() && !content.isCollection() && !content.isIncrement()
-          && (causality.latestOnly()
-              || causality.supersedes(outline.siblings().getFirst().dot(), outline.version()));
+          && supersedesOmitted(outline);
+    }
+
+    /** A publication keeps the values of an element, and each write keeps those of a publication. */
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return hidden.isEmpty() && content.collection().strong().size() == 0 && supersedesOmitted(outline)
+          && Outlines.allOmitted(outline, omitted -> !omitted.content().isPublished());
+    }
+
+    private boolean supersedesOmitted(StoredRecord outline) {
+      return causality.latestOnly()
+          || Outlines.allOmitted(outline, omitted -> causality.supersedes(omitted.dot(), outline.version()));
     }
 
     /**
@@ -456,24 +550,28 @@ public sealed interface StoreStep
 
   /** Merges the whole record of another replica. */
   record Merge(Key key, StoredRecord incoming) implements OnKey {
+    public Merge {
+      Outlines.requireWhole(incoming);
+    }
+
     @Override
     public List<Bytes> elements() {
       return ids(incoming.elements(), Element::id);
     }
 
-    /** The other replica has seen the sibling and replaced it. If it still has that write, the value stays. */
     @Override
     public boolean isEnough(StoredRecord outline) {
-      var dot = outline.siblings().getFirst().dot();
-      if (!incoming.elements().isEmpty() || !incoming.version().covers(dot)) {
-        return false;
-      }
-      for (var sibling : incoming.siblings()) {
-        if (sibling.dot().equals(dot)) {
-          return false;
-        }
-      }
-      return true;
+      return replacesOmitted(incoming, outline);
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return replacesOmitted(incoming.element(id), outline);
+    }
+
+    @Override
+    public List<StoreStep> pieces() {
+      return StoreStep.pieces(key, incoming, Merge::new);
     }
 
     @Override
@@ -504,7 +602,7 @@ public sealed interface StoreStep
 
     @Override
     public long valueBytes() {
-      return incoming.valueBytes();
+      return incoming.heldBytes();
     }
   }
 
@@ -522,7 +620,17 @@ public sealed interface StoreStep
 
     @Override
     public boolean isEnough(StoredRecord outline) {
-      return new Merge(key, incoming).isEnough(outline);
+      return replacesOmitted(incoming, outline);
+    }
+
+    @Override
+    public boolean isEnough(Bytes id, StoredRecord outline) {
+      return replacesOmitted(incoming.element(id), outline);
+    }
+
+    @Override
+    public List<StoreStep> pieces() {
+      return StoreStep.pieces(key, incoming, Commit::new);
     }
 
     @Override
@@ -534,7 +642,7 @@ public sealed interface StoreStep
 
     @Override
     public long valueBytes() {
-      return incoming.valueBytes();
+      return incoming.heldBytes();
     }
   }
 
@@ -548,6 +656,11 @@ public sealed interface StoreStep
     @Override
     public Applied apply(StoredRecord current, StepContext at) {
       return new Applied(current, new StoreAnswer.Confirmed(current.version().covers(version)));
+    }
+
+    @Override
+    public boolean isEnough(StoredRecord outline) {
+      return true;
     }
 
     @Override

@@ -1,19 +1,22 @@
 package dev.torc.cluster.version;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.resp.Decimal;
 import java.util.Objects;
+import java.util.OptionalLong;
 
 /**
  * What a write stores: a value or a tombstone.
  *
- * @param value empty in a tombstone, and in a collection. In a count it follows from the counter
+ * @param payload empty in a tombstone, and in a collection. In a count it follows from the counter
  * @param expiresAtMillis wall time from which the value counts as absent; 0: never. A tombstone that replaced an
  *   expired value keeps it.
  * @param collection what the write says of the elements of its key
  * @param counter what the write says of the increments of its key
  */
-public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, CollectionState collection,
+public record Content(boolean isTombstone, Payload payload, long expiresAtMillis, CollectionState collection,
     Counter counter) {
   public static final long NEVER = 0;
   /** The expiry of a tombstone that replaced a value without one, because the key expired by another sibling. */
@@ -21,17 +24,17 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
   public static final Content TOMBSTONE = new Content(true, Bytes.EMPTY, NEVER);
 
   public Content {
-    Objects.requireNonNull(value);
-    if (isTombstone && value.size() != 0 || expiresAtMillis < 0) {
+    Objects.requireNonNull(payload);
+    if (isTombstone && payload.size() != 0 || expiresAtMillis < 0) {
       throw new IllegalArgumentException("a tombstone with a value, or a negative expiry: " + expiresAtMillis);
     }
-    if (collection.type() != ValueType.STRING && value.size() != 0) {
+    if (collection.type() != ValueType.STRING && payload.size() != 0) {
       throw new IllegalArgumentException("a collection with a value of its own");
     }
     if (counter.isCount() && (isTombstone || collection.type() != ValueType.STRING)) {
       throw new IllegalArgumentException("a count in a tombstone or a collection");
     }
-    value = counter.isCount() ? counter.text() : value;
+    payload = counter.isCount() ? counter.text() : payload;
     collection = collection.equals(CollectionState.NOTHING) ? CollectionState.NOTHING : collection;
     counter = counter.equals(Counter.NONE) ? Counter.NONE : counter;
   }
@@ -74,6 +77,20 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
     return new Content(true, Bytes.EMPTY, NEVER, CollectionState.of(type)).withExpiry(NEVER, wallMillis);
   }
 
+  /** @throws IllegalStateException in an outline that lacks the bytes */
+  public Bytes value() {
+    return payload.bytes();
+  }
+
+  /** The value as an integer. An outline never lacks the bytes of one. */
+  public OptionalLong number() {
+    return payload instanceof Bytes text ? Decimal.parse(text) : OptionalLong.empty();
+  }
+
+  public Content with(Payload other) {
+    return new Content(isTombstone, other, expiresAtMillis, collection, counter);
+  }
+
   /** Whether the key has elements and no string, or had them until the last one was deleted. */
   public boolean isCollection() {
     return collection.type() != ValueType.STRING;
@@ -101,7 +118,7 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
 
   /** The same value with another expiry, or with none ({@link #NEVER}). */
   public Content withExpiry(long atMillis, long wallMillis) {
-    return new Content(isTombstone, value, atMillis, isCollection()
+    return new Content(isTombstone, payload, atMillis, isCollection()
         ? new CollectionState(collection.type(), collection.deleted(), collection.strong(),
             Math.max(wallMillis, collection.expirySetMillis() + 1), collection.origin())
         : collection,
@@ -112,7 +129,7 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
   Content join(Content other) {
     boolean isOlder = isCollection() && other.isCollection()
         && collection.expirySetMillis() < other.collection.expirySetMillis();
-    return new Content(isTombstone, value, isOlder ? other.expiresAtMillis : expiresAtMillis,
+    return new Content(isTombstone, payload, isOlder ? other.expiresAtMillis : expiresAtMillis,
         isCollection()
             ? collection.join(other.collection)
             : collection.join(other.collection.ended(VersionVector.EMPTY)),
@@ -121,7 +138,7 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
 
   /** This content, which deletes all elements that were written up to {@code past}. */
   Content deleting(VersionVector past) {
-    return new Content(isTombstone, value, expiresAtMillis, collection.deleting(past), counter);
+    return new Content(isTombstone, payload, expiresAtMillis, collection.deleting(past), counter);
   }
 
   /**
@@ -131,13 +148,13 @@ public record Content(boolean isTombstone, Bytes value, long expiresAtMillis, Co
    */
   public Content stamped(Dot dot, VersionVector past) {
     return collection.isReplacing()
-        ? new Content(isTombstone, value, expiresAtMillis, collection.replacing(dot, past), counter)
+        ? new Content(isTombstone, payload, expiresAtMillis, collection.replacing(dot, past), counter)
         : this;
   }
 
   /** This content with a value of its own, which has deleted these counts. */
   Content deleting(Counter counts) {
-    return new Content(isTombstone, value, expiresAtMillis, collection, counter.join(counts.delete()));
+    return new Content(isTombstone, payload, expiresAtMillis, collection, counter.join(counts.delete()));
   }
 
   /** Whether this is the value of an element that a {@link Publication} has written. */

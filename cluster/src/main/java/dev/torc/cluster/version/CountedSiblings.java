@@ -1,7 +1,6 @@
 package dev.torc.cluster.version;
 
 import dev.torc.cluster.time.Hlc;
-import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +68,7 @@ final class CountedSiblings {
       return valid.contains(sibling) ? content.counter() : Counter.NONE;
     }
     return sibling.equals(latest)
-        ? Counter.startedBy(start(sibling), Decimal.parse(content.value()), content.counter())
+        ? Counter.startedBy(start(sibling), content.number(), content.counter())
         : content.counter();
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.version;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.StoredScore;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
@@ -44,11 +45,11 @@ public record Element(Bytes id, StoredRecord record) {
    *
    * @param value of a member: its score as {@link dev.torc.protocol.collection.StoredScore}
    */
-  public static Bytes order(ValueType type, Bytes name, Bytes value) {
+  public static Bytes order(ValueType type, Bytes name, Payload value) {
     if (type != ValueType.SORTED_SET) {
       return name;
     }
-    var order = Arrays.copyOf(value.array(), value.size() + name.size());
+    var order = Arrays.copyOf(value.bytes().array(), value.size() + name.size());
     System.arraycopy(name.array(), 0, order, value.size(), name.size());
     return Bytes.of(order);
   }

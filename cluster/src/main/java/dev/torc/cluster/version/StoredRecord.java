@@ -69,23 +69,6 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return EMPTY;
   }
 
-  /** Whether the record has one sibling, a plain value or a tombstone. Only such a record has an {@link #outline}. */
-  public boolean isPlain() {
-    return siblings.size() == 1 && elements.isEmpty()
-        && siblings.getFirst().content().collection() == CollectionState.NOTHING
-        && siblings.getFirst().content().counter() == Counter.NONE;
-  }
-
-  /**
-   * This plain record with an empty value. It is enough for a write that replaces the value: such a write needs the
-   * version, the dot and the expiry.
-   */
-  public StoredRecord outline() {
-    var only = siblings.getFirst();
-    return new StoredRecord(version, List.of(only.with(
-        new Content(only.content().isTombstone(), Bytes.EMPTY, only.content().expiresAtMillis()))));
-  }
-
   /** The record after a write that leaves no value of its own. */
   public StoredRecord seen(Dot dot) {
     return new StoredRecord(version.with(dot), siblings, elements);
@@ -264,7 +247,12 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
 
   /** Whether a write that has seen this one has replaced it. */
   public boolean hasSuperseded(Dot write) {
-    return version.covers(write) && siblings.stream().noneMatch(it -> it.dot().equals(write));
+    for (int i = 0; i < siblings.size(); i++) {
+      if (siblings.get(i).dot().equals(write)) {
+        return false;
+      }
+    }
+    return version.covers(write);
   }
 
   /** Whether a batch may have read this write and replaced it. The dot of a batch is above all that it has read. */
@@ -614,10 +602,23 @@ public record StoredRecord(VersionVector version, List<Sibling> siblings, List<E
     return shorter == version ? this : new StoredRecord(shorter, siblings, elements);
   }
 
+  /** The memory of the values that are present, and of the ids of elements. */
+  public long heldBytes() {
+    long bytes = 0;
+    for (int i = 0; i < siblings.size(); i++) {
+      bytes += siblings.get(i).content().payload().heldBytes();
+    }
+    for (int i = 0; i < elements.size(); i++) {
+      bytes += elements.get(i).id().size() + elements.get(i).record().heldBytes();
+    }
+    return bytes;
+  }
+
+  /** Also of the values that an outline lacks. */
   public long valueBytes() {
     long bytes = 0;
     for (int i = 0; i < siblings.size(); i++) {
-      bytes += siblings.get(i).content().value().size();
+      bytes += siblings.get(i).content().payload().size();
     }
     for (int i = 0; i < elements.size(); i++) {
       bytes += elements.get(i).record().valueBytes();

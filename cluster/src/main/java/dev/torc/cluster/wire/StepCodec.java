@@ -2,6 +2,7 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.storage.BatchAnswer;
@@ -14,6 +15,7 @@ import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.MigrationAnswer;
 import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.ReapAnswer;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.SlotAnswer;
@@ -26,6 +28,7 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.gossip.DiskCodec;
 import dev.torc.cluster.wire.record.CausalityCodec;
@@ -82,6 +85,9 @@ final class StepCodec {
   private static final int RAISE = 70;
   private static final int WITNESS = 71;
 
+  /** From format 5 on: the threshold of the {@link ReadStep} that follows. */
+  private static final int OUTLINING = 72;
+
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
   private static final int MERGED = 3;
@@ -111,6 +117,13 @@ final class StepCodec {
   private StepCodec() {}
 
   static void write(StoreStep step, ByteWriter out) {
+    if (step instanceof ReadStep read && read.outlineAboveBytes() != Outlines.WHOLE && out.format() > Format.FOURTH) {
+      out.u8(OUTLINING).varint(read.outlineAboveBytes());
+    }
+    writeStep(step, out);
+  }
+
+  private static void writeStep(StoreStep step, ByteWriter out) {
     switch (step) {
       case StoreStep.Fetch fetch when fetch.elements().isEmpty() ->
         out.u8(fetch.withLocks() ? FETCH_WITH_LOCKS : FETCH).put(fetch.key()).varint(fetch.valueLimitBytes());
@@ -188,6 +201,7 @@ final class StepCodec {
       case RAISE -> new DiskStep.Raise(in.bool());
       case WITNESS -> new DiskStep.Witness(DiskCodec.read(in));
       case AT_EPOCH -> readAtEpoch(in);
+      case OUTLINING -> readOutlining(in);
       default -> throw new MalformedException("a step of kind " + kind);
     };
   }
@@ -215,6 +229,15 @@ final class StepCodec {
 
   private static StoreStep readScan(int database, ByteReader in) {
     return new StoreStep.Scan(database, readRanges(in), readPoint(in), in.intVarint());
+  }
+
+  private static StoreStep readOutlining(ByteReader in) {
+    int aboveBytes = in.below(Outlines.WHOLE);
+    if (in.format() > Format.FOURTH && aboveBytes >= Outlines.SMALL_BYTES && in.peek() != OUTLINING
+        && in.peek() != AT_EPOCH && readStep(in) instanceof ReadStep read) {
+      return read.outlining(aboveBytes);
+    }
+    throw new MalformedException("outlines above " + aboveBytes + " bytes for a step that has none");
   }
 
   private static StoreStep readAtEpoch(ByteReader in) {

@@ -17,6 +17,7 @@ import dev.torc.cluster.storage.slot.Wholeness;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
@@ -304,17 +305,33 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
 
   private StoreAnswer apply(StoreStep.OnKey step) {
     var own = held(step.key());
-    var held = Parts.together(own, step.elements(), id -> held(step.key().element(id)));
-    var current = held.isPlain() && step.isEnough(held.outline()) ? held.outline() : held;
+    var seen = outlineIf(step::isEnough, own);
+    var current = Parts.together(seen, step.elements(),
+        id -> outlineIf(outline -> step.isEnough(id, outline), held(step.key().element(id))));
     var applied = step.apply(current, this);
     if (applied.record() != current) {
-      replace(step.key(), step, own, Parts.own(applied.record(), own));
+      replace(step.key(), step, own, changed(Parts.own(applied.record(), seen), seen, own));
       for (var id : step.elements()) {
         var key = step.key().element(id);
-        replace(key, step, held(key), Parts.element(id, applied.record(), held(key)));
+        var before = current.element(id);
+        replace(key, step, held(key), changed(Parts.element(id, applied.record(), before), before, held(key)));
       }
     }
     return applied.answer();
+  }
+
+  /** It omits far smaller values than a store on disk, so that the simulation checks each step's judgement. */
+  private static StoredRecord outlineIf(Predicate<StoredRecord> isEnough, StoredRecord whole) {
+    var outline = Outlines.of(whole, Long.BYTES);
+    return isEnough.test(outline) ? outline : whole;
+  }
+
+  private static StoredRecord changed(StoredRecord after, StoredRecord seen, StoredRecord whole) {
+    if (after == seen) {
+      return whole;
+    }
+    Outlines.requireWhole(after);
+    return after;
   }
 
   private StoredRecord held(Key key) {
@@ -385,9 +402,20 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
   }
 
   private StoreAnswer.Seen seen(StoreStep.Look look) {
-    var key = look.key();
+    var whole = seen(look.key(), look.selected());
+    return new StoreAnswer.Seen(Outlines.of(whole.record(), look.outlineAboveBytes()), whole.summary(),
+        whole.lastPlace(), outline(whole.survey(), look.outlineAboveBytes()));
+  }
+
+  private static Survey outline(Survey it, int aboveBytes) {
+    return new Survey(it.isCounted(), it.sum(), it.count(),
+        it.listed().stream().map(each -> new Element(each.id(), Outlines.of(each.record(), aboveBytes))).toList(),
+        it.next(), it.changed());
+  }
+
+  private StoreAnswer.Seen seen(Key key, Selected selected) {
     var deleted = held(key).deleted(0);
-    return switch (look.selected()) {
+    return switch (selected) {
       case Selected.Ids ids -> new StoreAnswer.Seen(with(key, ids.ids()), summary(key));
       case Selected.Page page -> {
         var found = page(key, page, it -> page.since().map(since -> it.hasChangedSince(since, deleted))
@@ -435,9 +463,11 @@ public final class MemoryReplicaStore implements ReplicaStore, StepContext, Slot
     var own = held(fetch.key());
     var apart = with(fetch.key(), fetch.range().apart());
     var others = elements(fetch.key(), fetch.range().type(), fetch.range().apart());
-    return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this, new StoreAnswer.HeldRange(apart,
-        new MemorySurvey(fetch.key(), fetch.range(), own.deleted(0), others, now.wallMillis())
-            .survey(recent.of(fetch.key(), fetch.range().type(), fetch.range().apart(), now.steadyMillis()))));
+    return StoreAnswer.CatchingUp.unless(fetch.key().slot(), this,
+        new StoreAnswer.HeldRange(Outlines.of(apart, fetch.outlineAboveBytes()),
+            outline(new MemorySurvey(fetch.key(), fetch.range(), own.deleted(0), others, now.wallMillis())
+                .survey(recent.of(fetch.key(), fetch.range().type(), fetch.range().apart(), now.steadyMillis())),
+                fetch.outlineAboveBytes())));
   }
 
   private StoreAnswer reap(ReapStep step) {

@@ -16,6 +16,7 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.RecordGenerator;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -84,9 +85,10 @@ class StoreStepTest {
       var step = random.random().nextBoolean()
           ? new StoreStep.Merge(KEY, random.record())
           : new StoreStep.Put(KEY, random.random().nextInt(4) == 0 ? Content.TOMBSTONE : VALUE, causality(random), 0);
-      if (held.isPlain() && step.isEnough(held.outline())) {
+      var outline = Outlines.of(held, 0);
+      if (!Outlines.isWhole(outline) && step.isEnough(outline)) {
         enough++;
-        assertThat(step.apply(held.outline(), clockOf(seed))).as("seed %d", seed)
+        assertThat(step.apply(outline, clockOf(seed))).as("seed %d", seed)
             .isEqualTo(step.apply(held, clockOf(seed)));
       }
     }

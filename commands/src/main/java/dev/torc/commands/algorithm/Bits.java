@@ -4,7 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.DataCommand.BitOp.Operation;
 import dev.torc.protocol.command.DataCommand.BitRange;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Iterator;
 
 /** GETBIT, BITCOUNT, BITPOS and BITOP on values. Bit 0 is the most significant bit of the first byte. */
 public final class Bits {
@@ -71,30 +71,32 @@ public final class Bits {
    *
    * @param sources at least one; exactly one for NOT
    */
-  public static Bytes combine(Operation operation, List<Bytes> sources) {
-    var result = new byte[sources.stream().mapToInt(Bytes::size).max().orElse(0)];
-    var first = sources.getFirst();
-    System.arraycopy(first.array(), 0, result, 0, first.size());
-    if (operation == Operation.NOT) {
-      for (int i = 0; i < result.length; i++) {
-        result[i] = (byte) ~result[i];
+  public static Bytes combine(Operation operation, Iterator<Bytes> sources) {
+    var result = sources.next().array().clone();
+    int shortest = result.length;
+    for (int i = 0; operation == Operation.NOT && i < result.length; i++) {
+      result[i] = (byte) ~result[i];
+    }
+    while (sources.hasNext()) {
+      var source = sources.next().array();
+      shortest = Math.min(shortest, source.length);
+      if (source.length > result.length) {
+        result = Arrays.copyOf(result, source.length);
       }
+      combine(operation, source, result);
     }
     if (operation == Operation.AND) {
       // The zeros behind a short source matter only here. So the work follows the sources, not their number.
-      Arrays.fill(result, sources.stream().mapToInt(Bytes::size).min().orElse(0), result.length, (byte) 0);
-    }
-    for (var source : sources.subList(1, sources.size())) {
-      for (int i = 0; i < source.size(); i++) {
-        byte other = source.at(i);
-        result[i] = (byte) switch (operation) {
-          case AND -> result[i] & other;
-          case OR -> result[i] | other;
-          case XOR -> result[i] ^ other;
-          case NOT -> throw new IllegalArgumentException("NOT of " + sources.size() + " sources");
-        };
-      }
+      Arrays.fill(result, shortest, result.length, (byte) 0);
     }
     return Bytes.of(result);
+  }
+
+  private static void combine(Operation operation, byte[] source, byte[] result) {
+    for (int i = 0; i < source.length; i++) {
+      result[i] = (byte) (operation == Operation.AND
+          ? result[i] & source[i]
+          : operation == Operation.OR ? result[i] | source[i] : result[i] ^ source[i]);
+    }
   }
 }

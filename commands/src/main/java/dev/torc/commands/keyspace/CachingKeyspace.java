@@ -222,6 +222,11 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
+  public boolean hasGuessed() {
+    return inner.hasGuessed();
+  }
+
+  @Override
   public boolean isAside() { return inner.isAside(); }
 
   @Override

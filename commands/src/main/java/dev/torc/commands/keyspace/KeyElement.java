@@ -1,6 +1,7 @@
 package dev.torc.commands.keyspace;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.ScoredMember;
 import dev.torc.protocol.collection.StoredScore;
 
@@ -9,10 +10,10 @@ import dev.torc.protocol.collection.StoredScore;
  *
  * @param name of an item: its place, from {@link Keyspace#nameBetween}
  * @param order of a member of a sorted set: its score. Of a field: the number of its creation. Otherwise empty
- * @param value of a field or an item; otherwise empty
+ * @param payload of a field or an item; otherwise empty
  * @param expiresAtMillis of a field; {@link Root#NEVER} if it does not expire
  */
-public record KeyElement(Bytes name, Bytes order, Bytes value, long expiresAtMillis) {
+public record KeyElement(Bytes name, Bytes order, Payload payload, long expiresAtMillis) {
   public static KeyElement member(Bytes name) {
     return new KeyElement(name, Bytes.EMPTY, Bytes.EMPTY, Root.NEVER);
   }
@@ -21,7 +22,7 @@ public record KeyElement(Bytes name, Bytes order, Bytes value, long expiresAtMil
     return new KeyElement(member.member(), StoredScore.of(member.score()), Bytes.EMPTY, Root.NEVER);
   }
 
-  public static KeyElement item(Bytes name, Bytes value) {
+  public static KeyElement item(Bytes name, Payload value) {
     return new KeyElement(name, Bytes.EMPTY, value, Root.NEVER);
   }
 
@@ -31,7 +32,19 @@ public record KeyElement(Bytes name, Bytes order, Bytes value, long expiresAtMil
   }
 
   public KeyElement expiringAt(long millis) {
-    return new KeyElement(name, order, value, millis);
+    return new KeyElement(name, order, payload, millis);
+  }
+
+  /** A large value is read by each call. */
+  public Bytes value() {
+    return payload.bytes();
+  }
+
+  /** For a command that keeps the element, and needs at most the size of its value. */
+  public KeyElement withoutValue() {
+    return payload.size() == 0
+        ? this
+        : new KeyElement(name, order, new Payload.Omitted(payload.size()), expiresAtMillis);
   }
 
   public SortPosition position() {

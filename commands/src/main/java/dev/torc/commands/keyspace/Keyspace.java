@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  * A keyspace does not hide what has expired, check types, or remove a collection that has become empty. Each method may
  * throw {@link Unavailable}. It may also guess that a key is absent and go on. Such a run is discarded and repeated, so
  * a run must have no effect but its result.
+ *
+ * <p>
+ * A keyspace keeps few values. It reads a large one when the command asks for its bytes, and that call may throw or
+ * guess too. A command counts each value that it keeps.
  */
 public interface Keyspace {
   /**
@@ -63,6 +67,11 @@ public interface Keyspace {
   /** The number of keys and elements that the current request has written. */
   long writtenRecords();
 
+  /** Whether the run has guessed, and will be discarded. An exception is no fault then. */
+  default boolean hasGuessed() {
+    return false;
+  }
+
   /** Whether the run holds up only requests for its own keys. */
   boolean isAside();
 
@@ -111,7 +120,7 @@ public interface Keyspace {
   /** The number of elements of a sorted set, a list or a stream from one position to before a later one. */
   int countBetween(KeyName key, SortPosition from, SortPosition to);
 
-  /** The names of the fields of a hash that expire at this time or earlier. */
+  /** The names of the fields of a hash that expire at this time or earlier, as many as one command deletes. */
   List<Bytes> expired(KeyName key, long nowMillis);
 
   /** A name for a new item of a list, between those of two neighbours. */

@@ -74,7 +74,7 @@ final class KnownOrder {
   }
 
   private static long bytes(KeyElement element) {
-    return EACH_BYTES + element.name().size() + element.value().size();
+    return EACH_BYTES + element.name().size() + element.payload().heldBytes();
   }
 
   // ---- reads

@@ -114,6 +114,9 @@ final class ProgramRun {
       onLimit(stopped.getMessage());
       fail(savepoint, stopped.getMessage());
     } catch (RuntimeException | StackOverflowError fault) {
+      if (keyspace.hasGuessed()) {
+        throw new Unavailable();
+      }
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }

@@ -5,6 +5,7 @@ import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Root;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.StreamId;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.error.Errors;
@@ -244,8 +245,10 @@ public final class CommandRun {
     return value;
   }
 
+  /** Its value counts before it is read, so that a command is refused before it has changed anything. */
   public KeyElement counted(KeyElement element) {
-    readBytes += (long) EACH_BYTES + element.name().size() + element.value().size();
+    var value = element.payload();
+    readBytes += (long) EACH_BYTES + element.name().size() + (value instanceof Payload.Omitted ? 0 : value.size());
     if (isOverLimit()) {
       throw new CommandError(limits.errorOfElements());
     }

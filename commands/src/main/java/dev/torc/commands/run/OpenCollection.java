@@ -39,6 +39,7 @@ public final class OpenCollection {
   private final KeyName key;
   private final ValueType type;
   private boolean exists;
+  private boolean keepsValues = true;
 
   OpenCollection(CommandRun run, KeyName key, ValueType type, boolean exists) {
     this.run = run;
@@ -50,6 +51,16 @@ public final class OpenCollection {
 
   public boolean exists() {
     return exists;
+  }
+
+  /** From now on, pages, {@link #all} and draws have only the sizes of the values, and these do not count. */
+  public OpenCollection withoutValues() {
+    keepsValues = false;
+    return this;
+  }
+
+  private KeyElement kept(KeyElement element) {
+    return run.counted(keepsValues ? element : element.withoutValue());
   }
 
   public int count() {
@@ -201,14 +212,14 @@ public final class OpenCollection {
       if (!more.items().stream().allMatch(OpenCollection::isShort)) {
         return first;
       }
-      more.items().forEach(element -> all.add(run.counted(element)));
+      more.items().forEach(element -> all.add(kept(element)));
       next = more.next();
     }
     return next == 0 ? new Keyspace.Page<>(sorted(all), 0) : first;
   }
 
   private static boolean isShort(KeyElement element) {
-    return element.name().size() <= SHORT_BYTES && element.value().size() <= SHORT_BYTES;
+    return element.name().size() <= SHORT_BYTES && element.payload().size() <= SHORT_BYTES;
   }
 
   private Keyspace.Page<KeyElement> page(long cursor, int count) {
@@ -216,7 +227,15 @@ public final class OpenCollection {
       return new Keyspace.Page<>(List.of(), 0);
     }
     var page = keyspace.elements(key, cursor, count);
-    page.items().forEach(run::counted);
+    return new Keyspace.Page<>(page.items().stream().map(this::kept).toList(), page.next());
+  }
+
+  /** A page that the caller does not keep. Only the number of its elements counts, which limits the work. */
+  public Keyspace.Page<KeyElement> pass(long cursor, long count) {
+    var page = exists
+        ? keyspace.elements(key, cursor, (int) Math.min(count, PAGE))
+        : new Keyspace.Page<KeyElement>(List.of(), 0);
+    run.count(page.items().size(), 0);
     return page;
   }
 
@@ -233,7 +252,7 @@ public final class OpenCollection {
     var drawn = new ArrayList<KeyElement>();
     var names = new TreeSet<Bytes>();
     while (drawn.size() < wanted) {
-      var element = run.counted(random());
+      var element = kept(random());
       if (draw.count() < 0 || names.add(element.name())) {
         drawn.add(element);
       }
@@ -276,13 +295,13 @@ public final class OpenCollection {
 
   /** The elements with ranks from the first number to before the second one. It skips from the nearer end. */
   public List<KeyElement> range(int from, int to) {
-    if (from >= to) {
-      return List.of();
-    }
-    int behind = count() - to;
-    boolean isDescending = behind < from;
-    var found = fromEnd(isDescending, Math.min(from, behind)).limit(to - from).map(run::counted).toList();
-    return isDescending ? found.reversed() : found;
+    var found = fromNearerEnd(from, to).map(this::kept).toList();
+    return count() - to < from ? found.reversed() : found;
+  }
+
+  /** The same elements in either direction. The caller counts those that it keeps. */
+  public Stream<KeyElement> fromNearerEnd(int from, int to) {
+    return from >= to ? Stream.empty() : fromEnd(count() - to < from, Math.min(from, count() - to)).limit(to - from);
   }
 
   /** The number of elements from one position to before the other. */

@@ -41,7 +41,7 @@ public final class OpenString {
   }
 
   public int length() {
-    return hasSegments() ? head().length() : whole().size();
+    return hasSegments() ? head().length() : root.map(it -> it.payload().size()).orElse(0);
   }
 
   private StringSegments head() {

@@ -219,7 +219,8 @@ record Groups(CommandRun run) {
   private RespValue claim(StreamCommand.Claim claim) {
     var stream = OpenStream.view(run, claim.key());
     var group = found(stream, claim);
-    var replies = claim.ids().stream().map(id -> claimed(stream, id, claim.claimant())).toList();
+    var replies = claim.ids().stream().map(id -> claimed(stream, id,
+        !claim.claimant().onlyIds() && isClaimed(group.pending(id), claim))).toList();
     if (claim.lastId().isAfter(group.state().lastId())) {
       group.setLastId(claim.lastId(), group.state().entriesRead());
     }
@@ -232,7 +233,7 @@ record Groups(CommandRun run) {
       var old = group.pending(id);
       if (replies.get(i).isEmpty()) {
         old.ifPresent(group::release);
-      } else if (old.map(it -> isIdle(it, claim.claimant())).orElse(claim.forces())) {
+      } else if (isClaimed(old, claim)) {
         long deliveries = old.map(Layout.Pending::deliveries).orElse(1L) + (claim.claimant().onlyIds() ? 0 : 1);
         group.onActive(claim.claimant().consumer());
         group.assign(old, new Layout.Pending(id, claim.claimant().consumer(),
@@ -246,10 +247,14 @@ record Groups(CommandRun run) {
   }
 
   /** What the reply has of an entry if it is claimed; empty if it was deleted. */
-  private Optional<RespValue> claimed(OpenStream stream, StreamId id, StreamCommand.Claimant claimant) {
-    return claimant.onlyIds()
-        ? stream.find(Layout.entry(id)).map(entry -> Streams.reply(id))
-        : stream.entry(id).map(Streams::reply);
+  private static Optional<RespValue> claimed(OpenStream stream, StreamId id, boolean withFields) {
+    return withFields
+        ? stream.entry(id).map(Streams::reply)
+        : stream.find(Layout.entry(id)).map(entry -> Streams.reply(id));
+  }
+
+  private boolean isClaimed(Optional<Layout.Pending> pending, StreamCommand.Claim claim) {
+    return pending.map(it -> isIdle(it, claim.claimant())).orElse(claim.forces());
   }
 
   private boolean isIdle(Layout.Pending pending, StreamCommand.Claimant claimant) {
@@ -270,7 +275,7 @@ record Groups(CommandRun run) {
       if (stream.find(Layout.entry(next.id())).isEmpty()) {
         deleted.add(group.counted(next));
       } else if (isIdle(next, claimant)) {
-        taken.put(group.counted(next), claimed(stream, next.id(), claimant).orElseThrow());
+        taken.put(group.counted(next), claimed(stream, next.id(), !claimant.onlyIds()).orElseThrow());
       }
     }
     var nextId = pending.hasNext() ? pending.next().id() : StreamId.ZERO;

@@ -45,7 +45,7 @@ public record AnyKeys(CommandRun run) {
   /** A collection has the name of Redis's encoding for large ones. */
   public RespValue encoding(Bytes key) {
     return run.read(run.key(key)).map(root -> RespValue.bulk(switch (root.type()) {
-      case STRING -> DataCommand.ObjectEncoding.of(root.value());
+      case STRING -> DataCommand.ObjectEncoding.of(root.payload());
       case SEGMENTS -> "raw";
       case HASH, SET -> "hashtable";
       case SORTED_SET -> "skiplist";
@@ -60,11 +60,11 @@ public record AnyKeys(CommandRun run) {
     if (root.isEmpty()) {
       return RespValue.NIL;
     }
-    long bytes = (long) RECORD_BYTES + name.size() + root.get().value().size();
+    long bytes = (long) RECORD_BYTES + name.size() + root.get().payload().size();
     if (root.get().type() != ValueType.STRING) {
       var collection = run.collection(run.key(name), root, root.get().type());
-      var sample = collection.scan(0, SAMPLED).items();
-      bytes += sample.stream().mapToLong(it -> (long) RECORD_BYTES + it.name().size() + it.value().size()).sum()
+      var sample = collection.withoutValues().scan(0, SAMPLED).items();
+      bytes += sample.stream().mapToLong(it -> (long) RECORD_BYTES + it.name().size() + it.payload().size()).sum()
           * collection.count() / sample.size();
     }
     return RespValue.integer(bytes);

@@ -36,7 +36,7 @@ final class Combinations {
     long cursor = 0;
     long read = 0;
     do {
-      var page = smallest.scan(cursor, Math.max(wanted, read));
+      var page = smallest.pass(cursor, Math.max(wanted, read));
       count += page.items().stream().filter(member -> isInAll(member, sets)).count();
       read += page.items().size();
       cursor = page.next();

@@ -5,6 +5,7 @@ import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.OpenCollection;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.Draw;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.Access;
@@ -17,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** Commands on hashes. */
 public record Hashes(CommandRun run) {
@@ -26,11 +29,13 @@ public record Hashes(CommandRun run) {
         : run.open(command.key(), ValueType.HASH);
     return switch (command) {
       case HashCommand.OfFields query -> query.reply(values(hash, query.fields()));
+      case HashCommand.OfSize query -> query.reply(hash.find(query.field()).map(it -> it.payload().size()));
+      case HashCommand.Names names -> names.reply(fields(hash.withoutValues().all()), run.input().random());
       case HashCommand.RandomField random -> random(hash, random);
       case HashCommand.OfHash query -> query.reply(fields(hash.all()), run.input().random());
       case HashCommand.Len length -> RespValue.integer(hash.count());
       case HashCommand.Scan scan -> {
-        var page = hash.scan(scan.cursor(), scan.count());
+        var page = (scan.namesOnly() ? hash.withoutValues() : hash).scan(scan.cursor(), scan.count());
         yield scan.reply(fields(page.items()), page.next());
       }
       case HashCommand.Ttl ttl -> ttl.reply(ttl.fields().stream()
@@ -42,7 +47,10 @@ public record Hashes(CommandRun run) {
       case HashCommand.IncrBy add -> add(hash, add);
       case HashCommand.IncrByFloat add -> addDecimal(hash, add);
       case HashCommand.Expire expire -> expire(hash, expire);
-      case HashCommand.Persist persist -> numbers(persist(hash, persist.fields()));
+      case HashCommand.Persist persist -> {
+        countRewritten(hash, persist.fields(), field -> field.expiresAtMillis() != Root.NEVER);
+        yield numbers(persist(hash, persist.fields()));
+      }
       case HashCommand.GetEx get -> readAndExpire(hash, get);
       case HashCommand.GetDel get -> readAndDelete(hash, get);
       case HashCommand.SetEx set -> setExpiring(hash, set);
@@ -53,13 +61,20 @@ public record Hashes(CommandRun run) {
     return names.stream().map(name -> hash.find(name).map(field -> run.counted(field.value()))).toList();
   }
 
+  /** A value that was left out is empty. */
   private static List<HashCommand.Field> fields(List<KeyElement> elements) {
-    return elements.stream().map(it -> new HashCommand.Field(it.name(), it.value())).toList();
+    return elements.stream()
+        .map(it -> new HashCommand.Field(it.name(), it.payload() instanceof Payload.Omitted ? Bytes.EMPTY : it.value()))
+        .toList();
   }
 
   /** The command gets the drawn fields, and returns all of them. */
   private RespValue random(OpenCollection hash, HashCommand.RandomField random) {
-    var drawn = fields(hash.draw(random.draw().orElse(new Draw(1))));
+    var names = hash.withoutValues().draw(random.draw().orElse(new Draw(1))).stream().map(KeyElement::name).toList();
+    var values = random.withValues() ? values(hash, names) : null;
+    var drawn = IntStream.range(0, names.size())
+        .mapToObj(i -> new HashCommand.Field(names.get(i), values == null ? Bytes.EMPTY : values.get(i).orElseThrow()))
+        .toList();
     return new HashCommand.RandomField(random.key(), random.draw().map(same -> new Draw(drawn.size())),
         random.withValues()).reply(drawn, run.input().random());
   }
@@ -119,7 +134,15 @@ public record Hashes(CommandRun run) {
   // ---- expiry of fields
 
   private RespValue expire(OpenCollection hash, HashCommand.Expire expire) {
-    return numbers(expire(hash, expire.fields(), run.expiresAtMillis(expire.expiry(), Root.NEVER), expire.rule()));
+    long millis = run.expiresAtMillis(expire.expiry(), Root.NEVER);
+    countRewritten(hash, expire.fields(),
+        field -> !run.hasPassed(millis) && expire.rule().allows(field.expiresAtMillis(), millis));
+    return numbers(expire(hash, expire.fields(), millis, expire.rule()));
+  }
+
+  /** A field that gets another expiry is written with its value. */
+  private void countRewritten(OpenCollection hash, List<Bytes> names, Predicate<KeyElement> changes) {
+    names.forEach(name -> hash.find(name).filter(changes).ifPresent(run::counted));
   }
 
   private List<Long> expire(OpenCollection hash, List<Bytes> names, long millis, ExpireRule rule) {

@@ -92,8 +92,8 @@ public record Lists(CommandRun run) {
     var found = new ArrayList<Match>();
     for (int read = 0; found.size() < wanted && items.hasNext(); read++) {
       var item = items.next();
-      if (item.value().equals(search.element()) && skipped-- <= 0) {
-        found.add(new Match(run.counted(item), isFromRight ? count - 1 - read : read));
+      if (item.payload().isEqualTo(search.element()) && skipped-- <= 0) {
+        found.add(new Match(run.counted(item.withoutValue()), isFromRight ? count - 1 - read : read));
       }
     }
     return found;

@@ -10,6 +10,7 @@ import dev.torc.protocol.collection.IndexRange;
 import dev.torc.protocol.collection.MemberRange;
 import dev.torc.protocol.collection.Selection;
 import dev.torc.protocol.collection.StoredScore;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,21 +25,26 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
   }
 
   List<KeyElement> select(Selection selection) {
-    boolean isReversed = selection.isReversed();
     if (selection.range() instanceof MemberRange.ByIndex byIndex) {
       int count = set.count();
       int from = byIndex.range().from(count);
       int to = byIndex.range().to(count);
-      return isReversed ? set.range(count - to, count - from).reversed() : set.range(from, to);
+      return selection.isReversed() ? set.range(count - to, count - from).reversed() : set.range(from, to);
     }
+    return within(selection).map(run::counted).toList();
+  }
+
+  /** For a range of scores or names. */
+  private Stream<KeyElement> within(Selection selection) {
+    boolean isReversed = selection.isReversed();
     if (selection.offset() < 0) {
-      return List.of();
+      return Stream.empty();
     }
     var members = span(selection.range())
         .map(span -> set.inOrder(isReversed ? span.to : span.from, isReversed, selection.offset())
             .takeWhile(span::contains))
         .orElseGet(() -> named((MemberRange.ByLex) selection.range(), isReversed).skip(selection.offset()));
-    return members.limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count()).map(run::counted).toList();
+    return members.limit(selection.count() < 0 ? Long.MAX_VALUE : selection.count());
   }
 
   /** The members that a command removes now. If the range has more, they are left as a {@link Rest}. */
@@ -47,17 +53,30 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     if (range instanceof MemberRange.ByIndex(var ranks)) {
       int from = ranks.from(set.count());
       int to = ranks.to(set.count());
-      if (to - from > most) {
-        run.leave(new Rest(most, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? most : 0),
-            ranks.stop() - (ranks.stop() < 0 ? 0 : most)))));
+      var members = part(set.fromNearerEnd(from, from + Math.min(most, to - from)));
+      int taken = members.size();
+      if (taken < to - from) {
+        run.leave(new Rest(taken, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? taken : 0),
+            ranks.stop() - (ranks.stop() < 0 ? 0 : taken)))));
       }
-      return set.range(from, from + Math.min(most, to - from));
+      return members;
     }
-    var members = select(new Selection(range, false, 0, most));
-    if (members.size() == most) {
-      run.leave(new Rest(most, Optional.empty()));
+    var members = part(within(new Selection(range, false, 0, most)));
+    if (members.size() == most
+        || members.stream().mapToLong(it -> it.name().size()).sum() >= run.limits().maxPartBytes()) {
+      run.leave(new Rest(members.size(), Optional.empty()));
     }
     return members;
+  }
+
+  /** The first members, up to the bytes of one part. */
+  private List<KeyElement> part(Stream<KeyElement> members) {
+    var part = new ArrayList<KeyElement>();
+    var each = members.iterator();
+    for (long bytes = 0; bytes < run.limits().maxPartBytes() && each.hasNext(); bytes += part.getLast().name().size()) {
+      part.add(run.counted(each.next()));
+    }
+    return part;
   }
 
   int count(MemberRange range) {

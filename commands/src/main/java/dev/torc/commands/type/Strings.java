@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /** Commands on strings and their bits. It passes those on keys of any type to {@link AnyKeys}. */
@@ -159,7 +160,7 @@ public record Strings(CommandRun run) {
   }
 
   private RespValue setAllIf(List<DataCommand.Entry> entries, Condition condition, Expiry expiry) {
-    if (!entries.stream().allMatch(entry -> condition.holds(run.find(run.key(entry.key())).map(Root::value)))) {
+    if (!entries.stream().allMatch(entry -> condition.holds(run.find(run.key(entry.key())).map(Root::payload)))) {
       return RespValue.ZERO;
     }
     for (var entry : entries) {
@@ -173,7 +174,7 @@ public record Strings(CommandRun run) {
 
   private RespValue setIf(StrongCommand.SetIf set) {
     var old = set.returnsOld() ? run.readString(set.key()) : tested(set.key(), set.condition());
-    boolean holds = set.condition().holds(old.map(Root::value));
+    boolean holds = set.condition().holds(old.map(Root::payload));
     if (holds) {
       set(set.key(), set.value(), set.expiry());
     }
@@ -199,9 +200,11 @@ public record Strings(CommandRun run) {
     var root = reads ? readWhole(remove.key()) : run.find(run.key(remove.key()));
     CommandError.unless(!reads || root.isEmpty() || root.get().type() == ValueType.STRING,
         remove.form() == StrongCommand.Remove.Form.DELEX ? DELEX_TYPE : Errors.WRONG_TYPE);
-    var old = root.map(Root::value);
+    var old = root.map(Root::payload);
     boolean isDeleted = remove.condition().holds(old) && run.delete(run.key(remove.key()));
-    return returnsOld ? old.map(RespValue::bulk).orElse(RespValue.NIL) : RespValue.integer(isDeleted ? 1 : 0);
+    return returnsOld
+        ? old.map(it -> RespValue.bulk(it.bytes())).orElse(RespValue.NIL)
+        : RespValue.integer(isDeleted ? 1 : 0);
   }
 
   private RespValue readAndExpire(StrongCommand.GetEx get) {
@@ -216,9 +219,13 @@ public record Strings(CommandRun run) {
     return RespValue.bulk(value);
   }
 
+  /** One source is in memory at a time. One that is named again counts, so the stored data limits the work. */
   private RespValue combine(DataCommand.BitOp operation) {
-    var sources = operation.sources().stream().map(key -> run.counted(valueOf(run.readString(key)))).toList();
-    var result = Bits.combine(operation.operation(), sources);
+    var named = new TreeSet<Bytes>();
+    var result = Bits.combine(operation.operation(), operation.sources().stream().map(key -> {
+      var source = valueOf(run.readString(key));
+      return named.add(key) ? source : run.counted(source);
+    }).iterator());
     if (result.size() == 0) {
       run.delete(run.key(operation.destination()));
     } else {

@@ -65,10 +65,10 @@ class BitsTest {
   void aCombinationIsAsLongAsTheLongestSource() {
     var a = Bytes.of(new byte[] {0x0f, 0x33});
     var b = Bytes.of(new byte[] {0x3c});
-    assertThat(Bits.combine(Operation.AND, List.of(a, b))).isEqualTo(Bytes.of(new byte[] {0x0c, 0}));
-    assertThat(Bits.combine(Operation.OR, List.of(b, a))).isEqualTo(Bytes.of(new byte[] {0x3f, 0x33}));
-    assertThat(Bits.combine(Operation.XOR, List.of(a, b, b))).isEqualTo(a);
-    assertThat(Bits.combine(Operation.NOT, List.of(b))).isEqualTo(Bytes.of(new byte[] {(byte) 0xc3}));
-    assertThat(Bits.combine(Operation.AND, List.of(Bytes.EMPTY, Bytes.EMPTY))).isEqualTo(Bytes.EMPTY);
+    assertThat(Bits.combine(Operation.AND, List.of(a, b).iterator())).isEqualTo(Bytes.of(new byte[] {0x0c, 0}));
+    assertThat(Bits.combine(Operation.OR, List.of(b, a).iterator())).isEqualTo(Bytes.of(new byte[] {0x3f, 0x33}));
+    assertThat(Bits.combine(Operation.XOR, List.of(a, b, b).iterator())).isEqualTo(a);
+    assertThat(Bits.combine(Operation.NOT, List.of(b).iterator())).isEqualTo(Bytes.of(new byte[] {(byte) 0xc3}));
+    assertThat(Bits.combine(Operation.AND, List.of(Bytes.EMPTY, Bytes.EMPTY).iterator())).isEqualTo(Bytes.EMPTY);
   }
 }

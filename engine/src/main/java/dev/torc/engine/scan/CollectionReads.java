@@ -1,6 +1,7 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
@@ -30,17 +31,18 @@ final class CollectionReads {
   private final CollectionCounts counts;
   private final RecordCache cache;
   private final RecordReader reader;
-  private final long mostBytes;
+  private final long maxBytes;
 
   /**
    * @param tables null if only the caches may be used
-   * @param mostBytes of the elements that one step names
+   * @param aboveBytes the step's threshold for outlines
+   * @param maxBytes of the elements that one step names
    */
-  CollectionReads(CollectionCounts counts, RecordCache cache, Tables tables, long mostBytes) {
+  CollectionReads(CollectionCounts counts, RecordCache cache, Tables tables, int aboveBytes, long maxBytes) {
     this.counts = counts;
     this.cache = cache;
-    this.reader = new RecordReader(cache, tables);
-    this.mostBytes = mostBytes;
+    this.reader = new RecordReader(cache, tables, aboveBytes);
+    this.maxBytes = maxBytes;
   }
 
   StoreAnswer look(StoreStep.Look look) throws RocksDBException {
@@ -76,8 +78,7 @@ final class CollectionReads {
       throws RocksDBException {
     var elements = elements(key, ids);
     return elements.size() < ids.size()
-        ? new Failed(Cause.SIBLINGS, "the elements of one command have more than " + mostBytes
-            + " bytes (engine.queue-limit); name fewer")
+        ? AnswerSizes.tooLarge(maxBytes)
         : new Seen(root.withElements(elements), own == null ? Summary.NONE : own.summary(), Key.LAST_PLACE, survey);
   }
 
@@ -117,6 +118,9 @@ final class CollectionReads {
     var count = counts.of(fetch.key(), range.type(), root.deleted(0), range.needsSum() ? LOOKS : LOOKS_BESIDE_LIST,
         reader);
     var apart = elements(fetch.key(), range.apart());
+    if (apart.size() < range.apart().size()) {
+      return AnswerSizes.tooLarge(maxBytes);
+    }
     var changed = counts.changed(fetch.key(), range.type(), range.apart(), steadyMillis);
     return canList(range, count)
         ? new StoreAnswer.HeldRange(root.withElements(apart), survey(count, range, apart, changed))
@@ -165,9 +169,9 @@ final class CollectionReads {
     var lacking = counts.lacking(key, ids, reader);
     var elements = new ArrayList<Element>(ids.size());
     long bytes = 0;
-    for (int i = 0; i < ids.size() && bytes <= mostBytes; i++) {
+    for (int i = 0; i < ids.size() && bytes <= maxBytes; i++) {
       var record = lacking.test(ids.get(i)) ? StoredRecord.EMPTY : reader.record(key.element(ids.get(i)), ids.size());
-      bytes += record.valueBytes();
+      bytes += record.heldBytes();
       elements.add(new Element(ids.get(i), record));
     }
     return elements;

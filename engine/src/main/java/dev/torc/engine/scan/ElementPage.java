@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ final class ElementPage {
     return ElementScan.walk(collection, page.type(), page.fromPlace(), ElementScan.LOOKS_FOR_PAGE, reader.tables(),
         (key, element) -> {
           if (isListed.test(element)) {
-            add(element);
+            add(new Element(element.id(), Outlines.of(element.record(), reader.aboveBytes())));
           }
           return !isFull(key.place());
         });
@@ -110,10 +111,10 @@ final class ElementPage {
 
   private void add(Element element) {
     found.add(element);
-    bytes += element.id().size() + element.record().valueBytes();
+    bytes += element.id().size() + element.record().heldBytes();
   }
 
   private boolean isFull(int place) {
-    return place >= endPlace || found.size() >= page.limit() || bytes >= Selected.Page.MAX_BYTES;
+    return place >= endPlace || found.size() >= page.limit() || reader.hasFilledPage(bytes);
   }
 }

@@ -3,6 +3,7 @@ package dev.torc.engine.scan;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.table.DiskKey;
@@ -153,11 +154,12 @@ public final class ExpiryIndex {
   }
 
   /**
-   * The first entries that are due, up to {@code limit}. The next call continues behind them. If they are not deleted,
-   * the caller must call {@link #forget}.
+   * The first entries that are due, up to {@code limit}, or fewer with long keys. The next call continues behind them.
+   * If they are not deleted, the caller must call {@link #forget}.
    */
   public List<Due> takeDue(Tables tables, int limit, long wallMillis) throws RocksDBException {
     var due = new ArrayList<Due>();
+    long bytes = 0;
     try (var entries = tables.iterate(Table.EXPIRY)) {
       for (int bucket = shard; bucket < BUCKETS && due.size() < limit; bucket += shards) {
         if (emptyBefore[bucket] > wallMillis) {
@@ -165,7 +167,8 @@ public final class ExpiryIndex {
         }
         entries.seek(reached[bucket] == null ? entry(bucket, emptyBefore[bucket], NOTHING) : reached[bucket]);
         var entry = entries.isValid() ? entries.key() : null;
-        while (isIn(bucket, entry, wallMillis) && due.size() < limit) {
+        while (isIn(bucket, entry, wallMillis) && due.size() < limit && bytes < Outlines.PIECE_BYTES) {
+          bytes += entry.length;
           due.add(new Due(entry, DiskKey.parse(entry, KEY_FROM)));
           entries.next();
           entry = entries.isValid() ? entries.key() : null;

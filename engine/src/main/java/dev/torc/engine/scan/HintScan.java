@@ -70,7 +70,7 @@ final class HintScan {
   }
 
   private void take(byte[] key, byte[] value) {
-    bytes += value.length;
+    bytes += key.length + value.length;
     hints.add(new Pending(HintKey.owner(key), HintKey.key(key), HintCodec.decode(value), key.length + value.length));
   }
 

@@ -6,6 +6,7 @@ import dev.torc.cluster.storage.StoreAnswer.Page;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.DiskKey;
@@ -34,6 +35,7 @@ final class LeftoverScan {
   private final Tables tables;
   private final List<Key> keys = new ArrayList<>();
   private int looks;
+  private long bytes;
 
   LeftoverScan(StoreStep.Leftovers asked, Tables tables) {
     this.asked = asked;
@@ -84,6 +86,7 @@ final class LeftoverScan {
           var key = Leftovers.key(entries.key());
           if (here.position() < youngest && Leftovers.isStamp(entries.value()) || isOldEnough(key)) {
             keys.add(key);
+            bytes += key.bytes().size();
           }
           entries.next();
         }
@@ -92,7 +95,9 @@ final class LeftoverScan {
     return end;
   }
 
-  private boolean isFull() { return keys.size() >= asked.limit() || looks >= MAX_LOOKS; }
+  private boolean isFull() {
+    return keys.size() >= asked.limit() || looks >= MAX_LOOKS || bytes >= Outlines.PIECE_BYTES;
+  }
 
   private boolean isOldEnough(Key key) throws RocksDBException {
     looks++;

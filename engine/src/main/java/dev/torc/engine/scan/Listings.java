@@ -18,6 +18,7 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.TreeStep.Digests;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.database.WriteStall;
@@ -38,13 +39,11 @@ public final class Listings {
   private final CollectionCounts counts;
   private final StoreMeters meters;
   private final long mostBytes;
-  private final CollectionReads cached;
 
   /** @param mostBytes of the elements that one step names */
   public Listings(Database database, RecordCache cache, CollectionCounts counts, StoreMeters meters, long mostBytes) {
     this.counts = counts;
     this.mostBytes = mostBytes;
-    this.cached = new CollectionReads(counts, cache, null, mostBytes);
     this.cache = cache;
     this.database = database;
     this.meters = meters;
@@ -61,26 +60,26 @@ public final class Listings {
   public StoreAnswer elements(FetchPage fetch, Tables tables, StepContext context) {
     return answer("a page of elements",
         () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-            reads(tables).page(fetch)));
+            reads(tables, fetch.outlineAboveBytes()).page(fetch)));
   }
 
   /** @param context knows whether the answer may lack writes */
   public StoreAnswer range(StoreStep.FetchRange fetch, Tables tables, StepContext context) {
     return answer("a range of elements", () -> StoreAnswer.CatchingUp.unless(fetch.key().slot(), context,
-        reads(tables).range(fetch, context.now().steadyMillis())));
+        reads(tables, fetch.outlineAboveBytes()).range(fetch, context.now().steadyMillis())));
   }
 
   /** @param context knows whether the answer may lack writes */
   public StoreAnswer look(StoreStep.Look look, Tables tables, StepContext context) {
     return context.awaitsMigration(look.key())
         ? MigrationStep.UNFINISHED
-        : answer("a key", () -> marked(look, reads(tables).look(look), context));
+        : answer("a key", () -> marked(look, reads(tables, look.outlineAboveBytes()).look(look), context));
   }
 
   /** As {@link #look}; null if the answer needs the disk. */
   public StoreAnswer lookCached(StoreStep.Look look, StepContext context) {
     try {
-      return marked(look, cached.look(look), context);
+      return marked(look, reads(null, look.outlineAboveBytes()).look(look), context);
     } catch (RecordReader.Uncached | RocksDBException needsDisk) {
       return null;
     }
@@ -90,12 +89,12 @@ public final class Listings {
     return answer instanceof Failed ? answer : StoreAnswer.CatchingUp.unless(look.key().slot(), context, answer);
   }
 
-  private CollectionReads reads(Tables tables) {
-    return new CollectionReads(counts, cache, tables, mostBytes);
+  private CollectionReads reads(Tables tables, int aboveBytes) {
+    return new CollectionReads(counts, cache, tables, aboveBytes, mostBytes);
   }
 
   public StoreAnswer sums(StoreStep.SumElements step, Tables tables) {
-    return answer("a range of elements", () -> reads(tables).sums(step));
+    return answer("a range of elements", () -> reads(tables, Outlines.SMALL_BYTES).sums(step));
   }
 
   public StoreAnswer leftovers(StoreStep.Leftovers left, Tables tables) {

@@ -45,7 +45,7 @@ final class OrderIndex {
 
   /** Where an element with this value is in the index. */
   static Bytes order(ValueType type, Bytes id, Content value) {
-    return Selected.Range.isOrdered(type) ? Element.order(type, Element.name(id), value.value()) : orderByPlace(id);
+    return Selected.Range.isOrdered(type) ? Element.order(type, Element.name(id), value.payload()) : orderByPlace(id);
   }
 
   /** The same for a field or a member of a set. */

@@ -109,7 +109,7 @@ final class OrderScan {
   }
 
   private boolean isFull() {
-    return looks >= LOOKS || bytes >= Selected.Page.MAX_BYTES || range.limit() > 0 && listed.size() == range.limit();
+    return looks >= LOOKS || reader.hasFilledPage(bytes) || range.limit() > 0 && listed.size() == range.limit();
   }
 
   /** The record of the element is read only if it belongs to the page, or if the entry does not decide. */
@@ -140,7 +140,7 @@ final class OrderScan {
   private Element read(Bytes id) throws RocksDBException {
     var record = reader.record(count.collection().element(id), Math.min(range.limit(), count.count()));
     looks += LOOKS_FOR_RECORD;
-    bytes += id.size() + record.valueBytes();
+    bytes += id.size() + record.heldBytes();
     return new Element(id, record);
   }
 }

@@ -21,6 +21,12 @@ public interface RecordCache {
   /** Null if the record is not cached. */
   StoredRecord record(Key key);
 
+  /** The outline of a record that is not cached; null if there is none. */
+  StoredRecord outline(Key key);
+
+  /** A step has read this record whole, and needs only its outline. */
+  void onOutlined(Key key, StoredRecord record);
+
   /** False only if the store has no record of the key. */
   boolean mayHave(Key key);
 

@@ -1,13 +1,18 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.Tables;
 import org.rocksdb.RocksDBException;
 
-/** Reads committed records: from the cache, and from the disk if the calling thread may wait for it. */
+/**
+ * Reads committed records for one step: from the cache, and from the disk if the calling thread may wait for it. It
+ * returns no value above its threshold.
+ */
 final class RecordReader {
   /** A read needs the disk, and the calling thread must not wait. */
   static final class Uncached extends RuntimeException {
@@ -20,11 +25,30 @@ final class RecordReader {
 
   private final RecordCache cache;
   private final Tables tables;
+  private final int aboveBytes;
+
+  /** What was read from the disk only to be omitted. */
+  private long omittedBytes;
+
+  /** For counts and indexes, which need no value. */
+  RecordReader(RecordCache cache, Tables tables) {
+    this(cache, tables, Outlines.SMALL_BYTES);
+  }
 
   /** @param tables null if only the cache may be used */
-  RecordReader(RecordCache cache, Tables tables) {
+  RecordReader(RecordCache cache, Tables tables, int aboveBytes) {
     this.cache = cache;
     this.tables = tables;
+    this.aboveBytes = aboveBytes;
+  }
+
+  int aboveBytes() {
+    return aboveBytes;
+  }
+
+  /** Whether a page must end that holds so many bytes. Omitted values count too, because they take time. */
+  boolean hasFilledPage(long heldBytes) {
+    return heldBytes > 0 && heldBytes + omittedBytes >= Selected.Page.MAX_BYTES;
   }
 
   Tables tables() {
@@ -43,16 +67,32 @@ final class RecordReader {
   StoredRecord record(Key key, long among) throws RocksDBException {
     var cached = cache.record(key);
     if (cached != null) {
-      return cached;
+      return Outlines.of(cached, aboveBytes);
     }
     if (!cache.mayHave(key)) {
       return StoredRecord.EMPTY;
     }
+    var outline = aboveBytes == Outlines.WHOLE ? null : outline(key);
+    return outline != null && Outlines.hasUpTo(outline, aboveBytes) ? outline : read(key, among);
+  }
+
+  private StoredRecord outline(Key key) throws RocksDBException {
+    var cached = cache.outline(key);
+    return cached != null ? cached : StoredOutlines.find(tables(), key);
+  }
+
+  private StoredRecord read(Key key, long among) throws RocksDBException {
     var found = tables().record(DiskKey.of(key));
     var record = found == null ? StoredRecord.EMPTY : RecordCodec.decode(found);
     if (among <= RecordCache.MOST_ELEMENTS) {
       cache.putRecord(key, found == null ? RecordCache.ABSENT.array() : found);
     }
-    return record;
+    var kept = Outlines.of(record, aboveBytes);
+    long omitted = Outlines.omittedBytes(kept);
+    if (omitted > StoredOutlines.ABOVE_BYTES) {
+      cache.onOutlined(key, record);
+    }
+    omittedBytes += omitted;
+    return kept;
   }
 }

@@ -94,7 +94,7 @@ final class RecordScan {
       return false;
     }
     var value = records.value();
-    bytes += value.length;
+    bytes += key.bytes().size() + value.length;
     if (scan.lists(RecordCodec.decode(value), wallMillis)) {
       keys.add(key);
     }

@@ -1,12 +1,14 @@
 package dev.torc.engine.store;
 
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.engine.scan.Listings;
 import dev.torc.engine.scan.StoreMeters;
 import java.util.ArrayList;
@@ -26,13 +28,15 @@ final class CachedReads {
     this.meters = meters;
   }
 
-  /** The answers to the first steps, up to one that is no such read. */
+  /** The answers to the first steps, up to one that is no such read. The shard takes over after many bytes. */
   List<StoreAnswer> answers(List<StoreStep> steps, Ring ring) {
     var answers = new ArrayList<StoreAnswer>(steps.size());
+    long bytes = 0;
     for (int i = 0, loaded = 0; i < steps.size(); i++) {
       loaded = i < loaded ? loaded : hot.load(steps, i);
       var answer = EpochStep.isOutdated(steps.get(i), ring) ? null : answer(EpochStep.within(steps.get(i)));
-      if (answer == null) {
+      bytes += answer == null ? 0 : AnswerSizes.of(answer);
+      if (answer == null || bytes > Outlines.PIECE_BYTES) {
         break;
       }
       answers.add(answer);
@@ -57,9 +61,11 @@ final class CachedReads {
     }
     if (!fetch.elements().isEmpty()) {
       var elements = new ArrayList<Element>(fetch.elements().size());
+      long bytes = 0;
       for (var id : fetch.elements()) {
         var element = hot.record(fetch.key().element(id));
-        if (element == null) {
+        bytes += element == null ? 0 : element.heldBytes();
+        if (element == null || bytes > Outlines.PIECE_BYTES) {
           return null;
         }
         elements.add(new Element(id, element));

@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Database;
 import dev.torc.engine.scan.CollectionCounts;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.scan.Summarizing;
 import dev.torc.engine.slot.SlotFindings;
 import org.rocksdb.WriteBatch;
@@ -53,6 +54,7 @@ final class ChangedSlots implements SlotFindings {
       try (var batch = new WriteBatch()) {
         actors.renew(tables, batch, era, slot);
         database.book().write(tables, batch, slot);
+        StoredOutlines.removeSlot(tables, batch, slot);
         collections.removeSlot(slot, tables, batch);
       }
     });

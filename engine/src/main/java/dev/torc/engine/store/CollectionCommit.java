@@ -13,7 +13,9 @@ import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.scan.Visit;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -99,25 +101,27 @@ final class CollectionCommit {
     var few = type == ValueType.STREAM && CollectionState.isTrimming(root.before.deleted(0), deleted)
         ? counts.trim(root.id, deleted, tables)
         : counts.few(root.id, type, root.before, tables);
-    if (few.isEmpty()) {
+    if (few.isEmpty() || !drop(root.id, few.get(), root.now, tables, records)) {
       new Visit(root.id, type, 0).planNow(expiry, context.now());
-      return;
-    }
-    for (var id : few.get()) {
-      drop(root.id.element(id), root.now, tables, records);
     }
   }
 
-  /** Drops the element if the root has deleted it. */
-  static void drop(Key key, StoredRecord root, Tables tables, WorkingSet<Key, StoredRecord> records)
-      throws RocksDBException {
-    var element = read(key, tables, records);
-    element.now = element.now.isDroppedBy(root) ? StoredRecord.EMPTY : element.now;
+  /** Drops those of the elements that the root has deleted. False if the run has no room for all. */
+  static boolean drop(Key collection, List<Bytes> ids, StoredRecord root, Tables tables,
+      WorkingSet<Key, StoredRecord> records) throws RocksDBException {
+    for (var id : ids) {
+      if (!records.hasRoom()) {
+        return false;
+      }
+      var element = read(collection.element(id), tables, records);
+      element.now = element.now.isDroppedBy(root) ? StoredRecord.EMPTY : element.now;
+    }
+    return true;
   }
 
-  static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)
+  private static Entry<Key, StoredRecord> read(Key key, Tables tables, WorkingSet<Key, StoredRecord> records)
       throws RocksDBException {
-    var entry = records.get(key, tables);
+    var entry = records.get(key, WorkingSet.ANY_OUTLINE, tables);
     if (entry.trouble != null) {
       throw new RocksDBException(entry.trouble);
     }

@@ -3,6 +3,7 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.ExpiryListener;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ElementScan;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -64,20 +66,23 @@ final class ExpiryRun {
         expiry.giveBack(entry);
       }
     }
+    boolean hasRoom = run.records().hasRoom();
     if (!run.commit(tables, done)) {
       expiry.forget();
       return 0;
     }
     report(now.wallMillis(), listener);
     run.records().keepHot();
-    return elementsLeft <= 0 ? limit : due.size();
+    return elementsLeft <= 0 || !hasRoom ? limit : due.size();
   }
 
   /** False if the key is left to the next sweep. */
   private boolean expire(ExpiryIndex.Due due, long wallMillis, Tables tables) {
     var key = due.key();
-    var record = run.records().hasRoom() ? run.records().get(key, tables) : null;
-    var root = record != null && key.isElement() ? run.records().get(key.collection(), tables) : record;
+    var record = run.records().hasRoom() ? run.records().get(key, isEnough(key, wallMillis), tables) : null;
+    var root = record != null && key.isElement()
+        ? run.records().get(key.collection(), WorkingSet.ANY_OUTLINE, tables)
+        : record;
     if (record == null || record.now == null || root.now == null) {
       return false;
     }
@@ -97,10 +102,20 @@ final class ExpiryRun {
     return true;
   }
 
+  /** A value that stays beside an expired one is written again. */
+  private static Predicate<StoredRecord> isEnough(Key key, long wallMillis) {
+    return outline -> {
+      var after = key.isElement() ? outline : outline.collapseExpiredStrings(wallMillis);
+      return after.equals(outline) || Outlines.isWhole(after);
+    };
+  }
+
   /** False if the visit is left to the next sweep. */
   private boolean visit(Visit visit, Moment now, Tables tables) throws RocksDBException {
     var records = run.records();
-    var root = elementsLeft > 0 ? records.get(visit.collection(), tables).now : null;
+    var root = elementsLeft > 0 && records.hasRoom()
+        ? records.get(visit.collection(), WorkingSet.ANY_OUTLINE, tables).now
+        : null;
     if (root == null) {
       return false;
     }
@@ -116,7 +131,7 @@ final class ExpiryRun {
           (key, element) -> {
             elementsLeft--;
             if (element.record().isDroppedBy(root)) {
-              records.gatherKnown(key, element.record()).now = StoredRecord.EMPTY;
+              records.getKnown(key, element.record()).now = StoredRecord.EMPTY;
             }
             return true;
           });
@@ -128,14 +143,15 @@ final class ExpiryRun {
     return true;
   }
 
-  /** The index has them, so the other entries of a long stream are not read. False if it has none. */
+  /**
+   * The index has them, so the other entries of a long stream are not read. False if it has none. A walk finds those
+   * for which the run had no room.
+   */
   private boolean dropsTrimmed(Key stream, StoredRecord root, int looks, Tables tables) throws RocksDBException {
     var ids = collections.hasUnseenValues(stream, ValueType.STREAM, tables)
         ? collections.trimmed(stream, looks, tables)
         : List.<Bytes>of();
-    for (var id : ids) {
-      CollectionCommit.drop(stream.element(id), root, tables, run.records());
-    }
+    CollectionCommit.drop(stream, ids, root, tables, run.records());
     elementsLeft = ids.isEmpty() ? elementsLeft : 0;
     return !ids.isEmpty();
   }

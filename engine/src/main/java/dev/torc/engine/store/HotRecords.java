@@ -7,12 +7,13 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.StoreStep.FetchPage;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.scan.RecordCache;
-import dev.torc.engine.store.WorkingSet.Outline;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.collection.ValueType;
@@ -25,8 +26,8 @@ import java.util.stream.IntStream;
  * find them here.
  *
  * <p>
- * A quarter of the memory holds outlines of records with larger values: all that a write needs which replaces the
- * value. So many more keys can be overwritten without a read from the disk.
+ * A quarter of the memory holds outlines of records with larger values: all that a vote needs, or a write that replaces
+ * the value. So many more keys can be overwritten without a read from the disk.
  *
  * <p>
  * All elements of a small collection that was read as a whole are one more entry. So the next such read needs no
@@ -38,8 +39,6 @@ import java.util.stream.IntStream;
 public final class HotRecords implements RecordCache {
   private static final int RECORD = 0;
 
-  /** An outline takes about 50 bytes. Beside a smaller value it would save too little. */
-  static final int LEAST_OUTLINED_BYTES = 256;
   private static final int PART_OF_OUTLINES = 4;
   private static final int PART_OF_FILTERS = 16;
   private static final int LEAST_RECORD_BYTES = 24;
@@ -153,7 +152,7 @@ public final class HotRecords implements RecordCache {
       return null;
     }
     return count > fetch.mostSent()
-        ? new StoreAnswer.HeldPageSum(own, Key.LAST_PLACE, sum)
+        ? new StoreAnswer.HeldPageSum(Outlines.of(own, fetch.outlineAboveBytes()), Key.LAST_PLACE, sum)
         : fetch.answer(own, RecordCodec.readElements(found), Key.LAST_PLACE);
   }
 
@@ -163,7 +162,7 @@ public final class HotRecords implements RecordCache {
     for (var element : all) {
       bytes += element.id().size() + element.record().valueBytes() + LEAST_RECORD_BYTES;
     }
-    if (bytes <= HotLog.LARGEST_BYTES) {
+    if (bytes <= HotLog.LARGEST_BYTES && all.stream().allMatch(it -> Outlines.isWhole(it.record()))) {
       var out = new ByteWriter((int) bytes + 64).u8(type.ordinal());
       RecordCodec.writeVersion(deleted, out);
       RecordCodec.writeElements(all, out.varint(all.size()).i64(RecordHash.of(all)));
@@ -179,10 +178,15 @@ public final class HotRecords implements RecordCache {
     }
   }
 
-  /** Null if there is none. */
-  Outline<StoredRecord> outline(Key key) {
+  @Override
+  public StoredRecord outline(Key key) {
     var found = outlines.isUnused() ? null : outlines.find(RECORD, key);
-    return found == null ? null : new Outline<>(RecordCodec.read(found), found.varint());
+    return found == null ? null : RecordCodec.readOutline(found);
+  }
+
+  @Override
+  public void onOutlined(Key key, StoredRecord record) {
+    outlines.put(RECORD, key, RecordCodec.encodeOutline(record));
   }
 
   /**
@@ -193,11 +197,9 @@ public final class HotRecords implements RecordCache {
    */
   void putOutline(Key key, StoredRecord now, boolean adds) {
     onChanged(counter(key));
-    if (now != null && !key.isElement() && now.isPlain() && now.valueBytes() >= LEAST_OUTLINED_BYTES
+    if (now != null && now.valueBytes() > (key.isElement() ? StoredOutlines.ABOVE_BYTES : Outlines.SMALL_BYTES)
         && (adds || outlines.find(RECORD, key) != null)) {
-      var out = new ByteWriter(64);
-      RecordCodec.write(now.outline(), out);
-      outlines.put(RECORD, key, out.varint(now.valueBytes()).toArray());
+      onOutlined(key, now);
     } else if (!outlines.isUnused()) {
       outlines.remove(RECORD, key);
     }

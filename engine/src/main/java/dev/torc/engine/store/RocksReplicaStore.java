@@ -45,6 +45,7 @@ import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.rocksdb.RocksDBException;
 
@@ -76,6 +77,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
   private final Listings listings;
   private final CachedReads cached;
   private final Loans loans = new Loans();
+  private final AtomicLong undelivered = new AtomicLong();
   private final CollectionCounts collections;
   private final Summarizing summarizing;
   private final ExpiryRun sweeps;
@@ -145,16 +147,22 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     return performUntilStalled(steps, true, at);
   }
 
-  private List<StoreAnswer> performUntilStalled(List<StoreStep> steps, boolean comparesEpochs, Moment at) {
+  /** The bytes of earlier answers that wait for their event loops. Any thread may change the number. */
+  public AtomicLong undeliveredBytes() {
+    return undelivered;
+  }
+
+  /** @param isOfLoops false for the ledger and the executors, which take their answers at once, in any epoch */
+  private List<StoreAnswer> performUntilStalled(List<StoreStep> steps, boolean isOfLoops, Moment at) {
     now = at;
-    answered.clear();
+    answered.begin(isOfLoops ? undelivered.get() : 0);
     meters.batches.increment();
     meters.steps.add(steps.size());
     var answers = new ArrayList<StoreAnswer>(steps.size());
     var tables = database.enter();
     try {
       follow(tables);
-      performAll(comparesEpochs ? EpochStep.admitted(steps, database.ring()) : steps, tables, answers);
+      performAll(isOfLoops ? EpochStep.admitted(steps, database.ring()) : steps, tables, answers);
       collections.narrow(tables);
     } catch (RocksDBException cause) {
       database.damage().note("the state of the slots", cause);
@@ -213,7 +221,7 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
     int changes = hot.changes(key);
     var tables = database.enter();
     try {
-      var onDisk = tables == null ? null : HotRecords.ifSmall(meters.reads.record(tables, key));
+      var onDisk = tables == null ? null : meters.reads.recordUpTo(tables, key, HotLog.LARGEST_BYTES);
       if (onDisk == null) {
         return null;
       }
@@ -449,31 +457,44 @@ public final class RocksReplicaStore implements ReplicaStore, StepContext {
         case OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case ReapStep first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
         case HintStep.OnKey first -> run.perform(steps, from, StepRun.end(steps, from), tables, answers, Cause.DISK);
-        case StoreStep.FetchPage page -> answers.add(
-            answered.admit(listings.elements(page, tables, this)));
-        case StoreStep.FetchRange range -> answers.add(answered.admit(listings.range(range, tables, this)));
-        case StoreStep.Look look -> answers.add(answered.admit(listings.look(look, tables, this)));
-        case StoreStep.SumElements sum -> answers.add(listings.sums(sum, tables));
-        case HintStep list -> answers.add(listings.hints(list, tables));
-        case Scan scan -> answers.add(listings.keys(scan, now, tables));
-        case StoreStep.Leftovers left -> answers.add(listings.leftovers(left, tables));
-        case MigrationStep step -> answers.add(database.formerStates().perform(step, tables));
-        case Count count -> answers.add(listings.counted(count));
-        case Compare compare -> answers.add(listings.compared(compare));
-        case Digests digests -> answers.add(listings.digests(digests, tables));
-        case TreeStep.Divide divide -> answers.add(divide.apply(listings.digests(divide.part(), tables)));
-        case SlotStep.Records listing -> answers.add(listings.slots(listing, tables));
-        case SlotStep.ReportLoss report -> answers.add(new SlotAnswer.Lost(database.book().needingProof().ranges()));
-        case SlotStep.AcceptLoss accept -> {
-          accept.slots().forEach(database.book()::acceptLoss);
-          answers.add(new StoreAnswer.Confirmed(true));
-        }
-        case DiskStep step -> throw new IllegalArgumentException("a step for the book of disks");
-        case BatchStep step -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
-        case EpochStep outdated -> answers.add(new StoreAnswer.Moved(database.ring().epoch()));
         case SlotStep.OnSlot first -> slotRun.perform(steps, tables, answers);
+        default -> answers.add(answered.admit(performAlone(steps.get(from), tables)));
       }
     }
+  }
+
+  /** A step that is part of no run. */
+  private StoreAnswer performAlone(StoreStep step, Tables tables) throws RocksDBException {
+    return switch (step) {
+      case StoreStep.Look look -> listings.look(look, tables, this);
+      case StoreStep.FetchPage page -> listings.elements(page, tables, this);
+      case StoreStep.FetchRange range -> listings.range(range, tables, this);
+      case StoreStep.SumElements sum -> listings.sums(sum, tables);
+      case HintStep list -> listings.hints(list, tables);
+      case Scan scan -> listings.keys(scan, now, tables);
+      case StoreStep.Leftovers left -> listings.leftovers(left, tables);
+      case MigrationStep migration -> database.formerStates().perform(migration, tables);
+      case Count count -> listings.counted(count);
+      case Compare compare -> listings.compared(compare);
+      case Digests digests -> listings.digests(digests, tables);
+      case TreeStep.Divide divide -> divide.apply(listings.digests(divide.part(), tables));
+      case SlotStep.Records listing -> listings.slots(listing, tables);
+      case SlotStep.ReportLoss report -> new SlotAnswer.Lost(database.book().needingProof().ranges());
+      case SlotStep.AcceptLoss accept -> {
+        accept.slots().forEach(database.book()::acceptLoss);
+        yield new StoreAnswer.Confirmed(true);
+      }
+      case EpochStep outdated -> new StoreAnswer.Moved(database.ring().epoch());
+      case DiskStep other -> throw new IllegalArgumentException("a step for the book of disks");
+      case BatchStep other -> throw new IllegalArgumentException("a step for the ledger: " + step.getClass());
+      case OnKey other -> throw ofRun();
+      case ReapStep other -> throw ofRun();
+      case SlotStep.OnSlot other -> throw ofRun();
+    };
+  }
+
+  private static IllegalArgumentException ofRun() {
+    return new IllegalArgumentException("a step for a run");
   }
 
   private void failRest(List<StoreStep> steps, List<StoreAnswer> answers, RocksDBException cause) {

@@ -11,6 +11,7 @@ import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.Leftovers;
 import dev.torc.engine.scan.OtherKeys;
 import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.table.DiskKey;
 import dev.torc.engine.table.JournalWriter;
@@ -132,7 +133,7 @@ final class ShardCommit {
     for (var record : all) {
       if (record.isChanged()) {
         putRecord(tables, record, mayWait && !record.before.isEmpty()
-            && records.isSmall(record.before.valueBytes() + record.outlinedBytes));
+            && records.isSmall(record.before.valueBytes()));
       }
     }
     records.write(batch);
@@ -152,6 +153,7 @@ final class ShardCommit {
     var bytes = record.now.isEmpty() ? null : encoded(record.now);
     record.onEncoded(bytes);
     records.add(batch, key, bytes, mayWait);
+    StoredOutlines.write(tables, batch, key, record.before, record.now, database.format());
     if (bytes != null && !(collections.isStored() && expiry.isPutOff(record.before, record.now, context))) {
       expiry.write(tables, batch, record.id, key, record.now);
     }

@@ -2,12 +2,15 @@ package dev.torc.engine.store;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.Hint;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.LendStep;
+import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.storage.StepContext;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
 import dev.torc.cluster.storage.StoreAnswer.Failed;
 import dev.torc.cluster.storage.StoreStep;
@@ -22,6 +25,7 @@ import dev.torc.engine.scan.CollectionCounts;
 import dev.torc.engine.scan.ExpiryIndex;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.store.WorkingSet.Entry;
 import dev.torc.engine.store.WorkingSets.HintId;
 import dev.torc.engine.table.Tables;
@@ -33,8 +37,12 @@ import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
 
 /**
- * Performs a run: steps that each concern one key, on records and hints mixed. A run reads all values that its steps
- * touch, applies the steps in order, and commits the changes as one batch. The answers are valid only after the commit.
+ * Performs a run: steps that each concern one key, on records and hints mixed. A run applies its steps in order until
+ * it has read enough bytes, and commits the changes as one batch. The answers are valid only after the commit.
+ *
+ * <p>
+ * One step holds no more values than an answer may have. A merge that needs more is performed in pieces, and any other
+ * such step is refused.
  *
  * <p>
  * If a step of the run must be on disk before it is answered, the commit is synced. Then all steps of the run wait for
@@ -50,10 +58,6 @@ public final class StepRun {
   private final CollectionCounts collections;
   private final WorkingSets values;
   private final AnswerBytes answered;
-  /** The record of each step of the run; null for a step on hints. */
-  private final List<Entry<Key, StoredRecord>> recordOf = new ArrayList<>();
-  /** The elements of each step, in the order of their ids. */
-  private final List<List<Entry<Key, StoredRecord>>> elementsOf = new ArrayList<>();
   /** Why values cannot be written at present; null if they can. */
   private String refusal;
   /** Why nothing at all can be written at present; null if something can. */
@@ -106,7 +110,7 @@ public final class StepRun {
 
   /** Whether the steps so far have written the record of a key that the run has read. */
   boolean changes(Key key) {
-    return changed && values.records.gather(key).isChanged();
+    return changed && values.records.find(key) instanceof Entry<Key, StoredRecord> record && record.isChanged();
   }
 
   /** Whether the steps so far have written an element of this collection. */
@@ -123,20 +127,14 @@ public final class StepRun {
   }
 
   /**
-   * Performs the steps whose values are read, at least the first one. If RocksDB stalls writes, it performs none.
+   * Performs the first steps, at least one. If RocksDB stalls writes, it performs none.
    *
    * @param refused the cause in the answer to a step that fails. After a failed commit it is {@link Cause#COMMIT},
    *   because that commit may have written the step
    */
   public void perform(List<StoreStep> steps, int from, int last, Tables tables, List<StoreAnswer> answers,
       Cause refused) {
-    gather(steps, from, last, tables);
-    boolean isFetch = steps.get(from) instanceof StoreStep.Fetch;
-    values.read(tables, steps.get(from), isFetch ? answered.limitBytes() : Long.MAX_VALUE);
-    if (isFetch && !isRead(steps.get(from), recordOf.getFirst(), elementsOf.getFirst())) {
-      answers.add(answered.tooLarge());
-      return;
-    }
+    clear();
     refusal = database.refusal();
     refusalOfAll = database.refusalOfAll();
     if (refused == Cause.COMMIT && refusalOfAll == null) {
@@ -144,12 +142,17 @@ public final class StepRun {
       refusalOfAll = failure;
     }
     int end = from;
-    while (end < last && isRead(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from))
-        && hasEnough(steps.get(end), recordOf.get(end - from), tables, end == from)) {
-      var answer = apply(steps.get(end), recordOf.get(end - from), elementsOf.get(end - from), refused);
-      boolean reads = steps.get(end) instanceof StoreStep.Fetch;
-      answers.add(reads ? answered.admit(answer) : answer);
-      end++;
+    for (int loaded = from; end < last && values.hasRoom(); end++) {
+      loaded = end < loaded ? loaded : hot.load(steps.subList(0, last), end);
+      var answer = perform(steps.get(end), tables, refused);
+      if (answer == null) {
+        break;
+      }
+      answers.add(answer);
+    }
+    if (end == from) {
+      performInPieces(steps.get(from), tables, answers, refused);
+      return;
     }
     if (isDurable(tables)) {
       values.keepHot();
@@ -159,6 +162,24 @@ public final class StepRun {
     while (answers.size() < end && !isStalled) {
       perform(steps, answers.size(), end, tables, answers, Cause.COMMIT);
     }
+  }
+
+  /** The pieces are not atomic. Each can be repeated, so a merge that has failed is simply made again. */
+  private void performInPieces(StoreStep step, Tables tables, List<StoreAnswer> answers, Cause refused) {
+    var pieces = step instanceof OnKey onKey ? onKey.pieces() : List.<StoreStep>of();
+    var done = new ArrayList<StoreAnswer>();
+    var answer = pieces.isEmpty()
+        ? AnswerSizes.tooLarge(answered.limitBytes())
+        : new StoreAnswer.Merged(Before.NOTHING);
+    while (done.size() < pieces.size() && !(answer instanceof Failed)) {
+      int from = done.size();
+      perform(pieces, from, Math.max(from + 1, pieces.size() - 1), tables, done, refused);
+      if (isStalled) {
+        return;
+      }
+      answer = done.subList(from, done.size()).stream().filter(Failed.class::isInstance).findFirst().orElse(answer);
+    }
+    answers.add(answer);
   }
 
   /** False if the write failed. Then no value of the run is left in memory. */
@@ -178,7 +199,7 @@ public final class StepRun {
     for (var record : values.records.all()) {
       if (record.isChanged()) {
         slots.onChanged(record.id, record.before, record.now);
-        database.reclaiming().onSuperseded(record.id.slot(), record.before.valueBytes() + record.outlinedBytes);
+        database.reclaiming().onSuperseded(record.id.slot(), record.before.valueBytes());
       }
     }
     return true;
@@ -192,8 +213,7 @@ public final class StepRun {
    */
   void add(NodeId owner, Key key, Hint salvaged, Tables tables) throws RocksDBException {
     clear();
-    var hint = values.hints.gather(new HintId(owner, key));
-    values.read(tables);
+    var hint = values.hints.get(new HintId(owner, key), WorkingSet.NO_OUTLINE, tables);
     require(hint.trouble == null);
     var now = hint.now;
     var both = now.isNone()
@@ -211,100 +231,82 @@ public final class StepRun {
     }
   }
 
-  private void gather(List<StoreStep> steps, int from, int last, Tables tables) {
-    clear();
-    recordOf.clear();
-    elementsOf.clear();
-    for (int i = from, loaded = from; i < last; i++) {
-      loaded = i < loaded ? loaded : hot.load(steps.subList(0, last), i);
-      if (steps.get(i) instanceof HintStep.OnKey step) {
-        recordOf.add(null);
-        elementsOf.add(List.of());
-        values.hints(step);
-        continue;
-      }
-      var key = keyOf(steps.get(i));
-      recordOf.add(steps.get(i) instanceof OnKey write && !write.isReadOnly()
-          ? values.records.gather(key, write::isEnough)
-          : values.records.gather(key));
-      elementsOf.add(steps.get(i) instanceof OnKey onKey ? gatherElements(key, onKey.elements(), tables) : List.of());
-    }
-  }
-
-  private List<Entry<Key, StoredRecord>> gatherElements(Key key, List<Bytes> ids, Tables tables) {
-    if (ids.isEmpty()) {
-      return List.of();
-    }
-    var elements = new ArrayList<Entry<Key, StoredRecord>>(ids.size());
-    var lacking = collections.lacking(key, ids, tables);
-    for (var id : ids) {
-      var element = lacking.test(id)
-          ? values.records.gatherKnown(key.element(id), StoredRecord.EMPTY)
-          : values.records.gather(key.element(id));
-      if (ids.size() > RecordCache.MOST_ELEMENTS) {
-        element.onlyPasses();
-      }
-      elements.add(element);
-    }
-    return elements;
-  }
-
-  private static Key keyOf(StoreStep step) {
-    if (step instanceof OnKey onKey) {
-      return onKey.key();
-    }
-    return ((ReapStep) step).key();
-  }
-
-  private boolean isRead(StoreStep step, Entry<Key, StoredRecord> record, List<Entry<Key, StoredRecord>> elements) {
-    if (step instanceof HintStep.OnKey onHints) {
-      return values.hints(onHints).stream().allMatch(Entry::isRead);
-    }
-    for (int i = 0; i < elements.size(); i++) {
-      if (!elements.get(i).isRead()) {
-        return false;
-      }
-    }
-    return record.isRead();
-  }
-
-  /** If the cache had only the outline of the record, reads the record for a step that needs all of it. */
-  private boolean hasEnough(StoreStep step, Entry<Key, StoredRecord> record, Tables tables, boolean isFirst) {
-    return record == null || !record.isOutline() || step instanceof OnKey onKey && onKey.isEnough(record.now)
-        || values.records.complete(record, tables, isFirst);
-  }
-
   private String refusal(StoreStep step) {
     return step.storesValue() ? refusal : refusalOfAll;
   }
 
-  private StoreAnswer apply(StoreStep step, Entry<Key, StoredRecord> record, List<Entry<Key, StoredRecord>> elements,
-      Cause refused) {
-    if (step instanceof HintStep.OnKey onHints) {
-      return apply(onHints, refused);
-    }
+  /** Null if the step needs too many bytes of values. */
+  private StoreAnswer perform(StoreStep step, Tables tables, Cause refused) {
+    return step instanceof OnKey onKey
+        ? perform(onKey, tables, refused)
+        : step instanceof HintStep.OnKey onHints
+            ? perform(onHints, tables, refused)
+            : perform((ReapStep) step, tables, refused);
+  }
+
+  private StoreAnswer perform(OnKey step, Tables tables, Cause refused) {
+    var record = values.records.get(step.key(),
+        step instanceof StoreStep.Fetch fetch && fetch.needsValues() ? WorkingSet.NO_OUTLINE : step::isEnough, tables);
     if (record.trouble != null) {
       return new Failed(refused, record.trouble);
     }
-    if (step instanceof OnKey onKey) {
-      if (refusal(step) != null && !onKey.isReadOnly()) {
-        return new Failed(refused, refusal(step));
-      }
-      if (!elements.isEmpty()) {
-        return applyWithElements(onKey, record, elements, refused);
-      }
-      var applied = onKey.apply(record.now, context);
-      record.now = applied.record();
-      changed |= record.isChanged() || (onKey instanceof LendStep && commit.exceedsLease());
-      synced |= owed.isDue(onKey.isSynced());
-      return applied.answer();
+    if (refusal(step) != null && !step.isReadOnly()) {
+      return new Failed(refused, refusal(step));
     }
-    return apply((ReapStep) step, record, refused);
+    var ids = step.elements();
+    var elements = ids.isEmpty() ? List.<Entry<Key, StoredRecord>>of() : new ArrayList<Entry<Key, StoredRecord>>();
+    long bytes = ids.isEmpty() ? 0 : readElements(step, ids, elements, tables);
+    if (bytes > maxStepBytes()) {
+      return null;
+    }
+    if (answered.isFull() && mustWait(step, bytes + values.records.heldBytes(record))) {
+      return answered.busy();
+    }
+    return charged(step, ids.isEmpty() ? apply(step, record) : applyWithElements(step, ids, record, elements, refused));
   }
 
-  private StoreAnswer applyWithElements(OnKey step, Entry<Key, StoredRecord> record,
+  /** The values that the run holds whole, although their outlines would be enough, do not count against a step. */
+  private long maxStepBytes() {
+    return answered.limitBytes() + WorkingSet.ENOUGH_BYTES;
+  }
+
+  /** Returns the bytes that they hold. It stops when these are too many. */
+  private long readElements(OnKey step, List<Bytes> ids, List<Entry<Key, StoredRecord>> into, Tables tables) {
+    var lacking = collections.lacking(step.key(), ids, tables);
+    long bytes = 0;
+    for (int i = 0; i < ids.size() && bytes <= maxStepBytes(); i++) {
+      var id = ids.get(i);
+      var element = lacking.test(id)
+          ? values.records.getKnown(step.key().element(id), StoredRecord.EMPTY)
+          : values.records.get(step.key().element(id), outline -> step.isEnough(id, outline), tables);
+      if (ids.size() > RecordCache.MOST_ELEMENTS) {
+        element.onlyPasses();
+      }
+      bytes += values.records.heldBytes(element);
+      into.add(element);
+    }
+    return bytes;
+  }
+
+  /** The answer to a write may have the values that it keeps. That of a commit has none. */
+  private static boolean mustWait(StoreStep step, long heldBytes) {
+    return heldBytes > StoredOutlines.ABOVE_BYTES && !(step instanceof StoreStep.Commit);
+  }
+
+  private StoreAnswer charged(StoreStep step, StoreAnswer answer) {
+    return step instanceof ReadStep ? answered.admit(answer) : answered.charge(answer);
+  }
+
+  private StoreAnswer apply(OnKey step, Entry<Key, StoredRecord> record) {
+    var applied = step.apply(record.now, context);
+    record.now = applied.record();
+    changed |= record.isChanged() || (step instanceof LendStep && commit.exceedsLease());
+    synced |= owed.isDue(step.isSynced());
+    return applied.answer();
+  }
+
+  private StoreAnswer applyWithElements(OnKey step, List<Bytes> ids, Entry<Key, StoredRecord> record,
       List<Entry<Key, StoredRecord>> elements, Cause refused) {
-    var ids = step.elements();
     var held = new ArrayList<Element>(ids.size());
     for (int i = 0; i < ids.size(); i++) {
       if (elements.get(i).trouble != null) {
@@ -327,8 +329,11 @@ public final class StepRun {
     return applied.answer();
   }
 
-  private StoreAnswer apply(ReapStep step, Entry<Key, StoredRecord> record,
-      Cause refused) {
+  private StoreAnswer perform(ReapStep step, Tables tables, Cause refused) {
+    var record = values.records.get(step.key(), WorkingSet.NO_OUTLINE, tables);
+    if (record.trouble != null) {
+      return new Failed(refused, record.trouble);
+    }
     if (refusal(step) != null) {
       return new Failed(refused, refusal(step));
     }
@@ -339,34 +344,53 @@ public final class StepRun {
     return judged.answer();
   }
 
-  private StoreAnswer apply(HintStep.OnKey step, Cause refused) {
-    var hints = values.hints(step);
-    for (var hint : hints) {
-      if (hint.trouble != null) {
-        return new Failed(refused, hint.trouble);
-      }
-    }
-    var current = new ArrayList<Hint>(step.owners().size());
+  private StoreAnswer perform(HintStep.OnKey step, Tables tables, Cause refused) {
+    var ids = step.elements();
+    long bytes = 0;
     for (var owner : step.owners()) {
-      current.add(values.hint(owner, step.key()).now
-          .withElements(step.elements(), id -> values.hint(owner, step.key().element(id)).now));
+      for (int i = -1; i < ids.size(); i++) {
+        var id = i < 0 ? null : ids.get(i);
+        var hint = id == null
+            ? values.hints.get(new HintId(owner, step.key()), WorkingSet.NO_OUTLINE, tables)
+            : values.hints.get(new HintId(owner, step.key().element(id)), it -> step.isEnough(id, it), tables);
+        if (hint.trouble != null) {
+          return new Failed(refused, hint.trouble);
+        }
+        bytes += values.hints.heldBytes(hint);
+        if (id != null && bytes > maxStepBytes()) {
+          return null;
+        }
+      }
     }
     if (refusal(step) != null && !step.isReadOnly()) {
       return new Failed(refused, refusal(step));
+    }
+    return step.storesValue() && answered.isFull() && mustWait(step, bytes)
+        ? answered.busy()
+        : charged(step, apply(step, ids));
+  }
+
+  private StoreAnswer apply(HintStep.OnKey step, List<Bytes> ids) {
+    var current = new ArrayList<Hint>(step.owners().size());
+    for (var owner : step.owners()) {
+      current.add(hint(owner, step.key()).now.withElements(ids, id -> hint(owner, step.key().element(id)).now));
     }
     var judged = step.apply(current, context);
     for (int i = 0; i < current.size(); i++) {
       var owner = step.owners().get(i);
       var after = judged.hints().get(i);
-      change(values.hint(owner, step.key()), after::own);
-      step.elements()
-          .forEach(id -> change(values.hint(owner, step.key().element(id)), before -> after.element(id, before)));
+      change(hint(owner, step.key()), after::own);
+      ids.forEach(id -> change(hint(owner, step.key().element(id)), before -> after.element(id, before)));
     }
-    if (step instanceof HintStep.Drop drop && drop.why().isMissed() && hints.getFirst().isChanged()
-        && hints.getFirst().now.isNone()) {
+    if (step instanceof HintStep.Drop drop && drop.why().isMissed() && hint(drop.owner(), drop.key()).isChanged()
+        && hint(drop.owner(), drop.key()).now.isNone()) {
       values.missedMillis.put(drop.owner(), context.now().wallMillis());
     }
     return judged.answer();
+  }
+
+  private Entry<HintId, Hint> hint(NodeId owner, Key key) {
+    return values.hints.find(new HintId(owner, key));
   }
 
   private void change(Entry<HintId, Hint> hint, UnaryOperator<Hint> change) {

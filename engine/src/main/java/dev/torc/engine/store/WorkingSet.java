@@ -1,8 +1,12 @@
 package dev.torc.engine.store;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Outlines;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.table.Tables;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
@@ -15,9 +19,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The values of one kind that one run of steps touches, each held once. A run gathers the ids, reads the values,
- * changes them in memory, and commits the changes as one batch. Then it calls {@link #keepHot}, or {@link #discard} if
- * the commit failed.
+ * The values of one kind that one run of steps touches, each held once. A run reads the values, changes them in memory,
+ * and commits the changes as one batch. Then it calls {@link #keepHot}, or {@link #discard} if the commit failed.
+ *
+ * <p>
+ * Each value is charged in bytes, whoever asks. Of a large value the set keeps only the outline, if that is enough for
+ * the caller. Once it has no room, it does so for all values. A caller begins no further work then.
  *
  * <p>
  * Values are read one by one. RocksDB's {@code multiGetAsList} returns null for a damaged value as well as for an
@@ -27,7 +34,12 @@ import org.slf4j.LoggerFactory;
  * @param <V> is immutable, so a step changes a value by replacing it
  */
 final class WorkingSet<I, V> {
-  /** Reading stops at this size. The values behind it are left to the next run. */
+  /** For a caller that needs no value. */
+  static final Predicate<StoredRecord> ANY_OUTLINE = outline -> true;
+
+  /** For a caller that needs each value. */
+  static final Predicate<StoredRecord> NO_OUTLINE = outline -> false;
+
   static final long ENOUGH_BYTES = 8 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(WorkingSet.class);
@@ -39,7 +51,11 @@ final class WorkingSet<I, V> {
     /** The kind in error texts, such as "a record". */
     String kind();
 
-    int slot(I id);
+    Key key(I id);
+
+    StoredRecord record(V value);
+
+    V with(V value, StoredRecord other);
 
     /** Null if the cache does not hold the value. */
     V cached(I id);
@@ -53,8 +69,8 @@ final class WorkingSet<I, V> {
     /** @param onDisk null: the cache must not hold the value */
     void cache(I id, byte[] onDisk);
 
-    /** What the cache knows of a value that it does not hold; null if nothing. */
-    default Outline<V> outline(I id) {
+    /** An outline that is known without a read of the value, and is enough; null if there is none. */
+    default V outline(Tables tables, I id, Predicate<StoredRecord> isEnough) throws RocksDBException {
       return null;
     }
 
@@ -67,23 +83,16 @@ final class WorkingSet<I, V> {
     default void cacheOutline(I id, V now, boolean adds) {}
   }
 
-  /**
-   * A value without its large part. It is enough for a step that replaces that part.
-   *
-   * @param bytes that are missing in {@code value}
-   */
-  record Outline<V>(V value, long bytes) {}
-
   /** One value: as it is on the disk, and as the steps so far have changed it. */
   static final class Entry<I, V> {
     final I id;
-    /** Null until the value is read. Both stay null if it cannot be read. */
+    /**
+     * Both are null if the value cannot be read. The first may be an outline, and so may the second until it changes.
+     */
     V before;
     V now;
     /** Size of the value on the disk before the run; 0 if the disk had none, or if the value came from the cache. */
     int bytesBefore;
-    /** The size of what {@link #before} lacks, if it is only an outline. */
-    long outlinedBytes;
     /** Why the value cannot be read; null if it can. */
     String trouble;
     private boolean isHot;
@@ -97,8 +106,6 @@ final class WorkingSet<I, V> {
     private Entry(I id) {
       this.id = id;
     }
-
-    boolean isRead() { return now != null || trouble != null; }
 
     boolean isChanged() { return now != before; }
 
@@ -127,7 +134,6 @@ final class WorkingSet<I, V> {
   private boolean isPassing;
   private Map<I, Entry<I, V>> byId = new HashMap<>();
   private final List<Entry<I, V>> all = new ArrayList<>();
-  private final List<Entry<I, V>> missing = new ArrayList<>();
   private long bytesRead;
 
   WorkingSet(Backing<I, V> backing, StoreMeters meters, Damage damage) {
@@ -154,108 +160,62 @@ final class WorkingSet<I, V> {
       byId.clear();
     }
     all.clear();
-    missing.clear();
     bytesRead = 0;
   }
 
-  /** The entry of the id, which is added if the run has none yet. */
-  Entry<I, V> gather(I id) {
-    return gather(id, null);
+  /** Null if the run has not read the value. */
+  Entry<I, V> find(I id) {
+    return byId.get(id);
   }
 
   /**
-   * As {@link #gather(Object)}. If the cache has only an outline that is enough, the value is not read.
+   * The entry of the id with its value, or with its trouble.
    *
-   * @param isEnough null if no outline is
+   * @param isEnough whether the caller can do with this outline. If it changes the value, no outline may be left in it
    */
-  Entry<I, V> gather(I id, Predicate<V> isEnough) {
-    var known = byId.get(id);
-    if (known != null) {
-      return known;
+  Entry<I, V> get(I id, Predicate<StoredRecord> isEnough, Tables tables) {
+    var entry = byId.get(id);
+    if (entry == null) {
+      entry = add(id);
+      load(entry, isEnough, tables);
+    } else if (entry.isOutline() && !isEnough.test(backing.record(entry.now))) {
+      load(entry, NO_OUTLINE, tables);
     }
+    return entry;
+  }
+
+  /** As {@link #get} with {@link #ANY_OUTLINE}, for a caller that knows what the disk holds. */
+  Entry<I, V> getKnown(I id, V onDisk) {
+    var entry = byId.get(id);
+    if (entry == null) {
+      entry = add(id);
+      entry.isKnown = true;
+      take(entry, onDisk, ANY_OUTLINE);
+    }
+    return entry;
+  }
+
+  private Entry<I, V> add(I id) {
     var entry = new Entry<I, V>(id);
     byId.put(id, entry);
     all.add(entry);
-    var cached = backing.cached(id);
-    if (cached != null) {
-      entry.loaded(cached);
-      entry.isHot = true;
-      return entry;
-    }
-    var outline = isEnough == null ? null : backing.outline(id);
-    if (outline == null || !isEnough.test(outline.value())) {
-      missing.add(entry);
-    } else {
-      entry.loaded(outline.value());
-      entry.isOutlined = true;
-      entry.outlinedBytes = outline.bytes();
-    }
+    bytesRead += backing.key(id).bytes().size();
     return entry;
   }
 
-  /** As {@link #gather(Object)}, for a caller that knows what the disk holds. */
-  Entry<I, V> gatherKnown(I id, V onDisk) {
-    var entry = new Entry<I, V>(id);
-    var known = byId.putIfAbsent(id, entry);
-    if (known != null) {
-      return known;
-    }
-    all.add(entry);
-    entry.loaded(onDisk);
-    entry.isKnown = true;
-    return entry;
-  }
-
-  /** Whether the run may read further values. */
+  /** Whether the run may begin further work. Omitted values count too, because reading them has taken time. */
   boolean hasRoom() {
     return bytesRead < ENOUGH_BYTES;
   }
 
-  /** The entry of the id with its value, or with its trouble. */
-  Entry<I, V> get(I id, Tables tables) {
-    var entry = gather(id);
-    if (!entry.isRead()) {
-      read(tables, entry);
-    }
-    return entry;
+  /** The memory of the values that the entry has brought from the disk or the cache. */
+  long heldBytes(Entry<I, V> entry) {
+    return entry.now == null || entry.isChanged() ? 0 : backing.record(entry.now).heldBytes();
   }
 
-  /** In the order in which they were gathered. */
+  /** In the order in which they were read. */
   List<Entry<I, V>> all() {
     return all;
-  }
-
-  /**
-   * Reads the values that the cache does not hold, up to {@link #ENOUGH_BYTES}.
-   *
-   * @param least number of values that are read whatever their size, so that the first step can be performed
-   */
-  void read(Tables tables, int least) {
-    read(tables, least, Long.MAX_VALUE);
-  }
-
-  /** @param mostBytes ends the reading also before the least number */
-  void read(Tables tables, int least, long mostBytes) {
-    for (int i = 0; i < missing.size() && (i < least && bytesRead <= mostBytes || bytesRead < ENOUGH_BYTES); i++) {
-      read(tables, missing.get(i));
-    }
-  }
-
-  /**
-   * Reads the whole value of an entry that has only an outline.
-   *
-   * @param always whether it is read whatever the run has read so far
-   * @return false if it is left to the next run
-   */
-  boolean complete(Entry<I, V> entry, Tables tables, boolean always) {
-    if (!always && bytesRead >= ENOUGH_BYTES) {
-      return false;
-    }
-    entry.isOutlined = false;
-    entry.outlinedBytes = 0;
-    entry.loaded(null);
-    read(tables, entry);
-    return true;
   }
 
   /** After the commit: the cache gets the values as they are on the disk now. */
@@ -286,19 +246,51 @@ final class WorkingSet<I, V> {
   }
 
   /** A value that cannot be read gets the reason as its trouble. It never counts as absent. */
-  private void read(Tables tables, Entry<I, V> entry) {
+  @SuppressWarnings("ReferenceEquality")
+  private void load(Entry<I, V> entry, Predicate<StoredRecord> isEnough, Tables tables) {
+    entry.loaded(null);
+    entry.isOutlined = false;
+    var cached = backing.cached(entry.id);
+    entry.isHot = cached != null;
     try {
-      var found = backing.read(tables, entry.id);
-      entry.loaded(backing.decode(found));
-      entry.onEncoded(found);
-      entry.bytesBefore = found == null ? 0 : found.length;
-      bytesRead += entry.bytesBefore;
+      var outline = cached != null || isEnough == NO_OUTLINE ? null : backing.outline(tables, entry.id, isEnough);
+      if (outline != null) {
+        entry.loaded(outline);
+        entry.isOutlined = true;
+      } else {
+        take(entry, cached != null ? cached : read(entry, tables), isEnough);
+      }
     } catch (RocksDBException | MalformedException cause) {
       meters.failedReads.increment();
       entry.trouble = backing.kind() + " cannot be read: " + EngineException.line(cause);
-      int slot = backing.slot(entry.id);
+      int slot = backing.key(entry.id).slot();
       if (!damage.note(backing.kind() + " of slot " + slot, cause)) {
         LOG.error("{} (slot {})", entry.trouble, slot);
+      }
+    }
+  }
+
+  private V read(Entry<I, V> entry, Tables tables) throws RocksDBException {
+    var found = backing.read(tables, entry.id);
+    entry.onEncoded(found);
+    entry.bytesBefore = found == null ? 0 : found.length;
+    return backing.decode(found);
+  }
+
+  /** Charges a value, and keeps it or its outline. */
+  private void take(Entry<I, V> entry, V whole, Predicate<StoredRecord> isEnough) {
+    var record = backing.record(whole);
+    long bytes = record.heldBytes();
+    bytesRead += bytes;
+    entry.loaded(whole);
+    boolean isLarge = bytes > StoredOutlines.ABOVE_BYTES;
+    var outline = isLarge || !hasRoom() ? Outlines.of(record, Outlines.SMALL_BYTES) : record;
+    if (!Outlines.isWhole(outline) && isEnough.test(outline)) {
+      entry.loaded(backing.with(whole, outline));
+      entry.isOutlined = true;
+      entry.toCache = null;
+      if (isLarge && !entry.isKnown) {
+        backing.cacheOutline(entry.id, entry.now, !isPassing);
       }
     }
   }

@@ -3,20 +3,19 @@ package dev.torc.engine.store;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.Hint;
-import dev.torc.cluster.storage.HintStep;
-import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.HintCodec;
 import dev.torc.cluster.wire.record.RecordCodec;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.RecordCache;
 import dev.torc.engine.scan.StoreMeters;
+import dev.torc.engine.scan.StoredOutlines;
 import dev.torc.engine.table.HintKey;
+import dev.torc.engine.table.Table;
 import dev.torc.engine.table.Tables;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.rocksdb.RocksDBException;
 
 /** All that one run of steps touches: a {@link WorkingSet} for each kind of value, and how each kind is stored. */
@@ -40,22 +39,8 @@ final class WorkingSets {
     missedMillis.clear();
   }
 
-  void read(Tables tables) {
-    read(tables, 1, 1, Long.MAX_VALUE);
-  }
-
-  /**
-   * @param first step of the run, whose values are all read
-   * @param mostBytes of records; beyond it, not even those of the first step are read
-   */
-  void read(Tables tables, StoreStep first, long mostBytes) {
-    int least = first instanceof HintStep.OnKey step ? step.owners().size() * (1 + step.elements().size()) : 1;
-    read(tables, first instanceof StoreStep.OnKey step ? 1 + step.elements().size() : 1, least, mostBytes);
-  }
-
-  private void read(Tables tables, int leastRecords, int leastHints, long mostBytes) {
-    records.read(tables, leastRecords, mostBytes);
-    hints.read(tables, leastHints);
+  boolean hasRoom() {
+    return records.hasRoom() && hints.hasRoom();
   }
 
   void keepHot() {
@@ -68,20 +53,6 @@ final class WorkingSets {
     missedMillis.clear();
   }
 
-  /** The hints that the step concerns, in the order of their owners. That of the key comes before its elements. */
-  List<WorkingSet.Entry<HintId, Hint>> hints(HintStep.OnKey step) {
-    var entries = new ArrayList<WorkingSet.Entry<HintId, Hint>>(step.owners().size());
-    for (var owner : step.owners()) {
-      entries.add(hint(owner, step.key()));
-      step.elements().forEach(id -> entries.add(hint(owner, step.key().element(id))));
-    }
-    return entries;
-  }
-
-  WorkingSet.Entry<HintId, Hint> hint(NodeId owner, Key key) {
-    return hints.gather(new HintId(owner, key));
-  }
-
   private record Records(HotRecords hot, StoreMeters meters) implements WorkingSet.Backing<Key, StoredRecord> {
     @Override
     public String kind() {
@@ -89,8 +60,18 @@ final class WorkingSets {
     }
 
     @Override
-    public int slot(Key id) {
-      return id.slot();
+    public Key key(Key id) {
+      return id;
+    }
+
+    @Override
+    public StoredRecord record(StoredRecord value) {
+      return value;
+    }
+
+    @Override
+    public StoredRecord with(StoredRecord value, StoredRecord other) {
+      return other;
     }
 
     @Override
@@ -125,11 +106,15 @@ final class WorkingSets {
     }
 
     @Override
-    public WorkingSet.Outline<StoredRecord> outline(Key id) {
-      var outline = hot.outline(id);
-      if (outline != null) {
-        meters.hotHits.increment();
+    public StoredRecord outline(Tables tables, Key id, Predicate<StoredRecord> isEnough) throws RocksDBException {
+      var cached = hot.outline(id);
+      var outline = cached == null && tables.has(Table.OUTLINES) && hot.mayHave(id)
+          ? StoredOutlines.find(tables, id)
+          : cached;
+      if (outline == null || !isEnough.test(outline)) {
+        return null;
       }
+      (cached == null ? meters.hotMisses : meters.hotHits).increment();
       return outline;
     }
 
@@ -147,8 +132,18 @@ final class WorkingSets {
     }
 
     @Override
-    public int slot(HintId id) {
-      return id.key().slot();
+    public Key key(HintId id) {
+      return id.key();
+    }
+
+    @Override
+    public StoredRecord record(Hint value) {
+      return value.record();
+    }
+
+    @Override
+    public Hint with(Hint value, StoredRecord other) {
+      return value.holding(other);
     }
 
     @Override

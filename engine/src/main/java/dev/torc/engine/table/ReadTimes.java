@@ -66,6 +66,12 @@ public final class ReadTimes {
     return isChosen ? sample(() -> tables.record(diskKey)) : tables.record(diskKey);
   }
 
+  /** The same for {@link Tables#recordUpTo}. */
+  public byte[] recordUpTo(Tables tables, Key key, int maxBytes) throws RocksDBException {
+    Read read = () -> tables.recordUpTo(DiskKey.of(key), maxBytes);
+    return ThreadLocalRandom.current().nextInt(ONE_IN) == 0 ? sample(read) : read.record();
+  }
+
   /** Takes the time of the read, unless there is a recent sample. */
   byte[] sample(Read read) throws RocksDBException {
     long now = nanos.getAsLong();

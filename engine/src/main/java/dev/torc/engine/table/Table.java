@@ -42,7 +42,10 @@ public enum Table {
    * The votes and outcomes of batches ({@link dev.torc.cluster.commit.ledger.Ledger}). The first row creates this
    * table.
    */
-  LEDGER("ledger");
+  LEDGER("ledger"),
+
+  /** {@link DiskKey} of a large record to its outline ({@code StoredOutlines}). From format 5 on. */
+  OUTLINES("outlines");
 
   private final byte[] familyName;
 
@@ -52,12 +55,14 @@ public enum Table {
 
   /** Whether the keys begin as a {@link DiskKey} does. */
   boolean beginsWithSlot() {
-    return this == RECORDS || this == ACCEPTORS || this == LEFTOVERS || this == ORDER || this == SUMMARIES;
+    return this == RECORDS || this == ACCEPTORS || this == LEFTOVERS || this == ORDER || this == SUMMARIES
+        || this == OUTLINES;
   }
 
   /** Whether the table is created with its first entry. An older release cannot open the database afterwards. */
   boolean isOptional() {
-    return this == ORDER || this == SUMMARIES || this == OTHER_KEYS || this == JOURNAL || this == LEDGER;
+    return this == ORDER || this == SUMMARIES || this == OTHER_KEYS || this == JOURNAL || this == LEDGER
+        || this == OUTLINES;
   }
 
   public byte[] familyName() {

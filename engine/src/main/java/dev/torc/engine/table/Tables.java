@@ -168,6 +168,17 @@ public final class Tables implements AutoCloseable {
     return later == null ? db.get(reads, key) : later;
   }
 
+  /** As {@link #record}, but null also for a larger record. That one never enters the heap. */
+  public byte[] recordUpTo(byte[] key, int maxBytes) throws RocksDBException {
+    var later = journal.find(key);
+    if (later != null) {
+      return later.length > maxBytes ? null : later;
+    }
+    var buffer = new byte[maxBytes];
+    int length = db.get(reads, key, buffer);
+    return length == RocksDB.NOT_FOUND || length > maxBytes ? null : Arrays.copyOf(buffer, length);
+  }
+
   /** False also if the table cannot be read. */
   public boolean hasNoRecord() {
     try (var records = iterate(Table.RECORDS)) {
@@ -211,6 +222,10 @@ public final class Tables implements AutoCloseable {
 
   public byte[] summary(byte[] key) throws RocksDBException {
     return db.get(handle(Table.SUMMARIES), reads, key);
+  }
+
+  public byte[] outline(byte[] key) throws RocksDBException {
+    return db.get(handle(Table.OUTLINES), reads, key);
   }
 
   public Summarized summarized() {

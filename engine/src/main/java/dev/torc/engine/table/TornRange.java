@@ -106,7 +106,7 @@ public final class TornRange {
           return entries;
         }
         entries.add(new Entry(next, values.of(next, all)));
-        bytes += entries.getLast().value.length;
+        bytes += next.length + entries.getLast().value.length;
         next = Arrays.copyOf(next, next.length + 1);
       }
       next = key(END);

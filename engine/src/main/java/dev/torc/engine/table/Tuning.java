@@ -171,7 +171,7 @@ public final class Tuning implements AutoCloseable {
           .setMinBlobSize(BLOB_BYTES).setBlobFileSize(room.blobFileBytes())
           .setBlobCompressionType(CompressionType.LZ4_COMPRESSION);
     }
-    if (table == Table.SUMMARIES) {
+    if (table == Table.SUMMARIES || table == Table.OUTLINES) {
       family.setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM).setMemtableWholeKeyFiltering(true);
     }
     // Entries of the journal are deleted in the order of their writes. So whole blob files go, and none is copied.

@@ -2,13 +2,20 @@ package dev.torc.engine.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Dot;
+import dev.torc.cluster.version.StoredRecord;
+import dev.torc.cluster.version.VersionVector;
 import dev.torc.engine.database.Damage;
 import dev.torc.engine.scan.StoreMeters;
 import dev.torc.engine.table.Tables;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.MalformedException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The laws of a {@link WorkingSet}, on a disk and a cache that are maps. */
@@ -24,8 +31,8 @@ class WorkingSetTest {
   void aChangeIsSeenByTheNextReadBeforeItIsWritten() {
     disk.put("a", bytes("old"));
     change("a", "new");
-    assertThat(values.gather("a").now).isEqualTo("new");
-    assertThat(values.gather("a").before).isEqualTo("old");
+    assertThat(get("a").now).isEqualTo("new");
+    assertThat(get("a").before).isEqualTo("old");
     assertThat(values.all()).hasSize(1);
     assertThat(disk.get("a")).isEqualTo(bytes("old"));
   }
@@ -53,24 +60,35 @@ class WorkingSetTest {
   }
 
   @Test
-  void readingStopsAtTheMemoryBound() {
+  void eachValueCountsAgainstTheRoomAlsoIfOnlyItsOutlineIsKept() {
     int third = (int) WorkingSet.ENOUGH_BYTES / 3 + 1;
-    for (int i = 0; i < 5; i++) {
+    for (int i = 0; i < 3; i++) {
+      assertThat(values.hasRoom()).isTrue();
       disk.put("k" + i, new byte[third]);
-      values.gather("k" + i);
+      assertThat(values.heldBytes(values.get("k" + i, WorkingSet.ANY_OUTLINE, null))).isZero();
     }
-    values.read(null, 1);
-    assertThat(values.all()).extracting(WorkingSet.Entry::isRead).containsExactly(true, true, true, false, false);
+    assertThat(values.hasRoom()).isFalse();
   }
 
   @Test
-  void theValuesOfTheFirstStepAreReadWhateverTheirSize() {
-    for (int i = 0; i < 3; i++) {
-      disk.put("k" + i, new byte[(int) WorkingSet.ENOUGH_BYTES]);
-      values.gather("k" + i);
-    }
-    values.read(null, 2);
-    assertThat(values.all()).extracting(WorkingSet.Entry::isRead).containsExactly(true, true, false);
+  void withoutRoomSmallValuesBecomeOutlinesToo() {
+    disk.put("first", new byte[1_000]);
+    disk.put("large", new byte[(int) WorkingSet.ENOUGH_BYTES]);
+    disk.put("last", new byte[1_000]);
+
+    var held = Stream.of("first", "large", "last")
+        .map(id -> values.heldBytes(values.get(id, WorkingSet.ANY_OUTLINE, null)));
+
+    assertThat(held).containsExactly(1_000L, 0L, 0L);
+  }
+
+  @Test
+  void aCallerForWhichTheOutlineIsNotEnoughGetsTheValue() {
+    var large = "v".repeat(100_000);
+    disk.put("a", bytes(large));
+    values.get("a", WorkingSet.ANY_OUTLINE, null);
+
+    assertThat(read("a")).isEqualTo(large);
   }
 
   @Test
@@ -98,9 +116,7 @@ class WorkingSetTest {
   @Test
   void aValueThatCannotBeReadDoesNotCountAsAbsent() {
     disk.put("a", bytes(DAMAGED));
-    var entry = values.gather("a");
-    values.read(null, 1);
-    assertThat(entry.isRead()).isTrue();
+    var entry = get("a");
     assertThat(entry.now).isNull();
     assertThat(entry.trouble).isEqualTo("a value cannot be read: " + DAMAGED);
     assertThat(meters.failedReads.sum()).isEqualTo(1);
@@ -108,15 +124,16 @@ class WorkingSetTest {
     assertThat(cache).isEmpty();
   }
 
+  private WorkingSet.Entry<String, String> get(String id) {
+    return values.get(id, WorkingSet.NO_OUTLINE, null);
+  }
+
   private String read(String id) {
-    var entry = values.gather(id);
-    values.read(null, 1);
-    return entry.now;
+    return get(id).now;
   }
 
   private void change(String id, String value) {
-    read(id);
-    values.gather(id).now = value;
+    get(id).now = value;
   }
 
   private void commit() {
@@ -141,8 +158,19 @@ class WorkingSetTest {
     }
 
     @Override
-    public int slot(String id) {
-      return 0;
+    public Key key(String id) {
+      return Key.of(Bytes.of(id));
+    }
+
+    @Override
+    public StoredRecord record(String value) {
+      return StoredRecord.EMPTY.update(VersionVector.EMPTY, new Dot(1, 1), Content.of(Bytes.of(value)));
+    }
+
+    /** The outline is the empty value. */
+    @Override
+    public String with(String value, StoredRecord other) {
+      return "";
     }
 
     @Override

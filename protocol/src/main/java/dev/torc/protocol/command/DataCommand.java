@@ -1,6 +1,7 @@
 package dev.torc.protocol.command;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.command.option.BitField;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.TtlForm;
@@ -100,8 +101,8 @@ public sealed interface DataCommand extends Command {
      * Redis's name for the encoding of a value: {@code int} for an integer, {@code embstr} for up to 44 bytes, else
      * {@code raw}.
      */
-    public static String of(Bytes value) {
-      boolean integer = value.size() <= 20 && Decimal.parse(value).isPresent();
+    public static String of(Payload value) {
+      boolean integer = value.size() <= 20 && Decimal.parse(value.bytes()).isPresent();
       return integer ? "int" : value.size() <= 44 ? "embstr" : "raw";
     }
   }

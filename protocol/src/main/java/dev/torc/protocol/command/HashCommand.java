@@ -61,29 +61,32 @@ public sealed interface HashCommand extends CollectionCommand, Command.OneKey {
     }
   }
 
-  /** HEXISTS: 1 or 0. */
-  record Exists(Bytes key, Bytes field) implements OfFields {
-    @Override
-    public List<Bytes> fields() {
-      return List.of(field);
-    }
+  /** Reads whether one field exists, and the size of its value. */
+  sealed interface OfSize extends HashCommand {
+    Bytes field();
+
+    /** @param size empty if the field does not exist */
+    RespValue reply(Optional<Integer> size);
 
     @Override
-    public RespValue reply(List<Optional<Bytes>> values) {
-      return values.getFirst().isPresent() ? RespValue.ONE : RespValue.ZERO;
+    default Access access() {
+      return Access.READ;
+    }
+  }
+
+  /** HEXISTS: 1 or 0. */
+  record Exists(Bytes key, Bytes field) implements OfSize {
+    @Override
+    public RespValue reply(Optional<Integer> size) {
+      return size.isPresent() ? RespValue.ONE : RespValue.ZERO;
     }
   }
 
   /** HSTRLEN: the size of the value in bytes; 0 if the field does not exist. */
-  record StrLen(Bytes key, Bytes field) implements OfFields {
+  record StrLen(Bytes key, Bytes field) implements OfSize {
     @Override
-    public List<Bytes> fields() {
-      return List.of(field);
-    }
-
-    @Override
-    public RespValue reply(List<Optional<Bytes>> values) {
-      return RespValue.integer(values.getFirst().map(Bytes::size).orElse(0));
+    public RespValue reply(Optional<Integer> size) {
+      return RespValue.integer(size.orElse(0));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.commit.batch;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 
 /**
@@ -11,6 +12,9 @@ import dev.torc.cluster.version.StoredRecord;
  * @param writes the new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read
  */
 public record KeyPart(Key key, long fingerprint, int anchor, StoredRecord writes) {
+  public KeyPart {
+    Outlines.requireWhole(writes);
+  }
 
   public boolean isWritten() { return !writes.isEmpty(); }
 

@@ -10,6 +10,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ItemName;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.KeyElement;
@@ -43,6 +44,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   /** One command deletes no more expired fields. The next one deletes the rest. */
   private static final int MOST_EXPIRED = 50_000;
+  private static final long MAX_EXPIRED_BYTES = 8 << 20;
 
   /** A script that reads or writes more records, or writes more bytes, moves aside. */
   private static final int SHORT_RECORDS = 2_000;
@@ -173,9 +175,18 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     }
   }
 
-  /** The record of the key with its values. A large value of the own store is read again, and is not kept. */
-  StoredRecord record(KeyState state) {
-    return state.copy.isOutline && !state.isWritten() ? part(state, Selected.NONE).record() : state.record();
+  /** A value that must be fetched is taken for empty, so that one run finds all that it needs. */
+  @Override
+  public Bytes read(KeyCopy copy, Bytes id, Sibling omitted) {
+    checkpoint(false);
+    return reads.whole(copy, id, omitted.content().payload().size())
+        .map(whole -> Outlines.valueIn(whole, omitted.dot()).orElseThrow(() -> reads.onTorn(copy.key)))
+        .orElse(Bytes.EMPTY);
+  }
+
+  @Override
+  public boolean hasGuessed() {
+    return reads.hasGuessed();
   }
 
   // ---- Keys.
@@ -183,13 +194,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public Optional<Root> root(KeyName key) {
     var state = state(key);
-    if (state.copy.origin == KeyCopy.Origin.MERGED && !state.isWritten()) {
-      return mergedRoot(key, state);
-    }
-    return state.copy.isOutline && !state.isWritten()
-        ? state.root()
-            .map(root -> Root.string(record(state).siblings().getFirst().content().value(), root.expiresAtMillis()))
-        : state.root();
+    return state.copy.origin == KeyCopy.Origin.MERGED && !state.isWritten() ? mergedRoot(key, state) : state.root();
   }
 
   /**
@@ -413,13 +418,16 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
         ? Optional.empty()
         : Optional.of(
             new Selected.Range(ValueType.HASH, Optional.empty(), Optional.empty(), false, 0, LEAST_PAGE, List.of()));
+    long nameBytes = 0;
     while (next.isPresent() && names.size() < MOST_EXPIRED) {
       var seen = part(state, next.get());
       for (var field : seen.survey().listed()) {
-        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis) {
+        if (Summary.expiry(field.record(), state.copy.deleted) > atMillis
+            || (nameBytes > 0 && nameBytes + field.id().size() > MAX_EXPIRED_BYTES)) {
           return names;
         }
         if (!changes.containsKey(field.id())) {
+          nameBytes += field.id().size();
           names.add(field.name());
         }
       }

@@ -22,6 +22,7 @@ public final class CopyCache {
   private record Sized(KeyCopy copy, long bytes) {}
 
   private final SequencedMap<Key, Sized> copies = new LinkedHashMap<>(16, 0.75f, true);
+  private final List<Change> growing = new ArrayList<>();
   private long bytes;
   private List<Change> noted = new ArrayList<>();
 
@@ -58,6 +59,22 @@ public final class CopyCache {
     }
     while (bytes > MOST_BYTES) {
       bytes -= copies.pollFirstEntry().getValue().bytes;
+    }
+  }
+
+  /** As {@link #find}, for a copy that gets further parts. {@link #onGrown} must follow. */
+  KeyCopy findToGrow(Key key) {
+    var found = find(key);
+    if (found != null) {
+      growing.add(new Change(key, found));
+    }
+    return found;
+  }
+
+  void onGrown() {
+    if (!growing.isEmpty()) {
+      apply(growing);
+      growing.clear();
     }
   }
 

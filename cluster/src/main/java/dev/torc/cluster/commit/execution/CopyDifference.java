@@ -5,7 +5,6 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
-import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,11 +40,11 @@ final class CopyDifference {
 
   private Optional<List<ElementWrite>> find(KeyState source, BatchKeyspace keyspace) {
     var ofRound = source.layer().changes;
-    ofRound.forEach((id, change) -> add(new Element(id, change.record())));
+    ofRound.forEach((id, change) -> add(new Element(id, change.record()), source));
     Optional<Selected> page = Optional.of(new Selected.Page(source.type(), 0, PAGE, Optional.of(copy.written())));
     while (page.isPresent() && fits()) {
       var seen = keyspace.part(source, page.get());
-      seen.record().elements().stream().filter(it -> !ofRound.containsKey(it.id())).forEach(this::add);
+      seen.record().elements().stream().filter(it -> !ofRound.containsKey(it.id())).forEach(it -> add(it, source));
       page = Need.Look.after(page.get(), seen);
     }
     changed.sort(Comparator.comparing(ElementWrite::id));
@@ -55,12 +54,15 @@ final class CopyDifference {
     return fits() && addsUp ? Optional.of(changed) : Optional.empty();
   }
 
-  private void add(Element element) {
-    var content = element.live(copy.deleted(), 0).map(Sibling::content)
-        .map(it -> Content.of(it.value(), it.expiresAtMillis())).orElse(Content.TOMBSTONE);
-    changed.add(new ElementWrite(element.id(), content));
-    live += content.isTombstone() ? 0 : 1;
-    bytes += element.id().size() + content.value().size();
+  private void add(Element element, KeyState source) {
+    var value = element.live(copy.deleted(), 0);
+    bytes += element.id().size() + value.map(it -> it.content().payload().size()).orElse(0);
+    if (fits()) {
+      changed.add(new ElementWrite(element.id(),
+          value.map(it -> Content.of(source.payload(element.id(), it).bytes(), it.content().expiresAtMillis()))
+              .orElse(Content.TOMBSTONE)));
+      live += value.isPresent() ? 1 : 0;
+    }
   }
 
   private boolean fits() {

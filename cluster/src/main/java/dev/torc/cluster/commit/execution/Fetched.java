@@ -3,7 +3,6 @@ package dev.torc.cluster.commit.execution;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.storage.element.Selected;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,7 +21,7 @@ public final class Fetched {
   private record Cursor(int database, long cursor) {}
 
   /** A part of a key as a replica has sent it. */
-  private record Part(Key key, Selected selected, StoreAnswer.Seen seen) {}
+  private record Part(Need.Look look, StoreAnswer.Seen seen) {}
 
   private final List<Part> arrived = new ArrayList<>();
   private final Map<Key, KeyCopy> copies = new LinkedHashMap<>();
@@ -31,8 +30,8 @@ public final class Fetched {
   private final Set<Key> loaded = new LinkedHashSet<>(0);
   private long bytes;
 
-  public void onSeen(Key key, Selected selected, StoreAnswer.Seen seen) {
-    arrived.add(new Part(key, selected, seen));
+  public void onSeen(Need.Look look, StoreAnswer.Seen seen) {
+    arrived.add(new Part(look, seen));
     bytes += KeyCopy.bytes(seen);
   }
 
@@ -69,13 +68,14 @@ public final class Fetched {
   List<Key> takeIn(Function<Key, KeyCopy> earlier, BiFunction<Key, StoreAnswer.Seen, KeyCopy> begun) {
     var changed = new ArrayList<Key>(0);
     for (var part : arrived) {
-      var copy = copies.containsKey(part.key) ? copies.get(part.key) : earlier.apply(part.key);
+      var key = part.look.key();
+      var copy = copies.containsKey(key) ? copies.get(key) : earlier.apply(key);
       if (copy == null || !copy.fits(part.seen)) {
-        changed.addAll(copies.containsKey(part.key) ? List.of(part.key) : List.of());
-        copy = begun.apply(part.key, part.seen);
+        changed.addAll(copies.containsKey(key) ? List.of(key) : List.of());
+        copy = begun.apply(key, part.seen);
       }
-      copy.add(part.selected, part.seen);
-      copies.put(part.key, copy);
+      copy.add(part.look, part.seen);
+      copies.put(key, copy);
     }
     arrived.clear();
     return changed;

@@ -1,12 +1,14 @@
 package dev.torc.cluster.commit.execution;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * What is known of one state of a key: its record, and the elements and pages that were read. A copy that has all live
- * elements is <em>whole</em>, and answers every question itself.
+ * elements is <em>whole</em>, and answers every question itself. The records may be {@link Outlines}.
  */
 final class KeyCopy {
   /** The memory of a key or an element, beside its name and values. */
@@ -30,8 +32,8 @@ final class KeyCopy {
   /** A larger copy does not keep its elements after a batch. */
   private static final int MOST_KEPT_ELEMENTS = 256;
 
-  /** A copy of the own store drops its pages beyond this size, because it can read them again at once. */
-  private static final long MOST_LOCAL_BYTES = 4 << 20;
+  /** Stands for the key itself among the ids of its elements. No element has it. */
+  static final Bytes OWN = Bytes.EMPTY;
 
   enum Origin {
     /** The own store, which answers at once. */
@@ -51,21 +53,21 @@ final class KeyCopy {
   final VersionVector deleted;
   final long fingerprint;
 
-  /** Whether {@link #root} lacks its large value. */
-  final boolean isOutline;
   private Summary summary;
   private final Map<Bytes, StoredRecord> elements = new LinkedHashMap<>(0);
   private final Map<Selected, StoreAnswer.Seen> pages = new LinkedHashMap<>(0);
+  /** Whole records that were fetched because a run has asked for their values, by their ids. */
+  private final Map<Bytes, StoredRecord> values = new LinkedHashMap<>(0);
+
   /** The live elements; null until a page of the whole copy needs them. */
   private PlaceIndex<Element> byPlace;
   private long live;
   private long bytes;
 
-  KeyCopy(Key key, Origin origin, StoredRecord record, Summary summary, boolean isOutline) {
+  KeyCopy(Key key, Origin origin, StoredRecord record, Summary summary) {
     this.key = key;
     this.origin = origin;
-    this.root = isOutline ? record.outline() : record.withElements(List.of());
-    this.isOutline = isOutline;
+    this.root = record.withElements(List.of());
     this.type = Summary.typeOf(root);
     this.deleted = root.deleted(0);
     this.summary = summary;
@@ -73,18 +75,11 @@ final class KeyCopy {
   }
 
   static long bytes(StoreAnswer.Seen seen) {
-    long bytes = EACH_BYTES + seen.record().valueBytes() + seen.survey().valueBytes();
-    for (var element : seen.record().elements()) {
-      bytes += EACH_BYTES + element.id().size();
-    }
-    for (var element : seen.survey().listed()) {
-      bytes += EACH_BYTES + element.id().size();
-    }
-    return bytes;
+    return EACH_BYTES + AnswerSizes.of(seen);
   }
 
   long bytes() {
-    return EACH_BYTES + key.bytes().size() + root.valueBytes() + bytes;
+    return EACH_BYTES + key.bytes().size() + root.heldBytes() + bytes;
   }
 
   Summary summary() {
@@ -97,9 +92,6 @@ final class KeyCopy {
   }
 
   void add(Selected selected, StoreAnswer.Seen seen) {
-    if (origin == Origin.LOCAL && bytes > MOST_LOCAL_BYTES) {
-      dropParts();
-    }
     summary = seen.summary();
     bytes += bytes(seen);
     if (selected instanceof Selected.Ids some) {
@@ -109,6 +101,21 @@ final class KeyCopy {
       seen.record().elements().forEach(element -> learn(element.id(), element.record()));
       seen.survey().listed().forEach(element -> learn(element.id(), element.record()));
     }
+  }
+
+  void add(Need.Look look, StoreAnswer.Seen seen) {
+    if (look.isOfValues() && look.selected() instanceof Selected.Ids some) {
+      bytes += bytes(seen);
+      values.put(OWN, seen.record().withElements(List.of()));
+      some.ids().forEach(id -> values.put(id, seen.record().element(id)));
+    } else {
+      add(look.selected(), seen);
+    }
+  }
+
+  /** The whole record of the key or an element; empty if it must be fetched. */
+  Optional<StoredRecord> whole(Bytes id) {
+    return Optional.ofNullable(values.get(id));
   }
 
   /** Only a copy of the own store drops its elements and pages. */
@@ -181,7 +188,7 @@ final class KeyCopy {
   private Optional<Bytes> order(Element element) {
     var content = element.live(deleted, 0).orElseThrow().content();
     if (type != ValueType.HASH) {
-      return Optional.of(Element.order(type, element.name(), content.value()));
+      return Optional.of(Element.order(type, element.name(), content.payload()));
     }
     return content.expiresAtMillis() == Content.NEVER
         ? Optional.empty()
@@ -199,7 +206,7 @@ final class KeyCopy {
    * @param keepsElements false if the batch has deleted all earlier elements
    */
   KeyCopy after(StoredRecord writes, Summary now, boolean keepsElements) {
-    var next = new KeyCopy(key, origin, writes, now, false);
+    var next = new KeyCopy(key, origin, writes, now);
     if (keepsElements && elements.size() <= MOST_KEPT_ELEMENTS) {
       elements.forEach(next::learn);
     }
@@ -210,7 +217,7 @@ final class KeyCopy {
       next.live = 0;
     }
     next.elements.entrySet().removeIf(it -> !next.isLive(it.getKey(), it.getValue()));
-    next.elements.forEach((id, record) -> next.bytes += EACH_BYTES + id.size() + record.valueBytes());
+    next.elements.forEach((id, record) -> next.bytes += EACH_BYTES + id.size() + record.heldBytes());
     return next;
   }
 }

@@ -57,6 +57,11 @@ public final class KeyResult {
     return false;
   }
 
+  /** The memory of what was read. */
+  public long copiedBytes() {
+    return copy.bytes();
+  }
+
   /** Whether it was read from another node. */
   public boolean isRemote() {
     return copy.origin == KeyCopy.Origin.REMOTE;

@@ -9,6 +9,7 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -18,6 +19,7 @@ import dev.torc.commands.keyspace.Root;
 import dev.torc.commands.keyspace.SortPosition;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,8 +41,13 @@ import java.util.function.Supplier;
  */
 final class KeyState {
 
-  /** An element that was written. */
-  record Change(StoredRecord before, Optional<KeyElement> old, StoredRecord record, Optional<KeyElement> now,
+  /**
+   * An element that was written.
+   *
+   * @param before its outline in the copy
+   * @param old where it was, if it was live
+   */
+  record Change(StoredRecord before, Optional<SortPosition> old, StoredRecord record, Optional<KeyElement> now,
       int epoch) {
     long bytes(Bytes id) {
       return KeyCopy.EACH_BYTES + id.size() + record.valueBytes();
@@ -85,11 +92,11 @@ final class KeyState {
       }
       if (isOrdered && before != null) {
         before.now.ifPresent(element -> added.remove(element.position()));
-        before.old.ifPresent(element -> hidden.remove(element.position()));
+        before.old.ifPresent(hidden::remove);
       }
       if (isOrdered && change != null) {
         change.now.ifPresent(element -> added.put(element.position(), element));
-        change.old.ifPresent(element -> hidden.add(element.position()));
+        change.old.ifPresent(hidden::add);
       }
       return before;
     }
@@ -120,6 +127,22 @@ final class KeyState {
     void add(Undo undo);
 
     void onWritten(long bytes, int elements);
+
+    /** Reads a value that an outline of the copy omits. */
+    Bytes read(KeyCopy copy, Bytes id, Sibling omitted);
+  }
+
+  /** A value that is read only if a command asks for its bytes. It is not kept. */
+  private record Unread(KeyState state, Bytes id, Sibling omitted) implements Payload {
+    @Override
+    public int size() {
+      return omitted.content().payload().size();
+    }
+
+    @Override
+    public Bytes bytes() {
+      return state.log.read(state.copy, id, omitted);
+    }
   }
 
   final KeyCopy copy;
@@ -181,7 +204,7 @@ final class KeyState {
     if (!content.isCollection()) {
       return content.isTombstone()
           ? Optional.empty()
-          : Optional.of(Root.string(content.value(), content.expiresAtMillis()));
+          : Optional.of(Root.string(payload(KeyCopy.OWN, shown.get()), content.expiresAtMillis()));
     }
     boolean exists = copy.origin == KeyCopy.Origin.MERGED || isWritten()
         ? !content.isTombstone() || head.isBehind || survives && !isCleared()
@@ -189,6 +212,18 @@ final class KeyState {
     return exists
         ? Optional.of(new Root(content.collection().type(), Bytes.EMPTY, content.expiresAtMillis()))
         : Optional.empty();
+  }
+
+  /** @param id of the element that has the sibling, or {@link KeyCopy#OWN} */
+  Payload payload(Bytes id, Sibling sibling) {
+    return Outlines.isOmitted(sibling) ? new Unread(this, id, sibling) : sibling.content().payload();
+  }
+
+  /** As {@link #record}, with all values. */
+  StoredRecord wholeRecord() {
+    var record = record();
+    return new StoredRecord(record.version(),
+        record.siblings().stream().map(it -> it.with(it.content().with(payload(KeyCopy.OWN, it).bytes()))).toList());
   }
 
   boolean hasExpired() {
@@ -289,9 +324,9 @@ final class KeyState {
       var name = Element.name(id);
       var content = value.content();
       return switch (copy.type) {
-        case HASH -> new KeyElement(name, BigEndian.of(value.rank()), content.value(), content.expiresAtMillis());
+        case HASH -> new KeyElement(name, BigEndian.of(value.rank()), payload(id, value), content.expiresAtMillis());
         case SORTED_SET -> new KeyElement(name, content.value(), Bytes.EMPTY, Root.NEVER);
-        default -> KeyElement.item(name, content.value());
+        default -> KeyElement.item(name, payload(id, value));
       };
     });
   }
@@ -309,13 +344,19 @@ final class KeyState {
     write(id, () -> StoredRecord.EMPTY, Optional.of(entry), Dot.ENTRIES);
   }
 
-  private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> now, long actor) {
+  private void write(Bytes id, Supplier<StoredRecord> before, Optional<KeyElement> given, long actor) {
+    var now = given.isEmpty() || given.get().payload() instanceof Bytes
+        ? given
+        : given.map(it -> new KeyElement(it.name(), it.order(), it.value(), it.expiresAtMillis()));
     var layer = head.layer;
     var earlier = layer.changes.get(id);
-    var base = earlier != null ? earlier.before : isCleared() ? StoredRecord.EMPTY : before.get();
+    var base = earlier != null
+        ? earlier.before
+        : isCleared() ? StoredRecord.EMPTY : Outlines.of(before.get(), Outlines.SMALL_BYTES);
     var dot = new Dot(actor, tick());
     var record = new StoredRecord(base.seenVersion(copy.deleted).with(dot), List.of(sibling(dot, now)));
-    var change = new Change(base, earlier != null ? earlier.old : view(id, base), record, now, log.epoch());
+    var change = new Change(base, earlier != null ? earlier.old : view(id, base).map(KeyElement::position), record, now,
+        log.epoch());
     layer.set(id, change);
     if (earlier == null || earlier.epoch != log.epoch()) {
       log.add(() -> layer.set(id, earlier));
@@ -380,6 +421,7 @@ final class KeyState {
    * @param rankLagMillis an older rank is raised, so that an old hint does not override later commands
    */
   KeyResult result(long rankLagMillis) {
+    copy.dropParts();
     if (!isWritten()) {
       return new KeyResult(copy, StoredRecord.EMPTY, head.summary, KeyResult.Elements.KEPT);
     }

@@ -9,17 +9,22 @@ import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /**
  * A command on the merged path. It runs on what reads at its level have found, and its writes go out as plain ones. So
@@ -49,6 +54,10 @@ public final class MergedRun {
   private final List<Need> needs = new ArrayList<>();
   private BatchKeyspace keyspace;
   private int restarts;
+  private long heldBytes;
+
+  /** Keys with a value that has changed between its outline and its fetch. They are read again with all values. */
+  private final Set<Key> changing = new LinkedHashSet<>(0);
 
   /** @param nameSalt a random number, which tells the items of concurrent pushes apart */
   public MergedRun(long nowMillis, long nameSalt) {
@@ -77,16 +86,23 @@ public final class MergedRun {
     return Need.together(needs).stream().map(Need.Look.class::cast).toList();
   }
 
+  /** The threshold for the outlines of each of these reads. */
+  public ToIntFunction<Need.Look> thresholds(List<Need.Look> looks) {
+    int aboveBytes = Need.threshold(looks, heldBytes);
+    return look -> look.isOfValues() || changing.contains(look.key()) ? Outlines.WHOLE : aboveBytes;
+  }
+
   /** Returns what to read next, before the next run. */
   public Optional<Need.Look> onFound(Need.Look look, Outcome.Found found) {
     var copy = copies.get(look.key());
     if (copy == null || !copy.deleted.equals(found.record().deleted(0)) && restarts++ < MOST_RESTARTS) {
-      copy = new KeyCopy(look.key(), KeyCopy.Origin.MERGED, found.record(), Summary.NONE, false);
+      copy = new KeyCopy(look.key(), KeyCopy.Origin.MERGED, found.record(), Summary.NONE);
       copies.put(look.key(), copy);
     }
     var survey = found.surveys().isEmpty() ? NOTHING : found.surveys().getFirst();
     var seen = new StoreAnswer.Seen(found.record(), Summary.NONE, found.lastPlace(), survey);
-    copy.add(look.selected(), seen);
+    copy.add(look, seen);
+    heldBytes += KeyCopy.bytes(seen);
     return look.pagesAhead() == 0
         ? Optional.empty()
         : Need.Look.after(look.selected(), seen).map(next -> new Need.Look(look.key(), next, look.pagesAhead() - 1));
@@ -118,19 +134,48 @@ public final class MergedRun {
   }
 
   private final class Found implements Reads {
+    /** Of the values that this run has asked for, and that must be read. */
+    private long lackedBytes;
+
     @Override
     public KeyCopy copy(Key key) {
       var known = copies.get(key);
       if (known == null) {
         needs.add(new Need.Look(key, Selected.NONE, 0));
       }
-      return known == null ? new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE, false) : known;
+      return known == null ? new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE) : known;
     }
 
     @Override
     public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
       needs.add(new Need.Look(copy.key, selected, copy.pages()));
       return Optional.empty();
+    }
+
+    @Override
+    public Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes) {
+      if (copy.whole(id).isEmpty()) {
+        if (lackedBytes >= Outlines.PIECE_BYTES) {
+          throw new Unavailable();
+        }
+        lackedBytes += bytes;
+        needs.add(Need.Look.ofValue(copy.key, id, bytes));
+      }
+      return copy.whole(id);
+    }
+
+    @Override
+    public Unavailable onTorn(Key key) {
+      copies.remove(key);
+      changing.add(key);
+      needs.clear();
+      needs.add(new Need.Look(key, Selected.NONE, 0));
+      return new Unavailable();
+    }
+
+    @Override
+    public boolean hasGuessed() {
+      return !needs.isEmpty();
     }
 
     @Override

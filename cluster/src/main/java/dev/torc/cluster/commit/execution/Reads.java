@@ -3,7 +3,9 @@ package dev.torc.cluster.commit.execution;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
+import dev.torc.protocol.Bytes;
 import java.util.Optional;
 
 /** Where a keyspace gets what it does not have. */
@@ -18,6 +20,20 @@ interface Reads {
    * @throws Unavailable if the key has another state by now
    */
   Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected);
+
+  /**
+   * The whole record of an element, or of the key itself. Empty if it must be fetched; the need is noted then.
+   *
+   * @param bytes of the value that is needed
+   * @throws Unavailable if the key has another state by now
+   */
+  Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes);
+
+  /** The key has another state than its copy. Returns the exception that ends the run. */
+  Unavailable onTorn(Key key);
+
+  /** Whether a need of the present request was noted. */
+  boolean hasGuessed();
 
   /** Notes a need. Returns the exception that ends the run. */
   Unavailable lack(Need need);

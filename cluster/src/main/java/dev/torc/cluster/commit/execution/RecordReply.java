@@ -40,7 +40,7 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
                 ? !sibling.content().isLive(nowMillis)
                 : work.expected().get().covers(sibling.dot()));
     if (work.content().isEmpty() || !isExpected) {
-      return new RecordReply(false, held.isPresent(), whole(key, keyspace.record(state), keyspace, nowMillis))
+      return new RecordReply(false, held.isPresent(), whole(key, state.wholeRecord(), keyspace, nowMillis))
           .encoded();
     }
     var content = work.content().get();

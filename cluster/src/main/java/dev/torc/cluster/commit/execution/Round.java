@@ -8,6 +8,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
@@ -42,9 +43,6 @@ public final class Round<J> {
   private static final int MOST_NEEDS_ASIDE = 400_000;
   /** So many of the declared keys are loaded beside the round. */
   private static final int MOST_LOADED = 256;
-
-  /** A larger value of the own store is not kept while the round runs. */
-  private static final int LARGE_BYTES = 64 << 10;
 
   /**
    * @param keys those that the request declares, or has touched before
@@ -260,26 +258,27 @@ public final class Round<J> {
 
   /** Reads from the own store, or from what was fetched. */
   private final class StoreReads implements Reads {
-    private final Function<StoreStep.Look, StoreAnswer> store;
+    private final LocalCopies local;
     private final BooleanSupplier isOver;
     private Fetched fetched;
     private boolean guesses;
 
-    /** The last record with a large value. A command reads its key several times. */
-    private StoreAnswer.Seen large;
-    private KeyCopy largeCopy;
+    /** Of the values that the present request has asked for, and that must be fetched. */
+    private long lackedBytes;
 
     private StoreReads(Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
-      this.store = store;
+      this.local = new LocalCopies(store);
       this.isOver = isOver;
     }
 
     private void begin(Fetched next) {
       fetched = next;
       guesses = false;
-      next.takeIn(cache::find,
-          (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary(), false))
-          .forEach(this::onTorn);
+      lackedBytes = 0;
+      next.takeIn(cache::findToGrow,
+          (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary()))
+          .forEach(this::noteTorn);
+      cache.onGrown();
     }
 
     @Override
@@ -299,53 +298,59 @@ public final class Round<J> {
     public KeyCopy copy(Key key) {
       var copy = find(key);
       if (lane.pieces().isPresent() && lane.pieces().get().contradicts(copy)) {
-        onTorn(key);
-        throw new Unavailable();
+        throw onTorn(key);
       }
       return copy;
     }
 
     private KeyCopy find(Key key) {
       var known = fetched.copies().get(key);
-      if (known == null && setting.isLocal.test(key)
-          && store.apply(new StoreStep.Look(key, Selected.NONE)) instanceof StoreAnswer.Seen seen) {
-        boolean isLarge = seen.record().isPlain() && seen.record().valueBytes() > LARGE_BYTES;
-        var copy = new KeyCopy(key, KeyCopy.Origin.LOCAL, seen.record(), seen.summary(), isLarge);
-        large = isLarge ? seen : large;
-        largeCopy = isLarge ? copy : largeCopy;
-        return copy;
-      }
+      known = known == null && setting.isLocal.test(key) ? local.copy(key).orElse(null) : known;
       known = known == null ? cache.find(key) : known;
       if (known == null && guesses && !setting.isLocal.test(key)) {
-        return new KeyCopy(key, KeyCopy.Origin.REMOTE, StoredRecord.EMPTY, Summary.NONE, false);
+        return new KeyCopy(key, KeyCopy.Origin.REMOTE, StoredRecord.EMPTY, Summary.NONE);
       }
       if (known == null) {
         note(new Need.Look(key, Selected.NONE, 0));
-        return new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE, false);
+        return new KeyCopy(key, KeyCopy.Origin.GUESS, StoredRecord.EMPTY, Summary.NONE);
       }
       return known;
     }
 
     @Override
     public Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
-      if (copy == largeCopy) {
-        return Optional.of(large);
-      }
       if (copy.origin != KeyCopy.Origin.LOCAL) {
         note(new Need.Look(copy.key, selected, copy.pages()));
         return Optional.empty();
       }
-      if (!(store.apply(new StoreStep.Look(copy.key, selected)) instanceof StoreAnswer.Seen seen) || !copy.fits(seen)) {
-        onTorn(copy.key);
-        throw new Unavailable();
+      return Optional.of(local.look(copy, selected).orElseThrow(() -> onTorn(copy.key)));
+    }
+
+    /** After a guess, the run may ask for values that it does not need. So one run notes only one piece. */
+    @Override
+    public Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes) {
+      if (copy.origin == KeyCopy.Origin.LOCAL) {
+        return Optional.of(local.whole(copy, id).orElseThrow(() -> onTorn(copy.key)));
       }
-      if (copy.isOutline) {
-        large = seen;
-        largeCopy = copy;
-      } else {
-        copy.add(selected, seen);
+      if (copy.whole(id).isEmpty()) {
+        if (lackedBytes >= Outlines.PIECE_BYTES) {
+          throw new Unavailable();
+        }
+        lackedBytes += bytes;
+        note(Need.Look.ofValue(copy.key, id, bytes));
       }
-      return Optional.of(seen);
+      return copy.whole(id);
+    }
+
+    @Override
+    public boolean hasGuessed() {
+      return isTainted(done.size());
+    }
+
+    @Override
+    public Unavailable onTorn(Key key) {
+      noteTorn(key);
+      return new Unavailable();
     }
 
     @Override
@@ -367,7 +372,7 @@ public final class Round<J> {
       }
     }
 
-    private void onTorn(Key key) {
+    private void noteTorn(Key key) {
       torn.computeIfAbsent(done.size(), number -> new ArrayList<>()).add(key);
     }
   }

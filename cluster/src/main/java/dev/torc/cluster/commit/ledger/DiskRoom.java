@@ -6,6 +6,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -73,10 +74,10 @@ final class DiskRoom {
 
   private static long bytes(Bytes name, StoredRecord record) {
     return record.siblings().stream().map(Sibling::content).filter(it -> !it.isTombstone())
-        .mapToLong(it -> RECORD_BYTES + name.size() + it.value().size()).sum();
+        .mapToLong(it -> RECORD_BYTES + name.size() + it.payload().size()).sum();
   }
 
   private StoreAnswer look(KeyPart part, Selected selected) {
-    return store.perform(List.of(new StoreStep.Look(part.key(), selected))).getFirst().content();
+    return store.perform(List.of(new StoreStep.Look(part.key(), selected, Outlines.SMALL_BYTES))).getFirst().content();
   }
 }

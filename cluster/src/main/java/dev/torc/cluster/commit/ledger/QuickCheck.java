@@ -3,7 +3,6 @@ package dev.torc.cluster.commit.ledger;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
 import java.util.function.Function;
 
 /**
@@ -26,7 +25,7 @@ public final class QuickCheck {
       }
     }
     for (var part : check.keys()) {
-      if (!(cached.apply(new StoreStep.Look(part.key(), Selected.NONE)) instanceof StoreAnswer.Seen seen)
+      if (!(cached.apply(StoreStep.Look.atOutline(part.key())) instanceof StoreAnswer.Seen seen)
           || seen.summary().fingerprint(part.key(), seen.record()) != part.fingerprint()) {
         return false;
       }

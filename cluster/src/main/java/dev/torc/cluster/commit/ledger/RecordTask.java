@@ -3,7 +3,6 @@ package dev.torc.cluster.commit.ledger;
 import dev.torc.cluster.commit.batch.KeyPart;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +59,7 @@ public final class RecordTask {
     var steps = new ArrayList<StoreStep>(parts.size());
     for (var part : parts) {
       steps.add(kind == Kind.LOOK
-          ? new StoreStep.Look(part.key(), Selected.NONE)
+          ? StoreStep.Look.atOutline(part.key())
           : new StoreStep.Commit(part.key(), part.writes()));
     }
     return steps;

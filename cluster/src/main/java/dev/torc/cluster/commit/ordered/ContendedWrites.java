@@ -84,7 +84,8 @@ public final class ContendedWrites {
 
     @Override
     public void start(EventContext context) {
-      context.open(new Request.Read(key, terms.at(Level.QUORUM), ReadBound.NONE), new ReplyTarget.Part(this));
+      context.open(new Request.Read(key, terms.at(Level.QUORUM), ReadBound.NONE).withoutValues(),
+          new ReplyTarget.Part(this));
     }
 
     @Override

@@ -41,6 +41,9 @@ final class Draft {
   final List<NodeId> replicas;
   long bytes;
 
+  /** What its executor counts for it, until the votes have ended. */
+  long chargedBytes;
+
   Draft(Round.Group<Execution> group, Function<Key, Place> placed, NodeId self) {
     jobs.addAll(group.jobs());
     keys.addAll(group.keys());

@@ -185,7 +185,8 @@ final class Execution extends CompositeCoordination {
     return context.now().steadyMillis() - arrivedMillis;
   }
 
-  void forgetFetched() {
+  void forgetFetched(EventContext context) {
+    context.values().release(this);
     fetched = new Fetched();
     hasFetched = false;
   }

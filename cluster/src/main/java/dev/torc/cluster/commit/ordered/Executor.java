@@ -24,6 +24,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -63,7 +64,7 @@ public final class Executor {
       "the other replicas answer the executor late or not at all");
   private static final int MOST_OF_A_ROUND = 512;
 
-  /** No round begins while the open batches have more bytes. */
+  /** No round begins while the open batches and checks hold more bytes. */
   private static final long MOST_OPEN_BYTES = 16 << 20;
   private static final long MOST_COMBINED_BYTES = 256 << 10;
   /** A long script may fetch so many times as much as another request. */
@@ -94,6 +95,9 @@ public final class Executor {
   private Deque<Execution> waiting = new ArrayDeque<>();
   private final Set<Key> held = new LinkedHashSet<>();
   private long openBytes;
+
+  /** The same with checks, and with what was read. */
+  private long heldBytes;
   /** New requests wait for a batch in flight until the next tick. Without a clock, there is no further pause. */
   private Gathering gathering = new Gathering(() -> 0, nanos -> {}, () -> false);
 
@@ -232,7 +236,7 @@ public final class Executor {
 
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
-    return hasNewsAside || (hasNews && round == null && openBytes < MOST_OPEN_BYTES
+    return hasNewsAside || (hasNews && round == null && heldBytes < MOST_OPEN_BYTES
         && !waiting.isEmpty() && (hasNewReads || !gathering.holdsBack(waiting.size())));
   }
 
@@ -406,7 +410,7 @@ public final class Executor {
           : Stream.concat(execution.keys.stream(), job.keys().stream()).distinct().toList();
     }
     if (isStale) {
-      executions.forEach(Execution::forgetFetched);
+      executions.forEach(it -> it.forgetFetched(context));
       repeat(executions);
     } else if (!group.overlong().isEmpty()) {
       moveAside(group.overlong().getFirst(), executions, context);
@@ -446,7 +450,7 @@ public final class Executor {
     } else {
       context.announce(Effect.Event.SCRIPT_ASIDE);
       script.isAside = true;
-      group.forEach(Execution::forgetFetched);
+      group.forEach(it -> it.forgetFetched(context));
       repeat(group);
     }
   }
@@ -494,7 +498,7 @@ public final class Executor {
   private void onTorn(Round.Group<Execution> group, List<Execution> executions, EventContext context) {
     group.torn().forEach(cache::drop);
     executions.stream().filter(it -> it.isAside).forEach(it -> it.onOvertaken(group.torn(), context));
-    executions.forEach(Execution::forgetFetched);
+    executions.forEach(it -> it.forgetFetched(context));
     if (executions.getFirst().differences++ == 0 || group.keys().isEmpty()) {
       repeat(executions);
     } else {
@@ -509,7 +513,8 @@ public final class Executor {
     var keys = isAside ? List.<KeyResult>of() : group.keys();
     hold(keys);
     long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
-    context.open(new FetchCoordination(group.needs(), fetched, (isAside ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
+    context.open(new FetchCoordination(group.needs(), executions.getFirst(),
+        (isAside ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
         left, (failure, later) -> {
           release(keys);
           for (var execution : executions) {
@@ -519,10 +524,13 @@ public final class Executor {
           if (failure.isEmpty()) {
             repeat(executions);
           } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
-            executions.forEach(Execution::forgetFetched);
+            executions.forEach(it -> it.forgetFetched(later));
             executions.getFirst().refuse(failure.get(), later);
             repeat(executions);
           } else {
+            // Others may wait for the memory, and hold the keys meanwhile.
+            executions.stream().filter(it -> fetched.bytes() > Outlines.LARGE_BYTES)
+                .forEach(it -> it.forgetFetched(later));
             executions.forEach(it -> retries.pause(it, failure.get(), later));
           }
         }));
@@ -542,9 +550,13 @@ public final class Executor {
 
   private void send(Draft draft, EventContext context) {
     for (var job : draft.jobs) {
-      job.id().forgetFetched();
+      job.id().forgetFetched(context);
       job.id().stage = job.id().keepsReply(job) ? Execution.Stage.IN_BATCH : job.id().stage;
     }
+    draft.chargedBytes = draft.isAside()
+        ? 0
+        : draft.bytes + draft.keys.stream().mapToLong(KeyResult::copiedBytes).sum();
+    heldBytes += draft.chargedBytes;
     if (!draft.needsBatch()) {
       context.open(new CheckCoordination(draft, false, this, draft.leftMillis(context)));
       return;
@@ -609,6 +621,7 @@ public final class Executor {
   /** A batch may have written to the keys since they were read. So a check leaves the cache alone then. */
   void onChecked(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_READ_AT_ONCE);
+    discharge(draft);
     learnFence(votes, false, context);
     retries.onPassed(votes, context);
     draft.answer(votes, context);
@@ -626,7 +639,13 @@ public final class Executor {
     onAborted(draft, votes, context);
   }
 
+  private void discharge(Draft draft) {
+    heldBytes -= draft.chargedBytes;
+    draft.chargedBytes = 0;
+  }
+
   private void end(Draft draft) {
+    discharge(draft);
     if (!draft.isAside()) {
       release(draft.keys);
       openBytes -= draft.bytes;
@@ -648,6 +667,7 @@ public final class Executor {
   /** Nothing of the draft was applied by this attempt. */
   void onFailed(Draft draft, Votes votes, EventContext context) {
     context.announce(Effect.Event.STRONG_AGAIN);
+    discharge(draft);
     learnFence(votes, votes.wereLate(), context);
     if (absence.isWorthIt() && !votes.differing.isEmpty()) {
       absence.onWrong();

@@ -12,20 +12,27 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.version.Outlines;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
-/** Fetches what a run has lacked. Each part comes from one replica, because the votes check it later. */
+/**
+ * Fetches what a run has lacked. Each part comes from one replica, because the votes check it later. Large values come
+ * as outlines, until a run asks for them. Their sizes are known then, so the fetch waits for the memory.
+ */
 final class FetchCoordination extends CompositeCoordination {
-  /** Each part may be a value of the greatest size, so only the size of the first ones allows more at once. */
+  /** Each part may be a whole page, so only the size of the first ones allows more at once. */
   private static final int FIRST_AT_ONCE = 16;
   private static final int MOST_AT_ONCE = 256;
   private static final int KEYS_OF_A_PAGE = 1_000;
@@ -41,17 +48,32 @@ final class FetchCoordination extends CompositeCoordination {
 
   private final Deque<Need> waiting;
   private final List<Need> asked = new ArrayList<>();
+
+  /** The pages of small collections, which no run has asked for, with their thresholds. */
+  private final Map<Need, Integer> unneeded = new LinkedHashMap<>(0);
+
   private final Fetched into;
   private final long mostBytes;
   private final Executor executor;
   private final Ended ended;
+  private final Execution owner;
+  private final int aboveBytes;
+  private final int keys;
   private int open;
+  private long openValueBytes;
 
-  FetchCoordination(List<Need> needs, Fetched into, long mostBytes, Executor executor, long timeoutMillis,
+  /** False once a small collection has turned out to have many bytes. */
+  private boolean fetchesSmall = true;
+
+  /** @param owner gets what is fetched */
+  FetchCoordination(List<Need> needs, Execution owner, long mostBytes, Executor executor, long timeoutMillis,
       Ended ended) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.waiting = new ArrayDeque<>(Need.together(needs));
-    this.into = into;
+    this.owner = owner;
+    this.into = owner.fetched;
+    this.aboveBytes = Need.threshold(waiting, into.bytes());
+    this.keys = waiting.size();
     this.mostBytes = mostBytes;
     this.executor = executor;
     this.ended = ended;
@@ -59,6 +81,9 @@ final class FetchCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
+    if (!context.isOpen(this)) {
+      return;
+    }
     long each = into.bytes() / Math.max(1, asked.size() - open);
     long atOnce = asked.size() == open ? FIRST_AT_ONCE : Math.clamp((1 << 20) / Math.max(1, each), 2, MOST_AT_ONCE);
     if (into.bytes() > mostBytes) {
@@ -67,12 +92,15 @@ final class FetchCoordination extends CompositeCoordination {
     } else if (open == 0 && waiting.isEmpty()) {
       finish(Optional.empty(), context);
     }
-    while (open < atOnce && !waiting.isEmpty()) {
+    while (open < atOnce && !waiting.isEmpty() && hasRoomFor(waiting.peek(), context)) {
       open++;
       asked.add(waiting.poll());
       var target = new ReplyTarget.Part(this, asked.size() - 1);
       switch (asked.getLast()) {
-        case Need.Look look -> context.open(new Look(look));
+        case Need.Look look -> {
+          openValueBytes += look.valueBytes();
+          context.open(new Look(look));
+        }
         case Need.Load load -> context.open(new Load(load.key()));
         case Need.Keys keys -> context.open(
             new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE),
@@ -80,6 +108,23 @@ final class FetchCoordination extends CompositeCoordination {
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
       }
     }
+  }
+
+  /** A long script has limits of its own for what it has fetched before. */
+  private boolean hasRoomFor(Need need, EventContext context) {
+    long next = need instanceof Need.Look look ? look.valueBytes() : 0;
+    return openValueBytes < Outlines.PIECE_BYTES
+        && context.values().reserve(this, (owner.isAside ? 0 : into.bytes()) + openValueBytes + next, context);
+  }
+
+  @Override
+  public void onRoom(EventContext context) {
+    start(context);
+  }
+
+  @Override
+  public Coordination holder(EventContext context) {
+    return !owner.isAside && context.isOpen(owner) ? owner : this;
   }
 
   @Override
@@ -103,17 +148,37 @@ final class FetchCoordination extends CompositeCoordination {
 
   private void onSeen(Need.Look look, StoreAnswer.Seen seen, EventContext context) {
     open--;
-    into.onSeen(look.key(), look.selected(), seen);
-    if (look.selected().equals(Selected.NONE)) {
+    openValueBytes -= look.valueBytes();
+    if (unneeded.containsKey(look) && into.bytes() + AnswerSizes.of(seen) > Outlines.PIECE_BYTES) {
+      skipUnneeded(context);
+      return;
+    }
+    into.onSeen(look, seen);
+    boolean isFirst = look.selected().equals(Selected.NONE) && !look.isOfValues();
+    if (isFirst) {
       executor.absence.onFetched(seen.record().isEmpty());
     }
-    if (look.selected().equals(Selected.NONE) && seen.summary().count() > 0 && seen.summary().count() <= SMALL) {
-      waiting.add(new Need.Look(look.key(), new Selected.Page(Summary.typeOf(seen.record()), 0, 2 * SMALL), 0));
+    if (isFirst && fetchesSmall && seen.summary().count() > 0 && seen.summary().count() <= SMALL) {
+      var whole = new Need.Look(look.key(), new Selected.Page(Summary.typeOf(seen.record()), 0, 2 * SMALL), 0);
+      unneeded.put(whole, Outlines.thresholdFor(keys * seen.summary().count()));
+      waiting.add(whole);
     } else if (look.pagesAhead() > 0) {
       Need.Look.after(look.selected(), seen)
           .ifPresent(next -> waiting.add(new Need.Look(look.key(), next, look.pagesAhead() - 1)));
     }
     start(context);
+  }
+
+  private void skipUnneeded(EventContext context) {
+    fetchesSmall = false;
+    waiting.removeIf(unneeded::containsKey);
+    start(context);
+  }
+
+  private int threshold(Need.Look look) {
+    return look.isOfValues()
+        ? Outlines.WHOLE
+        : into.bytes() > Outlines.PIECE_BYTES ? Outlines.SMALL_BYTES : unneeded.getOrDefault(look, aboveBytes);
   }
 
   private static Outcome.Refused unanswered() {
@@ -144,7 +209,7 @@ final class FetchCoordination extends CompositeCoordination {
 
     @Override
     public void start(EventContext context) {
-      context.ask(this, context.self(), new StoreStep.Look(key, Selected.NONE));
+      context.ask(this, context.self(), new StoreStep.Look(key, Selected.NONE, Outlines.LARGE_BYTES));
     }
 
     @Override
@@ -198,7 +263,12 @@ final class FetchCoordination extends CompositeCoordination {
     }
 
     private void ask(NodeId replica, EventContext context) {
-      context.ask(this, replica, new StoreStep.Look(look.key(), look.selected()));
+      context.ask(this, replica, new StoreStep.Look(look.key(), look.selected(), threshold(look)));
+    }
+
+    @Override
+    public Coordination holder(EventContext context) {
+      return context.isOpen(FetchCoordination.this) ? FetchCoordination.this.holder(context) : this;
     }
 
     @Override
@@ -221,7 +291,12 @@ final class FetchCoordination extends CompositeCoordination {
     @Override
     public void onTimeout(EventContext context) {
       context.end(this);
-      FetchCoordination.this.finish(Optional.of(unanswered()), context);
+      if (unneeded.containsKey(look)) {
+        open--;
+        skipUnneeded(context);
+      } else {
+        FetchCoordination.this.finish(Optional.of(unanswered()), context);
+      }
     }
   }
 }

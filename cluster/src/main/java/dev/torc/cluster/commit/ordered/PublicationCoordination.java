@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -98,8 +99,8 @@ public final class PublicationCoordination extends CompositeCoordination {
   }
 
   private void read(Key key, Selected selected, int part, EventContext context) {
-    context.open(new Request.Read(key, terms(key, context), ReadBound.NONE, selected),
-        new ReplyTarget.Part(this, part));
+    var read = new Request.Read(key, terms(key, context), ReadBound.NONE, selected);
+    context.open(part == PAGE ? read : read.withoutValues(), new ReplyTarget.Part(this, part));
   }
 
   private Terms terms(Key key, EventContext context) {
@@ -168,14 +169,14 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   /** Reads a page while those before it are written. */
   private void goOn(EventContext context) {
-    for (int free = 0; free < MOST_WRITES && !unstaged.isEmpty(); free++) {
+    for (int free = 0; free < MOST_WRITES && !unstaged.isEmpty() && hasRoom(); free++) {
       if (sent[free] == 0) {
         writes[free] = new Request.Write(asked.to(), Content.of(publication.preparing(elements.type())), false,
             Causality.BLIND, terms(asked.to(), context), Request.Write.NO_LINE, nextPage());
         stage(free, context);
       }
     }
-    if (isReading || !unstaged.isEmpty() || !context.isOpen(this)) {
+    if (isReading || !unstaged.isEmpty() || !hasRoom() || !context.isOpen(this)) {
       return;
     }
     if (nextPlace <= Key.LAST_PLACE) {
@@ -191,6 +192,12 @@ public final class PublicationCoordination extends CompositeCoordination {
       context
           .open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
     }
+  }
+
+  /** A single element may be larger than several pages. */
+  private boolean hasRoom() {
+    return Arrays.stream(writes).filter(Objects::nonNull).mapToLong(Request.Write::valueBytes)
+        .sum() < (long) MOST_WRITES * PAGE_BYTES;
   }
 
   private List<ElementWrite> nextPage() {
@@ -213,6 +220,7 @@ public final class PublicationCoordination extends CompositeCoordination {
     switch (outcome) {
       case Outcome.Written written -> {
         sent[write] = 0;
+        writes[write] = null;
         goOn(context);
       }
       case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);

@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.ordered;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -10,8 +11,9 @@ import dev.torc.cluster.storage.StoreAnswer.ElementSums;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.PlaceRange;
 import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,12 +22,13 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /**
  * Makes the live elements of one range of places equal. Replicas compare the checksums of its parts, and each part that
  * differs becomes a range of its own. A range with few elements is listed instead. The records of the elements that
- * differ are then fetched, tombstones included, and merged everywhere.
+ * differ are then fetched piece by piece, tombstones included, and merged everywhere.
  *
  * <p>
  * A replica of format 3 sends no checksums, so all elements are listed then.
@@ -46,6 +49,10 @@ final class RangeRepair extends Coordination {
   private final Set<NodeId> awaited = new LinkedHashSet<>();
   private final Map<NodeId, StoreAnswer> answers = new LinkedHashMap<>();
   private final List<RangeRepair> next = new ArrayList<>(0);
+
+  /** The elements that differ and are not fetched yet, with their sizes. */
+  private final TreeMap<Bytes, Long> differing = new TreeMap<>();
+
   private StoreStep step;
 
   private RangeRepair(RepairCoordination repair, ValueType type, PlaceRange range, StoreStep first, long bytes) {
@@ -60,10 +67,14 @@ final class RangeRepair extends Coordination {
   /** @param elements the most that a replica has */
   static RangeRepair ofAll(RepairCoordination repair, ValueType type, long elements, EventContext context) {
     return new RangeRepair(repair, type, PlaceRange.ALL, elements <= MOST_LISTED || context.format() <= Format.THIRD
-        ? new StoreStep.Look(repair.key, new Selected.Page(type, 0, PAGE))
+        ? page(repair.key, new Selected.Page(type, 0, PAGE))
         : new StoreStep.SumElements(repair.key, type, PlaceRange.ALL,
             elements <= PAGE ? PARTS : StoreStep.SumElements.MOST_PARTS),
         0);
+  }
+
+  private static StoreStep page(Key key, Selected.Page page) {
+    return new StoreStep.Look(key, page, Outlines.thresholdFor(PAGE));
   }
 
   private RangeRepair summing(PlaceRange part, int parts) {
@@ -73,7 +84,7 @@ final class RangeRepair extends Coordination {
 
   private RangeRepair listing(PlaceRange part, int elements, long expectedBytes) {
     return new RangeRepair(repair, type, part,
-        new StoreStep.Look(repair.key, new Selected.Page(type, part.first(), elements)), expectedBytes);
+        page(repair.key, new Selected.Page(type, part.first(), elements)), expectedBytes);
   }
 
   /** What its elements are expected to take in memory. */
@@ -129,14 +140,35 @@ final class RangeRepair extends Coordination {
     if (awaited.isEmpty()) {
       switch (step) {
         case StoreStep.SumElements asked -> onSums(asked.parts());
-        case StoreStep.Look asked -> onListed(context);
+        case StoreStep.Look asked -> onListed();
         case StoreStep.Fetch asked -> onFetched(context);
         default -> answers.clear();
       }
     }
-    if (awaited.isEmpty()) {
+    if (awaited.isEmpty() && differing.isEmpty()) {
       context.end(this);
       repair.onEnded(this, next, context);
+    } else if (awaited.isEmpty()) {
+      answers.clear();
+      context.values().release(this);
+      onRoom(context);
+    }
+  }
+
+  /** Fetches the next piece, if there is memory for it. */
+  @Override
+  public void onRoom(EventContext context) {
+    var ids = new ArrayList<Bytes>();
+    long pieceBytes = 0;
+    for (var each = differing.entrySet().iterator(); each.hasNext() && pieceBytes < Outlines.PIECE_BYTES / 4;) {
+      var element = each.next();
+      ids.add(element.getKey());
+      pieceBytes += element.getValue();
+    }
+    if (context.values().reserve(this, pieceBytes * repair.replicas().size(), context)) {
+      ids.forEach(differing::remove);
+      repair.onFetching(pieceBytes, context);
+      ask(new StoreStep.Fetch(repair.key, StoreStep.Fetch.NO_LIMIT, false, ids), repair.replicas(), context);
     }
   }
 
@@ -169,18 +201,15 @@ final class RangeRepair extends Coordination {
     }
   }
 
-  private void onListed(EventContext context) {
+  private void onListed() {
     var pages = answered(StoreAnswer.Seen.class);
     int lastPlace = pages.stream().mapToInt(StoreAnswer.Seen::lastPlace).reduce(range.last(), Math::min);
     if (lastPlace < range.last()) {
       next.add(listing(new PlaceRange(lastPlace + 1, range.last()), PAGE, bytes));
     }
-    var differing = pages.stream().flatMap(page -> Selected.upTo(lastPlace, page.record().elements()).stream())
+    pages.stream().flatMap(page -> Selected.upTo(lastPlace, page.record().elements()).stream())
         .filter(it -> pages.stream().anyMatch(page -> !page.record().element(it.id()).equals(it.record())))
-        .map(Element::id).distinct().sorted().toList();
-    if (!differing.isEmpty()) {
-      ask(new StoreStep.Fetch(repair.key, StoreStep.Fetch.NO_LIMIT, false, differing), repair.replicas(), context);
-    }
+        .forEach(it -> differing.merge(it.id(), it.id().size() + it.record().valueBytes(), Math::max));
   }
 
   private void onFetched(EventContext context) {

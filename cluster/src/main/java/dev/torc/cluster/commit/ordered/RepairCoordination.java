@@ -11,6 +11,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayDeque;
@@ -48,7 +49,12 @@ final class RepairCoordination extends Coordination {
   private final Set<RangeRepair> running = new LinkedHashSet<>();
   private long runningBytes;
   private boolean hasMerged;
-  private long rootBytes;
+
+  /** Whether the records of the key are read with their values, because their outlines differ. */
+  private boolean readsValues;
+
+  /** Of the records that are being fetched or merged. */
+  private long valueBytes;
 
   /** @param withUnfit whether the fit replicas alone have proved to be too few */
   RepairCoordination(Key key, boolean withUnfit, Executor executor, long timeoutMillis) {
@@ -74,8 +80,23 @@ final class RepairCoordination extends Coordination {
     var preferred = answers.and(node -> withUnfit || node.equals(context.self()) || context.fitness(node).keepsUp());
     place.nodes().nodes().stream().filter(place.hasMajority(preferred) ? preferred : context::isLive)
         .forEach(node -> heard.put(node, context.now().steadyMillis()));
-    askAll(new StoreStep.Look(key, Selected.NONE), context);
+    askAll(look(), context);
     context.lateAfter(this, SILENT_MILLIS);
+    goOn(context);
+  }
+
+  private StoreStep look() {
+    return new StoreStep.Look(key, Selected.NONE, readsValues && !hasMerged ? Outlines.WHOLE : Outlines.LARGE_BYTES);
+  }
+
+  /** The replicas are asked for values of this size now. The wait for the memory was no silence of theirs. */
+  void onFetching(long bytes, EventContext context) {
+    valueBytes = Math.max(valueBytes, bytes);
+    heard.replaceAll((node, millis) -> bytes > Outlines.LARGE_BYTES ? context.now().steadyMillis() : millis);
+  }
+
+  @Override
+  public void onRoom(EventContext context) {
     goOn(context);
   }
 
@@ -104,7 +125,7 @@ final class RepairCoordination extends Coordination {
       goOn(context);
     } else if (answer instanceof StoreAnswer.Merged
         || (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING)) {
-      context.ask(this, replica, new StoreStep.Look(key, Selected.NONE));
+      context.ask(this, replica, look());
     } else {
       onFailure(replica, Failure.LOST, context);
     }
@@ -128,7 +149,7 @@ final class RepairCoordination extends Coordination {
   @Override
   public void onLate(EventContext context) {
     long patienceMillis = (heard.size() > 2 ? SILENT_MILLIS : context.config().timeoutMillis() / 2)
-        + ByteTime.millis(rootBytes + runningBytes);
+        + ByteTime.millis(valueBytes + runningBytes);
     context.lateAfter(this, SILENT_MILLIS / 4);
     heard.entrySet().stream().filter(it -> context.now().steadyMillis() - it.getValue() >= patienceMillis)
         .map(Map.Entry::getKey)
@@ -144,12 +165,20 @@ final class RepairCoordination extends Coordination {
       return;
     }
     var merged = seen.values().stream().map(StoreAnswer.Seen::record).reduce(StoredRecord.EMPTY, StoredRecord::merge);
-    if (!hasMerged && differ(it -> it.summary().fingerprint(key, it.record()))) {
+    boolean mustMerge = !hasMerged && differ(it -> it.summary().fingerprint(key, it.record()));
+    if (mustMerge && !Outlines.isWhole(merged)) {
+      if (context.values().reserve(this, merged.valueBytes() * heard.size(), context)) {
+        readsValues = true;
+        onFetching(merged.valueBytes(), context);
+        askAll(look(), context);
+      }
+    } else if (mustMerge) {
       hasMerged = true;
-      rootBytes = merged.valueBytes();
+      valueBytes = merged.valueBytes();
       context.announce(Effect.Event.STRONG_REJOIN);
       askAll(new StoreStep.Merge(key, merged), context);
     } else if (differ(it -> it.summary().checksum()) && Summary.typeOf(merged) != ValueType.STRING) {
+      context.values().release(this);
       long most = seen.values().stream().mapToLong(it -> it.summary().count()).max().orElseThrow();
       begin(List.of(RangeRepair.ofAll(this, Summary.typeOf(merged), most, context)), context);
     } else {

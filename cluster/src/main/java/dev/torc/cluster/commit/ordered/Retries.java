@@ -195,7 +195,7 @@ final class Retries {
     if (execution.stage != Execution.Stage.ANSWERED) {
       execution.failures++;
       execution.trouble = trouble;
-      execution.forgetFetched();
+      execution.forgetFetched(context);
       execution.pause(random.nextLong(), context);
     }
   }

@@ -48,7 +48,7 @@ public final class ElementsCoordination extends CompositeCoordination {
       return;
     }
     var ids = new Selected.Ids(asked.writes().stream().map(ElementWrite::id).toList());
-    context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), ReadBound.NONE, ids),
+    context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), ReadBound.NONE, ids).withoutValues(),
         new ReplyTarget.Part(this, READ));
   }
 

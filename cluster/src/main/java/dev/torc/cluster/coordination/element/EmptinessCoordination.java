@@ -55,7 +55,8 @@ final class EmptinessCoordination extends CompositeCoordination {
   }
 
   private void read(Selected selected, int part, EventContext context) {
-    context.open(new Request.Read(key, terms, ReadBound.NONE, selected), new ReplyTarget.Part(this, part));
+    context.open(new Request.Read(key, terms, ReadBound.NONE, selected).withoutValues(),
+        new ReplyTarget.Part(this, part));
   }
 
   @Override

@@ -110,6 +110,14 @@ public abstract class Coordination {
   /** Each replica that has not answered yet is now replaced by a fallback. */
   public void onSilence(EventContext context) {}
 
+  /** The operation that keeps the values in the answers to this one ({@link HeldValues}). It must be open. */
+  public Coordination holder(EventContext context) {
+    return this;
+  }
+
+  /** The memory that {@link HeldValues#reserve} has refused is reserved now. */
+  public void onRoom(EventContext context) {}
+
   /** The time of {@link EventContext#wakeAfter} has come. */
   public void onWake(EventContext context) {}
 

@@ -64,6 +64,9 @@ public interface EventContext {
   /** What this coordinator knows about the age of versions. */
   StalenessBounds stalenessBounds();
 
+  /** The stored data that the operations of this coordinator hold. */
+  HeldValues values();
+
   /** Which replicas coordinate the open writes of this node's clients. */
   CoordinatorAffinity affinity();
 

@@ -157,7 +157,7 @@ public final class RangeMerge {
     var placed = new TreeMap<Bytes, Placed>();
     for (var element : elements) {
       element.live(deleted, wallMillis).ifPresent(value -> {
-        var order = Element.order(range.type(), element.name(), value.content().value());
+        var order = Element.order(range.type(), element.name(), value.content().payload());
         if (range.includes(order)) {
           placed.put(order, new Placed(order, element));
         }

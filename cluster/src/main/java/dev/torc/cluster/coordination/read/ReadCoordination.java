@@ -18,16 +18,19 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.MigrationStep;
+import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Survey;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * A quorum read, from the request to the answer (Dynamo, DeCandia et al. 2007, sections 4.5 and 4.6).
@@ -45,6 +48,10 @@ import java.util.Optional;
  * <b>Large values</b> cross the network once. The first replica sends its record whatever its size. The others send
  * only the version of a large record. Equal versions mean equal records; if they differ, the record is fetched as well.
  * The same holds for a page of elements and its sum. If that second fetch is late, R other replicas are enough.
+ *
+ * <p>
+ * <b>A read of outlines</b> gets no large value. If it must repair one, an {@link OutlineRepair} does that. It repairs
+ * no large value after its answer.
  *
  * <p>
  * <b>A client's context</b> can name writes that the answer must contain. If the merged record lacks one of them, all
@@ -205,14 +212,20 @@ public final class ReadCoordination extends Coordination {
     int limit = whole || read.selected() != Selected.NONE
         ? StoreStep.Fetch.NO_LIMIT
         : context.config().versionOnlyAboveBytes();
-    context.ask(this, source.node, switch (read.selected()) {
+    ReadStep step = switch (read.selected()) {
       case Selected.Ids some when sources.isFallback(place) ->
         new HintStep.FetchKept(read.key(), replicas.nodes(), limit, some.ids());
       case Selected.Ids some -> new StoreStep.Fetch(read.key(), limit, needsLocks, some.ids());
       case Selected.Page page -> new StoreStep.FetchPage(read.key(), page,
           whole ? StoreStep.Fetch.NO_LIMIT : context.config().sumOnlyAboveElements());
       case Selected.Range range -> new StoreStep.FetchRange(read.key(), range);
-    });
+    };
+    context.ask(this, source.node, step.outlining(read.bound().outlineAboveBytes()));
+  }
+
+  @Override
+  public Coordination holder(EventContext context) {
+    return OutlineRepair.holder(this, context);
   }
 
   @Override
@@ -483,8 +496,7 @@ public final class ReadCoordination extends Coordination {
       return;
     }
     if (awaitsMigration) {
-      context.end(this);
-      context.open(new ReadCoordination(sameRead(context), owners(context), target(), context));
+      beginAgain(context);
       return;
     }
     for (int i = 0; i < sources.size(); i++) {
@@ -527,8 +539,7 @@ public final class ReadCoordination extends Coordination {
       context.end(this);
       context.open(new WholeFirstCoordination(sameRead(context), merged.collectionType().orElseThrow(), target()));
     } else if (upToDate.verdict() != Verdict.REACHED && answers.required() > 1) {
-      context.announce(Event.REPAIRED_BEFORE_ANSWER);
-      repairAllBehind(context);
+      repairBeforeAnswer(context);
     } else {
       conclude(context);
     }
@@ -547,6 +558,39 @@ public final class ReadCoordination extends Coordination {
         && sources.replicasWhere(source -> source.hasAnswered() && !deleted.equals(source.deleted)) != 0;
   }
 
+  private void repairBeforeAnswer(EventContext context) {
+    if (Outlines.isWhole(merged)) {
+      context.announce(Event.REPAIRED_BEFORE_ANSWER);
+      repairAllBehind(context);
+      return;
+    }
+    var differing = merged.withElements(merged.elements().stream()
+        .filter(element -> sources.replicasWhere(it -> it.hasAnswered() && !it.holds(element)) != 0).toList());
+    allowFor(differing.valueBytes() + context.values().backlogBytes(), read.terms(), context.config());
+    context.open(new OutlineRepair(sameRead(context), differing, new ReplyTarget.Part(this)));
+  }
+
+  /** The {@link OutlineRepair} has ended. */
+  @Override
+  public void onPart(Outcome outcome, EventContext context) {
+    if (replied) {
+      return;
+    }
+    if (outcome.equals(OutlineRepair.MISSED)) {
+      beginAgain(context);
+    } else if (outcome instanceof Outcome.Found) {
+      IntStream.range(0, sources.size()).filter(i -> sources.get(i).hasAnswered()).forEach(upToDate::onSuccess);
+      conclude(context);
+    } else {
+      finish(outcome, context);
+    }
+  }
+
+  private void beginAgain(EventContext context) {
+    context.end(this);
+    context.open(new ReadCoordination(sameRead(context), owners(context), target(), context));
+  }
+
   private void repairAllBehind(EventContext context) {
     for (int i = 0; i < sources.size(); i++) {
       if (sources.get(i).hasAnswered() && !upToDate.hasSucceeded(i)) {
@@ -556,7 +600,11 @@ public final class ReadCoordination extends Coordination {
   }
 
   private void repair(int place, EventContext context) {
-    context.ask(this, sources.get(place).node, new StoreStep.Merge(read.key(), merged));
+    if (Outlines.isWhole(merged)) {
+      context.ask(this, sources.get(place).node, new StoreStep.Merge(read.key(), merged));
+    } else if (replied) {
+      endWhenQuiet(context);
+    }
   }
 
   private void onRepaired(int place, EventContext context) {

@@ -9,6 +9,8 @@ import dev.torc.cluster.version.Element;
 import dev.torc.cluster.version.RecordHash;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 
 /** A replica or a fallback, and what it has answered. */
@@ -120,6 +122,11 @@ final class Source {
   boolean isEqualTo(StoredRecord merged, int lastPlace) {
     return version != null && version.equals(merged.version()) && siblings == merged.siblings().size()
         && !lacksPage() && Selected.upTo(lastPlace, elements).equals(merged.elements());
+  }
+
+  boolean holds(Element element) {
+    int place = Collections.binarySearch(elements, element, Comparator.comparing(Element::id));
+    return place >= 0 && elements.get(place).equals(element);
   }
 
   boolean isAheadOf(StoredRecord merged) {

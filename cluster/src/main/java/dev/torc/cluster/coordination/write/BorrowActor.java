@@ -8,6 +8,7 @@ import dev.torc.cluster.storage.LoanStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.ElementWrite;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.Bytes;
 import java.util.List;
@@ -16,11 +17,16 @@ import java.util.function.BiConsumer;
 
 /**
  * Writes that keep siblings, counts or elements depend on the record of their key. So they get the records of W
- * replicas, and an actor that one of these lends to this node alone. The result is a {@link Loan}.
+ * replicas, and an actor that one of these lends to this node alone. The result is a {@link Loan}. Most writes
+ * supersede the values, so these come as outlines.
  */
 final class BorrowActor extends AskLenders {
 
+  /** One command has up to so many writes open. */
+  private static final int CONCURRENT_LOANS = 1_024;
+
   private final Request.Write first;
+  private final int aboveBytes;
   private final List<Bytes> elements;
   private final BiConsumer<Loan, EventContext> then;
 
@@ -30,9 +36,10 @@ final class BorrowActor extends AskLenders {
 
   /**
    * @param writes of one key, with equal terms. Only the first one may keep the expiry
+   * @param needsValues whether outlines have not been enough for the first one
    * @param target gets an outcome only if there is no loan
    */
-  BorrowActor(List<Request.Write> writes, BiConsumer<Loan, EventContext> then, ReplyTarget target,
+  BorrowActor(List<Request.Write> writes, boolean needsValues, BiConsumer<Loan, EventContext> then, ReplyTarget target,
       EventContext context) {
     super(writes.getFirst(), writes.getFirst().keepsExpiry()
         ? KeepExpiryCoordination.readLevel(writes.getFirst())
@@ -41,11 +48,14 @@ final class BorrowActor extends AskLenders {
     this.elements = writes.stream().flatMap(it -> it.elements().stream()).map(ElementWrite::id).distinct().sorted()
         .toList();
     this.then = then;
+    this.aboveBytes = needsValues
+        ? Outlines.WHOLE
+        : Outlines.thresholdFor((long) CONCURRENT_LOANS * (1 + elements.size()));
   }
 
   @Override
   StoreStep step(EventContext context) {
-    return new LoanStep.Take(first.key(), id(), elements);
+    return new LoanStep.Take(first.key(), id(), elements, aboveBytes);
   }
 
   @Override

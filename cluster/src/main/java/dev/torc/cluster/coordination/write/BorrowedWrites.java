@@ -115,6 +115,7 @@ public final class BorrowedWrites {
     private final Deque<Waiting> later = new ArrayDeque<>(2);
     private final List<Waiting> running = new ArrayList<>(1);
     private int replicating;
+    private boolean needsValues;
 
     private KeyQueue(Key key) {
       super(new ReplyTarget.None());
@@ -166,8 +167,9 @@ public final class BorrowedWrites {
         running.add(later.poll());
       } while (joins(later.peek(), context) && !later.peek().write.keepsExpiry() && running.size() < MOST_WRITES
           && bytes + later.peek().write.valueBytes() <= MOST_BYTES);
-      context.open(new BorrowActor(running.stream().map(it -> it.within(it.write, context)).toList(), this::onLoan,
-          new ReplyTarget.Part(this, ALL), context));
+      context.open(
+          new BorrowActor(running.stream().map(it -> it.within(it.write, context)).toList(), needsValues, this::onLoan,
+              new ReplyTarget.Part(this, ALL), context));
     }
 
     private void onLoan(Loan loan, EventContext context) {
@@ -176,6 +178,11 @@ public final class BorrowedWrites {
       waiting++;
       for (int i = 0; i < running.size(); i++) {
         var it = running.get(i);
+        needsValues = !loan.isEnoughFor(it.write, context);
+        if (needsValues) {
+          putBack(i);
+          break;
+        }
         var answer = loan.stamp(it.write, context);
         if (answer instanceof StoreAnswer.Stored stored) {
           replicating++;

@@ -27,7 +27,8 @@ final class CoverCoordination extends CompositeCoordination {
   @Override
   public void start(EventContext context) {
     var level = write.level().countsHints() ? Level.SLOPPY : Level.QUORUM;
-    context.open(new Request.Read(write.key(), write.terms().at(level), ReadBound.NONE), new ReplyTarget.Part(this));
+    context.open(new Request.Read(write.key(), write.terms().at(level), ReadBound.NONE).withoutValues(),
+        new ReplyTarget.Part(this));
   }
 
   /** The first write is applied. So the client gets no refusal, which would say that nothing is. */

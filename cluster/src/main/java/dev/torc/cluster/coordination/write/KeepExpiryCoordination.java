@@ -25,7 +25,7 @@ public final class KeepExpiryCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    context.open(new Request.Read(write.key(), write.terms().at(readLevel(write)), ReadBound.NONE),
+    context.open(new Request.Read(write.key(), write.terms().at(readLevel(write)), ReadBound.NONE).withoutValues(),
         new ReplyTarget.Part(this));
   }
 

@@ -10,6 +10,7 @@ import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Parts;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import java.util.List;
 
@@ -46,11 +47,25 @@ final class Loan {
     return lender;
   }
 
+  /** Whether the write keeps none of the values that the outlines omit. */
+  boolean isEnoughFor(Request.Write write, EventContext context) {
+    if (Outlines.isWhole(held)) {
+      return true;
+    }
+    var put = put(write, context);
+    return (Outlines.allOmitted(held, any -> false) || put.isEnough(held)) && put.elements().stream()
+        .allMatch(id -> Outlines.isWhole(held.element(id)) || put.isEnough(id, held.element(id)));
+  }
+
+  private StoreStep.Put put(Request.Write write, EventContext context) {
+    var content = write.keepsExpiry() ? KeepExpiryCoordination.content(write, held, context) : write.content();
+    return new StoreStep.Put(write.key(), content, write.causality(), context.seenHlc(), context.config().siblings(),
+        write.elements());
+  }
+
   /** Answers as {@link StoreStep.Put}. A write that is stamped is one more use. */
   StoreAnswer stamp(Request.Write write, EventContext context) {
-    var content = write.keepsExpiry() ? KeepExpiryCoordination.content(write, held, context) : write.content();
-    var put = new StoreStep.Put(write.key(), content, write.causality(), context.seenHlc(),
-        context.config().siblings(), write.elements());
+    var put = put(write, context);
     var answer = put.stamp(Parts.together(held.withElements(List.of()), put.elements(), held::element),
         new Borrowed(actor, new HybridClock(0, context.config().maxSkewMillis()), context.now())).answer();
     if (answer instanceof StoreAnswer.Stored stored) {

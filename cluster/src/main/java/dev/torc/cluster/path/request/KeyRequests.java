@@ -244,7 +244,7 @@ public final class KeyRequests {
       by.session().flatMap(session -> rules(session).before(key, terms)).ifPresent(reads::add);
       if (weak.containsKey(key)) {
         var written = Context.of(VersionVector.of(weak.get(key)));
-        reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)));
+        reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)).withoutValues());
       }
     }
     return reads;
@@ -276,14 +276,15 @@ public final class KeyRequests {
     var outcomes = new Outcome[requests.size()];
     sendEach(requests, by, (outcome, place) -> {
       if (outcome instanceof Outcome.Found found) {
-        by.memory().charge(found.record().valueBytes());
+        by.memory().charge(
+            found.record().heldBytes() + (found.surveys().isEmpty() ? 0 : found.surveys().getFirst().heldBytes()));
       }
       outcomes[place] = outcome;
     }, () -> whole.accept(outcomes));
   }
 
   /**
-   * Reads keys for a command that needs only a fact about each. So their values are not kept. A key that is named
+   * Reads keys for a command that needs only a fact about each. So their large values are not read. A key that is named
    * several times is read once.
    *
    * @param reply gets the first error
@@ -295,7 +296,7 @@ public final class KeyRequests {
     keys.forEach(key -> places.putIfAbsent(key, places.size()));
     var facts = new Facts<T>(places.size(), fact, reply,
         distinct -> then.accept(keys.stream().map(key -> distinct.get(places.get(key))).toList()));
-    sendEach(places.keySet().stream().map(key -> read(key, by)).toList(), by,
+    sendEach(places.keySet().stream().map(key -> read(key, by).withoutValues()).toList(), by,
         (outcome, place) -> facts.onOutcome(ValueReplies.certain(outcome, Selected.NONE), place), () -> {});
   }
 

@@ -3,6 +3,7 @@ package dev.torc.cluster.storage.element;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -41,7 +42,7 @@ public sealed interface Selected {
    */
   record Page(ValueType type, int fromPlace, int limit, Optional<VersionVector> since) implements Selected {
     /** A store ends a page before the next element if its elements have more bytes. */
-    public static final long MAX_BYTES = 4 << 20;
+    public static final long MAX_BYTES = Outlines.PIECE_BYTES;
 
     public Page {
       if (type == ValueType.STRING || fromPlace < 0 || fromPlace > Key.LAST_PLACE || limit < 1) {
@@ -99,7 +100,7 @@ public sealed interface Selected {
     /** Where an element with this value is; empty for a field that does not expire. */
     public Optional<Bytes> order(Bytes name, Content value) {
       if (type != ValueType.HASH) {
-        return Optional.of(Element.order(type, name, value.value()));
+        return Optional.of(Element.order(type, name, value.payload()));
       }
       return value.expiresAtMillis() == Content.NEVER
           ? Optional.empty()

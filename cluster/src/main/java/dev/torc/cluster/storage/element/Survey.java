@@ -55,10 +55,11 @@ public record Survey(boolean isCounted, long sum, long count, List<Element> list
     return new Survey(isCounted, newSum, count, listed, next, changed);
   }
 
-  public long valueBytes() {
-    long bytes = 0;
+  /** As {@link StoredRecord#heldBytes}. */
+  public long heldBytes() {
+    long bytes = next.isPresent() ? next.get().size() : 0;
     for (int i = 0; i < listed.size(); i++) {
-      bytes += listed.get(i).record().valueBytes();
+      bytes += listed.get(i).id().size() + listed.get(i).record().heldBytes();
     }
     return bytes;
   }

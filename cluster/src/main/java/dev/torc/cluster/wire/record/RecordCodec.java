@@ -1,15 +1,18 @@
 package dev.torc.cluster.wire.record;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.version.CollectionState;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Counter;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.Past;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
@@ -31,7 +34,8 @@ import java.util.List;
  *           [rank]
  *           flags: 1 tombstone, 2 has an expiry, 4 the hlc is not the vector's own, 8 (from format 2 on) the vector has
  *           no entry for the actor, which stands in place of its index, 16 (from format 2 on) has a state, 32 (from
- *           format 2 on) has a counter, 64 (from format 3 on) has a rank that is not its hlc
+ *           format 2 on) has a counter, 64 (from format 3 on) has a rank that is not its hlc, 128 (from format 5
+ *           on; never in a stored record) has only the length of its value
  *
  * rank    = the hlc minus the rank, zigzag
  *
@@ -52,6 +56,7 @@ public final class RecordCodec {
   private static final int HAS_STATE = 16;
   private static final int HAS_COUNTER = 32;
   private static final int HAS_RANK = 64;
+  private static final int OMITTED = 128;
   /** A flag beside the type of a collection. */
   private static final int HAS_ORIGIN = 64;
   private static final ValueType[] TYPES = ValueType.values();
@@ -70,6 +75,17 @@ public final class RecordCodec {
     var record = read(in);
     in.end();
     return record;
+  }
+
+  /** The form in which a store keeps an outline beside its record. */
+  public static byte[] encodeOutline(StoredRecord record) {
+    var out = new ByteWriter(64).inFormat(Format.CURRENT);
+    write(Outlines.of(record, Outlines.SMALL_BYTES), out);
+    return out.toArray();
+  }
+
+  public static StoredRecord readOutline(ByteReader in) {
+    return read(in.inFormat(Format.CURRENT));
   }
 
   public static void write(StoredRecord record, ByteWriter out) {
@@ -165,7 +181,7 @@ public final class RecordCodec {
 
   public static void writeContent(Content content, ByteWriter out) {
     out.u8(flags(content));
-    writeBody(content, out);
+    writeBody(content, flags(content), out);
   }
 
   public static Content readContent(ByteReader in) {
@@ -176,7 +192,8 @@ public final class RecordCodec {
     var dot = sibling.dot();
     int index = version.indexOf(dot.actor());
     long below = dot.hlc() - sibling.rank();
-    int flags = flags(sibling.content()) | (below != 0 ? HAS_RANK : 0);
+    int flags = flags(sibling.content()) | (below != 0 ? HAS_RANK : 0)
+        | (Outlines.isOmitted(sibling) && out.format() > Format.FOURTH ? OMITTED : 0);
     if (index < 0) {
       out.u8(flags | UNLISTED).i64(dot.actor()).i64(dot.hlc());
     } else if (version.hlcAt(index) != dot.hlc()) {
@@ -184,14 +201,15 @@ public final class RecordCodec {
     } else {
       out.u8(flags).varint(index);
     }
-    writeBody(sibling.content(), out);
+    writeBody(sibling.content(), flags, out);
     if (below != 0) {
       out.varint(below << 1 ^ below >> 63);
     }
   }
 
   private static Sibling readSibling(VersionVector version, ByteReader in) {
-    int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK);
+    int flags = flags(in, TOMBSTONE | EXPIRES | OLDER | UNLISTED | HAS_STATE | HAS_COUNTER | HAS_RANK
+        | (in.format() > Format.FOURTH ? OMITTED : 0));
     var dot = (flags & UNLISTED) != 0 ? readUnlisted(flags, version, in) : readListed(flags, version, in);
     var content = readBody(flags, in);
     long zigzag = (flags & HAS_RANK) != 0 ? in.varint() : 0;
@@ -259,7 +277,7 @@ public final class RecordCodec {
     return flags;
   }
 
-  private static void writeBody(Content content, ByteWriter out) {
+  private static void writeBody(Content content, int flags, ByteWriter out) {
     if (content.expiresAtMillis() != Content.NEVER) {
       out.varint(content.expiresAtMillis());
     }
@@ -269,7 +287,9 @@ public final class RecordCodec {
     if (content.counter() != Counter.NONE) {
       CounterCodec.write(content.counter(), out);
     }
-    if (!content.isTombstone() && !content.isCount()) {
+    if ((flags & OMITTED) != 0) {
+      out.varint(content.payload().size());
+    } else if (!content.isTombstone() && !content.isCount()) {
       out.bytes(content.value());
     }
   }
@@ -283,11 +303,22 @@ public final class RecordCodec {
     var counter = (flags & HAS_COUNTER) != 0 ? CounterCodec.read(in) : Counter.NONE;
     boolean tombstone = (flags & TOMBSTONE) != 0;
     try {
-      return new Content(tombstone, tombstone || counter.isCount() ? Bytes.EMPTY : in.bytes(), expiresAtMillis, state,
+      return new Content(tombstone, readPayload(flags, !tombstone && !counter.isCount(), in), expiresAtMillis, state,
           counter);
     } catch (IllegalArgumentException broken) {
       throw new MalformedException(broken.getMessage());
     }
+  }
+
+  private static Payload readPayload(int flags, boolean hasValue, ByteReader in) {
+    if ((flags & OMITTED) == 0) {
+      return hasValue ? in.bytes() : Bytes.EMPTY;
+    }
+    int size = in.intVarint();
+    if (!hasValue || size == 0) {
+      throw new MalformedException("an omitted value of " + size + " bytes, with flags of " + flags);
+    }
+    return new Payload.Omitted(size);
   }
 
   private static void writeState(CollectionState state, ByteWriter out) {

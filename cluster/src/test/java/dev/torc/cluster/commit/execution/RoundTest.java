@@ -10,12 +10,14 @@ import dev.torc.cluster.sim.workload.RandomCommands;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.TinyOutlines;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Element;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.commands.keyspace.MemoryKeyspace;
@@ -63,6 +65,16 @@ class RoundTest {
     for (int seed = 0; seed < SEEDS; seed++) {
       boolean isLocal = seed % 2 == 0;
       new Run(seed, key -> isLocal, "x").check();
+    }
+  }
+
+  @Test
+  void copiesWithoutValuesAnswerAsTheModel() {
+    for (int seed = 0; seed < SEEDS; seed++) {
+      boolean isLocal = seed % 5 < 2;
+      var run = seed % 7 == 0 ? new Run(seed, key -> isLocal, "x") : new Run(seed, key -> isLocal);
+      run.omitsValues = true;
+      run.check();
     }
   }
 
@@ -119,6 +131,7 @@ class RoundTest {
     private final int names;
     private final RandomCommands commands;
     private long nowMillis = 1_000_000;
+    private boolean omitsValues;
 
     Run(long seed, Predicate<Key> isLocal) {
       this(seed, isLocal, List.of("snlhez", "nl", "h", "ez").get((int) (seed % 4)));
@@ -190,8 +203,9 @@ class RoundTest {
         }
         for (var need : Need.together(needs)) {
           var look = (Need.Look) need;
-          var seen = (StoreAnswer.Seen) perform(new StoreStep.Look(look.key(), look.selected()));
-          jobs.forEach(job -> job.fetched().onSeen(look.key(), look.selected(), seen));
+          var seen = (StoreAnswer.Seen) perform(new StoreStep.Look(look.key(), look.selected(),
+              look.isOfValues() ? Outlines.WHOLE : Outlines.LARGE_BYTES));
+          jobs.forEach(job -> job.fetched().onSeen(look, seen));
         }
       }
       throw new AssertionError(
@@ -233,7 +247,8 @@ class RoundTest {
     }
 
     private StoreAnswer perform(StoreStep step) {
-      return store.perform(List.of(step), now()).getFirst();
+      var answer = store.perform(List.of(step), now()).getFirst();
+      return omitsValues ? TinyOutlines.of(step, answer) : answer;
     }
 
     private Moment now() {

@@ -15,6 +15,7 @@ import dev.torc.cluster.version.Dot;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -53,10 +54,15 @@ public final class StoreMutants {
     @Override
     public StoreAnswer perform(MemoryReplicaStore store, StoreStep step, Moment now) {
       if (step instanceof StoreStep.Merge merge) {
-        store.records().computeIfPresent(merge.key(), (key, held) -> held.isPlain()
-            && merge.incoming().version().covers(held.siblings().getFirst().dot()) ? held.outline() : held);
+        store.records().computeIfPresent(merge.key(), (key, held) -> held.siblings().size() == 1
+            && merge.incoming().version().covers(held.siblings().getFirst().dot()) ? emptied(held) : held);
       }
       return super.perform(store, step, now);
+    }
+
+    private static StoredRecord emptied(StoredRecord held) {
+      var only = held.siblings().getFirst();
+      return new StoredRecord(held.version(), List.of(only.with(only.content().with(Bytes.EMPTY))));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.protocol.command.option;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.Payload;
 import dev.torc.protocol.Xxh3;
 import java.util.Optional;
 
@@ -43,15 +44,15 @@ public record Condition(Kind kind, Bytes operand) {
   }
 
   /** @param current the current value; empty if the key does not exist */
-  public boolean holds(Optional<Bytes> current) {
+  public boolean holds(Optional<? extends Payload> current) {
     return switch (kind) {
       case ALWAYS -> true;
       case NX -> current.isEmpty();
       case XX -> current.isPresent();
-      case IFEQ -> current.isPresent() && current.get().equals(operand);
-      case IFNE -> current.isEmpty() || !current.get().equals(operand);
-      case IFDEQ -> current.isPresent() && Xxh3.hash(current.get()) == digest();
-      case IFDNE -> current.isEmpty() || Xxh3.hash(current.get()) != digest();
+      case IFEQ -> current.isPresent() && current.get().isEqualTo(operand);
+      case IFNE -> current.isEmpty() || !current.get().isEqualTo(operand);
+      case IFDEQ -> current.isPresent() && Xxh3.hash(current.get().bytes()) == digest();
+      case IFDNE -> current.isEmpty() || Xxh3.hash(current.get().bytes()) != digest();
     };
   }
 

@@ -132,8 +132,8 @@ class HashCommandTest {
   void aReplyOfNamedFieldsKeepsTheirOrder() {
     var values = List.of(Optional.of(Bytes.of("xyz")), Optional.<Bytes>empty());
     assertThat(resp2(new HashCommand.MGet(K, List.of(A, B)).reply(values))).isEqualTo("*2 $3 xyz $-1");
-    assertThat(resp2(new HashCommand.StrLen(K, A).reply(values))).isEqualTo(":3");
-    assertThat(resp2(new HashCommand.Exists(K, A).reply(values.subList(1, 2)))).isEqualTo(":0");
+    assertThat(resp2(new HashCommand.StrLen(K, A).reply(Optional.of(3)))).isEqualTo(":3");
+    assertThat(resp2(new HashCommand.Exists(K, A).reply(Optional.empty()))).isEqualTo(":0");
   }
 
   @Test

@@ -1,0 +1,15 @@
+package dev.torc.cluster.storage;
+
+import dev.torc.cluster.version.Outlines;
+
+/**
+ * A {@link StoreStep} whose answer has records, and that may ask for their {@link Outlines}. A node of format 4 sends
+ * whole records all the same. A store limits the bytes of its answers in both cases.
+ */
+public interface ReadStep {
+  /** The answer omits each larger value; {@link Outlines#WHOLE} for none. */
+  int outlineAboveBytes();
+
+  /** The same step with another threshold. */
+  StoreStep outlining(int aboveBytes);
+}
