@@ -22,6 +22,7 @@ import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.GeoCommand;
+import dev.torc.protocol.command.HashCommand;
 import dev.torc.protocol.command.SetCommand;
 import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.StreamCommand;
@@ -40,6 +41,8 @@ import java.util.function.Consumer;
  *
  * <ul>
  * <li>LTRIM, XTRIM and similar removals go on as further requests. So they are not atomic.
+ * <li>HEXPIRE and HPERSIST write the values of their fields again. They go on with fewer fields at a time, and are not
+ * atomic either.
  * <li>A command that replaces a key stages the elements, and publishes them atomically. If that fails because a source
  * has changed, it runs as a transaction, which takes more elements than a single command.
  * <li>A command that adds more bytes than a batch takes is a merged write.
@@ -89,6 +92,8 @@ final class LargeCommands {
     switch (call.command) {
       case StreamCommand.Add add when first.rest().isPresent() -> trimAfter(call, add, ProgramReplies.of(first));
       case Command trim when first.rest().isPresent() -> trim(call, first, 0);
+      case HashCommand.Expire expire -> new FieldParts(call, expire.fields()).goOn(first);
+      case HashCommand.Persist persist -> new FieldParts(call, persist.fields()).goOn(first);
       case StrongCommand.Rename rename ->
         copy(call, true, rename.onlyIfAbsent(), rename.onlyIfAbsent() ? RespValue.ONE : RespValue.OK, "rename");
       case StrongCommand.Move move -> copy(call, true, true, RespValue.ONE, "move");
@@ -143,7 +148,7 @@ final class LargeCommands {
     }, error -> call.place.answer(id));
   }
 
-  private static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
+  static void send(Call call, Program.Work program, Consumer<ProgramResult> onResult,
       Consumer<Outcome> onError) {
     call.place.send(call.work.with(program), onResult, onError);
   }
