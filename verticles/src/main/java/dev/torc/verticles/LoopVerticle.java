@@ -2,6 +2,7 @@ package dev.torc.verticles;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
+import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
@@ -9,6 +10,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.time.HybridClock;
@@ -128,7 +130,7 @@ final class LoopVerticle extends VerticleBase {
     return peerServer.listen(config.peer().port(), config.bind()).onSuccess(listening -> {
       node.shared().follow(context, this::onView);
       if (!tasks.isEmpty()) {
-        node.shared().carry(context, links::send);
+        node.shared().carry(this::post);
         vertx.setPeriodic(NodeSentinel.TICK_MILLIS, timer -> node.sentinel().onTick(links::isLive));
         node.notifications().invalidations().start(context, this::lateWrites);
       }
@@ -138,6 +140,17 @@ final class LoopVerticle extends VerticleBase {
   private long lateWrites() {
     return node.rounds().repaired() + node.events().of(Effect.Event.HINT_REPLAYED)
         + node.events().of(Effect.Event.HINT_HANDED_OVER);
+  }
+
+  /** From any thread. Beyond the limit, a client's message is lost, as it is on a link that is full. */
+  private void post(List<NodeId> nodes, PeerMessage message) {
+    var published = node.memory().published();
+    boolean isOfClient = message instanceof PeerMessage.Notice it
+        && (it.subject() == PeerMessage.Subject.CHANNEL || it.subject() == PeerMessage.Subject.SHARD);
+    if (!isOfClient || !published.isFull()) {
+      var sending = published.counted(Bundles.bytes(message), () -> nodes.forEach(to -> links.send(to, message)));
+      context.runOnContext(nothing -> sending.run());
+    }
   }
 
   private void onNotice(PeerMessage.Notice it) {

@@ -104,7 +104,7 @@ public final class TorcNode {
     this.vertx = vertx;
     this.state = state;
     this.listener = listener;
-    this.relay = new LoopRelay(state.config().loops().eventLoops());
+    this.relay = new LoopRelay(state.config().loops().eventLoops(), state.memory().relayed());
     this.interpreter = new NodeInterpreter(state, new Scripts(state.config().memory().heap().compiledScriptsBytes()));
   }
 

@@ -99,7 +99,7 @@ public final class CommandRunner implements CommandHandler {
     this.users = new AclCommands(node.shared(), context, node.clients().denials());
     this.server = new ServerCommands(vertx, node, users, policies, stop);
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
-    this.messages = new PubSubCommands(vertx, node.clients(), node.shared());
+    this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
     this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
   }
 

@@ -1,5 +1,6 @@
 package dev.torc.verticles.gossip;
 
+import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.topology.CouncilState;
@@ -31,11 +32,9 @@ public final class SharedView {
   private volatile CouncilState council = CouncilState.NONE;
   private volatile Receiver receiver;
   private volatile Topologies topologies;
-  private volatile Outlet outlet;
+  private volatile BiConsumer<List<NodeId>, PeerMessage> outlet = (nodes, lost) -> {};
 
   private record Receiver(Context context, Predicate<PolicyChange> changes) {}
-
-  private record Outlet(Context context, BiConsumer<NodeId, PeerMessage> send) {}
 
   private record Follower(Context context, Consumer<ClusterView> listener) {}
 
@@ -101,17 +100,14 @@ public final class SharedView {
     receiver = new Receiver(context, changes);
   }
 
-  /** From now on, {@code messages} about the topology leave through one event loop. */
-  public void carry(Context context, BiConsumer<NodeId, PeerMessage> messages) {
-    outlet = new Outlet(context, messages);
+  /** From now on, messages about the topology and notices leave here. Any thread may call it. */
+  public void carry(BiConsumer<List<NodeId>, PeerMessage> messages) {
+    outlet = messages;
   }
 
   /** Sends a message that needs no answer. It is lost if the node cannot be reached. */
   public void post(NodeId to, PeerMessage message) {
-    var way = outlet;
-    if (way != null) {
-      way.context.runOnContext(nothing -> way.send.accept(to, message));
-    }
+    outlet.accept(List.of(to), message);
   }
 
   /**
@@ -121,8 +117,10 @@ public final class SharedView {
    */
   public int postToAll(PeerMessage.Notice notice) {
     var others = current.members().stream().filter(it -> !it.id().equals(current.self().id())
-        && current.isAlive(it.id())).toList();
-    others.forEach(member -> post(member.id(), notice));
+        && current.isAlive(it.id())).map(Member::id).toList();
+    if (!others.isEmpty()) {
+      outlet.accept(others, notice);
+    }
     return others.size();
   }
 

@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.commit.execution.Round;
 import dev.torc.cluster.coordination.Coordinator;
+import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
@@ -35,6 +36,9 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private static final Logger LOG = LoggerFactory.getLogger(CoordinatorShell.class);
   /** After an exception in the coordinator, the requests that it has not touched get this time for their outcomes. */
   private static final long AFTER_FAULT_MILLIS = 3_000;
+
+  /** The reads of all loops together may hold so many times what one request may fetch. */
+  private static final int HELD_FOR_FETCHED = 2;
 
   private final Coordinator coordinator;
   private final StoreLinks stores;
@@ -90,6 +94,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     load = loops.load().new Meter();
     executor = new ExecutorThread(number, engine, interpreter);
     stores.connect(engine);
+    coordinator.limitValues(HELD_FOR_FETCHED * fetchedBytes / loops.size());
     coordinator.executor().share(number, loops.size(), fetchedBytes);
   }
 
@@ -98,8 +103,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   /** A message of another event loop of this node. From any thread. */
-  void onRelayed(long origin, PeerMessage message) {
-    LoopTurn.later(context, () -> onPeerMessage(origin, message));
+  void onRelayed(long origin, PeerMessage message, Handover handover) {
+    LoopTurn.later(context, handover.counted(Bundles.bytes(message), () -> onPeerMessage(origin, message)));
   }
 
   private void beginRound() {
@@ -223,7 +228,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private void perform(Supplier<List<Effect>> event) {
     try {
       perform(event.get());
-      if (!isRoundDue && coordinator.wantsRound()) {
+      if (!isRoundDue && coordinator.wantsRound() && (relay == null || !relay.isBehind())) {
         isRoundDue = true;
         turn.atEnd(this::beginRound);
       }

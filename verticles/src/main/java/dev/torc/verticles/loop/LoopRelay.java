@@ -14,8 +14,11 @@ public final class LoopRelay {
   private final AtomicReferenceArray<CoordinatorShell> loops;
   private final AtomicInteger joined = new AtomicInteger();
   private final ExecutorLoad load;
+  private final Handover handover;
 
-  public LoopRelay(int loops) {
+  /** @param handover counts the messages that wait */
+  public LoopRelay(int loops, Handover handover) {
+    this.handover = handover;
     this.loops = new AtomicReferenceArray<>(loops);
     this.load = new ExecutorLoad(loops);
   }
@@ -35,6 +38,11 @@ public final class LoopRelay {
     return number;
   }
 
+  /** A reply cannot be refused. So the executors begin no round while this holds. */
+  boolean isBehind() {
+    return handover.isBehind();
+  }
+
   static boolean isOfLoop(long origin) {
     return origin < 0;
   }
@@ -44,15 +52,15 @@ public final class LoopRelay {
       together.parts().forEach(part -> send(from, part, undelivered));
     } else if (message instanceof PeerMessage.Forward forward && forward.request() instanceof Request.Execute request) {
       var to = loops.get(request.anchor() % loops.length());
-      if (to == null) {
+      if (to == null || handover.isFull()) {
         undelivered.accept(forward.id());
       } else {
-        to.onRelayed(-1 - from, message);
+        to.onRelayed(-1 - from, message, handover);
       }
     }
   }
 
   void answer(long origin, PeerMessage message) {
-    loops.get((int) (-1 - origin)).onRelayed(origin, message);
+    loops.get((int) (-1 - origin)).onRelayed(origin, message, handover);
   }
 }

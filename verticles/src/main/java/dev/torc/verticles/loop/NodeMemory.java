@@ -16,13 +16,17 @@ import java.util.SequencedMap;
  * @param toPeers large messages that wait to be sent
  * @param sizes the expected sizes of values
  * @param kept what connections keep between their commands: transactions, channels, watched keys and names
+ * @param published messages that wait for the event loop of their listeners, or for the one that sends them to peers
+ * @param relayed ordered requests and their replies that wait for another event loop
  */
 public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
-    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept) implements ReadSizes {
+    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept, Handover published,
+    Handover relayed) implements ReadSizes {
   /** Connections may keep three quarters of the limit for commands. */
   public NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
       ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes) {
-    this(commands, ahead, replies, elements, fromPeers, toPeers, sizes, new ByteBudget(commands.limitBytes() / 4 * 3));
+    this(commands, ahead, replies, elements, fromPeers, toPeers, sizes, new ByteBudget(commands.limitBytes() / 4 * 3),
+        new Handover(commands.limitBytes()), new Handover(commands.limitBytes()));
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.torc.verticles.loop;
 
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -200,6 +201,15 @@ final class ShardLink {
 
   /** Runs on the thread of the shard, or on this loop if the cache had all answers. */
   private void answer(long[] batchTickets, List<StoreAnswer> done, Answers to) {
-    LoopTurn.later(context, () -> to.accept(batchTickets, done));
+    long waiting = AnswerSizes.of(done);
+    if (waiting <= ByteBudget.LARGE_BYTES) {
+      LoopTurn.later(context, () -> to.accept(batchTickets, done));
+      return;
+    }
+    shard.onUndelivered(waiting);
+    LoopTurn.later(context, () -> {
+      shard.onUndelivered(-waiting);
+      to.accept(batchTickets, done);
+    });
   }
 }

@@ -224,7 +224,7 @@ public final class KeyspaceCommands {
   }
 
   /**
-   * Leaves out the keys of other types. Each read returns the whole value, so only some keys are read at a time.
+   * Leaves out the keys of other types. Only some keys are read at a time.
    *
    * @param found the keys of this type among those before
    */
@@ -241,7 +241,8 @@ public final class KeyspaceCommands {
               .forEach(i -> found.add(next.get(i)));
           ofType(type, keys.subList(next.size(), keys.size()), found, reply, then);
         });
-    shell.requestAll(next.stream().map(key -> new Request.Read(key, Level.SLOPPY)).toList(), types::onOutcome);
+    shell.requestAll(next.stream().map(key -> new Request.Read(key, Level.SLOPPY).withoutValues()).toList(),
+        types::onOutcome);
   }
 
   private void flush(int database, boolean async, ConnectionTerms by, Consumer<RespValue> reply) {

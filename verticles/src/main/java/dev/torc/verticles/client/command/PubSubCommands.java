@@ -9,6 +9,7 @@ import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.gossip.SharedView;
+import dev.torc.verticles.loop.Handover;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;
 import java.util.Optional;
@@ -30,8 +31,10 @@ public final class PubSubCommands {
   private final Channels channels;
   private final Census census;
   private final SharedView shared;
+  private final Handover published;
 
-  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared) {
+  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared, Handover published) {
+    this.published = published;
     this.vertx = vertx;
     this.channels = clients.channels();
     this.census = clients.census();
@@ -47,9 +50,9 @@ public final class PubSubCommands {
         // The count comes first, because a client may stop listening when it gets the message.
         var receivers = census.reply(publish, Optional.of(shared));
         publish(publish);
-        answer(receivers, reply);
+        answer(receivers, count -> afterHandover(count, reply));
       }
-      case PubSubCommand.Publish publish -> reply.accept(publish(publish));
+      case PubSubCommand.Publish publish -> afterHandover(publish(publish), reply);
       default ->
         answer(census.reply(command, connection.isClusterClient() ? Optional.empty() : Optional.of(shared)), reply);
     }
@@ -61,6 +64,16 @@ public final class PubSubCommands {
         publish.kind() == Kind.SHARD ? PeerMessage.Subject.SHARD : PeerMessage.Subject.CHANNEL, publish.channel(),
         publish.message()));
     return RespValue.integer(channels.deliver(publish));
+  }
+
+  /** A command holds its memory until its reply. So publishers slow down while other event loops are behind. */
+  private void afterHandover(RespValue count, Consumer<RespValue> reply) {
+    if (published.isBehind()) {
+      var again = Scopes.<Long>nextStep(timer -> afterHandover(count, reply));
+      vertx.setTimer(1, again::accept);
+    } else {
+      reply.accept(count);
+    }
   }
 
   private void answer(CompletableFuture<RespValue> counted, Consumer<RespValue> reply) {

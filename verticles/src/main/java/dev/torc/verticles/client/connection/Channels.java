@@ -80,12 +80,13 @@ public final class Channels {
         }
       });
     }
-    deliveries.removeIf(delivery -> isLeftOut.test(delivery.to));
+    deliveries.removeIf(delivery -> isLeftOut.test(delivery.to) || lags(delivery.to));
     deliveries.forEach(delivery -> delivery.message.retain());
     var byLoop = new LinkedHashMap<ClientLoop, List<Delivery>>();
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())
         .add(delivery));
-    byLoop.forEach((loop, its) -> loop.deliver(() -> its.forEach(it -> it.to.deliver(it.kind, it.name, it.message))));
+    byLoop.forEach((loop, its) -> loop.deliver(publish.message().size() + SharedMessage.EACH_BYTES * its.size(),
+        () -> its.forEach(it -> it.to.deliver(it.kind, it.name, it.message))));
     return deliveries.size();
   }
 
@@ -104,17 +105,24 @@ public final class Channels {
       if (!matcher.isExhausted()) {
         return matches;
       }
-      expel(client, channel);
+      expel(client, "matching its patterns with a channel of " + channel.size() + " bytes takes too many steps");
     }
     return false;
   }
 
-  /** The client's event loop may be busy, so its patterns are skipped until that loop has closed it. */
-  private void expel(ClientConnection client, Bytes channel) {
+  /** A listener whose event loop takes no further message would miss one, so it is disconnected. */
+  private boolean lags(ClientConnection client) {
+    if (client.loop().lags()) {
+      expel(client, "its event loop is behind with messages of more bytes than client.input-limit");
+    }
+    return !expelled.isEmpty() && expelled.contains(client);
+  }
+
+  /** The client's event loop may be busy, so the client gets no message until that loop has closed it. */
+  private void expel(ClientConnection client, String reason) {
     if (expelled.add(client)) {
       client.loop().run(() -> {
-        LOG.info("closing {}: matching its patterns with a channel of {} bytes takes too many steps",
-            client.session().address, channel.size());
+        LOG.info("closing {}: {}", client.session().address, reason);
         client.drop();
         expelled.remove(client);
       });

@@ -11,6 +11,7 @@ import dev.torc.verticles.client.meter.HotKeys;
 import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
+import dev.torc.verticles.loop.Handover;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.security.RefusalLog;
@@ -45,6 +46,7 @@ public final class ClientLoop {
   private final List<NetServer> servers = new ArrayList<>();
   private final Context context;
   private final Queue<Runnable> deliveries = new LinkedBlockingQueue<>();
+  private final Handover undelivered;
   private final ClientSettings limits;
   private final RespLimits respLimits;
   private final ClientRegistry clients;
@@ -83,6 +85,7 @@ public final class ClientLoop {
     this.meters = meters;
     this.turn = turn;
     this.memory = memory;
+    this.undelivered = new Handover(memory.commands().limitBytes());
   }
 
   /** The first says whether this loop is cut off from its peers, the second whether Sentinels send clients here. */
@@ -200,9 +203,14 @@ public final class ClientLoop {
   }
 
   /** Passes messages to connections of this loop. From any thread. */
-  void deliver(Runnable delivery) {
-    deliveries.add(delivery);
+  void deliver(long bytes, Runnable delivery) {
+    deliveries.add(memory.published().counted(bytes, undelivered.counted(bytes, delivery)));
     run(this::takeDelivery);
+  }
+
+  /** Whether so many messages wait for this loop that its listeners count as lagging. From any thread. */
+  boolean lags() {
+    return undelivered.isFull();
   }
 
   /** Before a client stops listening, it gets the messages that were published so far. */

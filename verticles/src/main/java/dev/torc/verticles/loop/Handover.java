@@ -1,0 +1,39 @@
+package dev.torc.verticles.loop;
+
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The bytes of messages that wait for an event loop. Its own queue has no limit, and it may be slower than the loops
+ * that fill it. Any thread may use this class.
+ */
+public final class Handover {
+  /** What a task takes beside its message. */
+  private static final long EACH_BYTES = 200;
+
+  /** A source that can wait does so at this part of the limit. So only those that cannot reach the limit. */
+  private static final int PART_FOR_PAUSE = 4;
+
+  private final long limitBytes;
+  private final AtomicLong waitingBytes = new AtomicLong();
+
+  public Handover(long limitBytes) {
+    this.limitBytes = limitBytes;
+  }
+
+  /** The task for the other loop. The bytes count until it begins. */
+  public Runnable counted(long bytes, Runnable task) {
+    waitingBytes.addAndGet(EACH_BYTES + bytes);
+    return () -> {
+      waitingBytes.addAndGet(-EACH_BYTES - bytes);
+      task.run();
+    };
+  }
+
+  /** Whether the sources should pause. */
+  public boolean isBehind() {
+    return waitingBytes.get() > limitBytes / PART_FOR_PAUSE;
+  }
+
+  /** Whether further messages are refused. */
+  public boolean isFull() { return waitingBytes.get() > limitBytes; }
+}
