@@ -30,11 +30,11 @@ class LargeDataTest {
   private static final String SHAPE = System.getProperty("memory.shape", "");
   private static final String COMMAND = System.getProperty("memory.command", "");
   private static final String PATH = System.getProperty("memory.path", "");
-  private static final boolean IS_SAMPLE = !TestSize.IS_FULL && COMMAND.isEmpty();
-  /** The sample has these shapes, and one that the seed draws. */
+  private static final boolean HAS_FEW_SHAPES = !TestSize.IS_FULL && COMMAND.isEmpty();
+  /** The short size has these shapes, and one that the seed draws. */
   private static final String PINNED_SHAPES = "slot-string|one-(hash|list|stream)";
-  /** The cases of each shape in the sample, beside the pinned ones. They are not expensive. */
-  private static final int DRAWN_CASES = 6;
+  /** So many cases of each shape are drawn from those that are not expensive. */
+  private static final int CHEAP_CASES = TestSize.of(6, 20);
   /** Commands that touch keys without naming them. */
   private static final Set<String> ON_ALL_KEYS = Set.of("flushall", "flushdb", "scan", "keys", "randomkey", "dbsize",
       "multi", "exec", "cluster|countkeysinslot", "cluster|getkeysinslot", "kv.size", "kv.scan", "kv.once");
@@ -72,7 +72,7 @@ class LargeDataTest {
   }
 
   private static List<Shape> shapes() {
-    if (!SHAPE.isEmpty() || !IS_SAMPLE) {
+    if (!SHAPE.isEmpty() || !HAS_FEW_SHAPES) {
       return Shape.matching(SHAPE.isEmpty() ? ".*" : SHAPE);
     }
     var others = Shape.matching("(?!" + PINNED_SHAPES + ").*");
@@ -86,20 +86,20 @@ class LargeDataTest {
         .filter(form -> COMMAND.isEmpty() || form.template().matches("(?i)(" + COMMAND + ")( .*)?"))
         .flatMap(form -> (PATH.isEmpty() ? Case.onDrawnPaths(shape, form) : Case.onAllPaths(shape, form)).stream())
         .filter(tried -> Pattern.compile(PATH).matcher(tried.path()).find()).toList();
-    return (IS_SAMPLE ? sample(shape, cases) : cases).stream().sorted(
+    return (COMMAND.isEmpty() ? sample(shape, cases) : cases).stream().sorted(
         Comparator.comparing((Case tried) -> tried.form().has('x')).thenComparing(tried -> !tried.form().onlyReads()))
         .toList();
   }
 
-  /** A shape that is not pinned gets one expensive case by the seed. */
+  /** The pinned cases, and some cheap and some expensive ones that the seed draws. */
   private static List<Case> sample(Shape shape, List<Case> cases) {
     var drawn = new ArrayList<>(cases);
     Collections.shuffle(drawn, new Random(Scale.SEED));
-    var cheap = drawn.stream().filter(tried -> !tried.form().has('x')).limit(DRAWN_CASES);
-    var expensive = shape.toString().matches(PINNED_SHAPES)
-        ? cases.stream().filter(Case::isPinned)
-        : drawn.stream().filter(tried -> tried.form().has('x')).limit(1);
-    return Stream.concat(cheap, expensive).distinct().toList();
+    boolean isPinned = shape.toString().matches(PINNED_SHAPES);
+    var cheap = drawn.stream().filter(tried -> !tried.form().has('x')).limit(CHEAP_CASES);
+    var expensive = drawn.stream().filter(tried -> tried.form().has('x')).limit(TestSize.of(isPinned ? 0 : 1, 2));
+    var pinned = cases.stream().filter(tried -> isPinned && tried.isPinned());
+    return Stream.of(cheap, expensive, pinned).flatMap(some -> some).distinct().toList();
   }
 
   private void run(Case tried, RedisServer redis) {
