@@ -170,12 +170,11 @@ class LargeDataUpkeepTest {
     nodes.awaitService();
   }
 
+  /** The step continues after a wrong answer. */
   private void ask(String template) {
     System.out.println("      " + shape + " | hints | " + template);
     var faults = new Trial(twins, new Case(shape, Form.parse(". s " + template), Mode.ALONE, Level.SLOPPY, false))
         .run();
-    if (!faults.isEmpty()) {
-      throw new AssertionError(template + ": " + faults);
-    }
+    faults.forEach(fault -> findings.add(shape + " | hints | " + template + ": " + fault));
   }
 }
