@@ -37,6 +37,7 @@ import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.gossip.TopologyRequest;
 import dev.torc.verticles.http.ReadProbe;
 import dev.torc.verticles.loop.CoordinatorShell;
+import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.LoopMachines;
 import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.loop.LoopTurn;
@@ -130,7 +131,8 @@ final class LoopVerticle extends VerticleBase {
     return peerServer.listen(config.peer().port(), config.bind()).onSuccess(listening -> {
       node.shared().follow(context, this::onView);
       if (!tasks.isEmpty()) {
-        node.shared().carry(this::post);
+        var unsent = new LoopBacklog(2 * node.memory().commands().limitBytes());
+        node.shared().carry((nodes, message) -> post(unsent, nodes, message));
         vertx.setPeriodic(NodeSentinel.TICK_MILLIS, timer -> node.sentinel().onTick(links::isLive));
         node.notifications().invalidations().start(context, this::lateWrites);
       }
@@ -143,12 +145,13 @@ final class LoopVerticle extends VerticleBase {
   }
 
   /** From any thread. Beyond the limit, a client's message is lost, as it is on a link that is full. */
-  private void post(List<NodeId> nodes, PeerMessage message) {
-    var published = node.memory().published();
+  private void post(LoopBacklog unsent, List<NodeId> nodes, PeerMessage message) {
     boolean isOfClient = message instanceof PeerMessage.Notice it
         && (it.subject() == PeerMessage.Subject.CHANNEL || it.subject() == PeerMessage.Subject.SHARD);
-    if (!isOfClient || !published.isFull()) {
-      var sending = published.counted(Bundles.bytes(message), () -> nodes.forEach(to -> links.send(to, message)));
+    if (!isOfClient || !unsent.isFull()) {
+      long bytes = Bundles.bytes(message);
+      var sending = node.memory().published().counted(bytes,
+          unsent.counted(bytes, () -> nodes.forEach(to -> links.send(to, message))));
       context.runOnContext(nothing -> sending.run());
     }
   }

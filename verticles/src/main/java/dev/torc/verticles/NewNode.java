@@ -61,7 +61,7 @@ final class NewNode implements AutoCloseable {
       write();
     }
     slot = key.slot();
-    bytes += record.valueBytes();
+    bytes += key.bytes().size() + record.valueBytes();
     keys += key.database() < Key.DATABASES && record.isLive(clock.now().wallMillis()) ? 1 : 0;
     waiting.add(new StoreStep.Merge(key, record));
   }

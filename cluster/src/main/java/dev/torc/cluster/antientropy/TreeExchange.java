@@ -30,8 +30,8 @@ import java.util.function.BiConsumer;
  *
  * <p>
  * The walk goes down before it goes sideways, and pauses while many keys wait for their second look. So it needs little
- * memory even if all keys differ. The second look reads outlines, and large records then travel one at a time. All
- * requests are paced, and new ones start only in {@link #onTick}.
+ * memory even if all keys differ. The second look reads outlines, and large records then travel in pieces. All requests
+ * are paced, and new ones start only in {@link #onTick}.
  */
 final class TreeExchange implements LeafLook.Exchange {
   static final long SECOND_LOOK_MILLIS = 1_000;

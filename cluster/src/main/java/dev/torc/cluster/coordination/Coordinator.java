@@ -455,9 +455,11 @@ public final class Coordinator {
 
   /** Only a read can be refused afterwards. */
   private StoreAnswer admitted(Call.OfOperation call, StoreAnswer answer, CoordinatorEvent event) {
-    return call.step() instanceof ReadStep
-        ? values.admit(call.operation().holder(event), answer, AnswerSizes.of(answer))
-        : answer;
+    if (!(call.step() instanceof ReadStep read)) {
+      return answer;
+    }
+    var outlined = event.format() > Format.FOURTH ? answer : read.outlined(answer);
+    return values.admit(call.operation().holder(event), outlined, AnswerSizes.of(outlined));
   }
 
   /** The request stays open until the answer counts. */

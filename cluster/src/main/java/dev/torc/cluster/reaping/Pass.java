@@ -22,7 +22,7 @@ final class Pass {
   static final int LARGE_PAGE = 4;
   private static final int PART_WITH_PAUSES = 10;
 
-  private static final int BYTES_OF_A_KEY = 4 << 10;
+  private static final int KEY_UNIT_BYTES = 4 << 10;
 
   interface Ended {
     void on();
@@ -94,7 +94,7 @@ final class Pass {
 
   /** An element with a long name counts as several keys. */
   private static int weight(Key key) {
-    return 1 + key.bytes().size() / BYTES_OF_A_KEY;
+    return 1 + key.bytes().size() / KEY_UNIT_BYTES;
   }
 
   private void onDone(Key key, TaskContext context) {

@@ -12,4 +12,16 @@ public interface ReadStep {
 
   /** The same step with another threshold. */
   StoreStep outlining(int aboveBytes);
+
+  /** The answer as a node of format 5 gives it. So the records of equal replicas are equal. */
+  default StoreAnswer outlined(StoreAnswer answer) {
+    int aboveBytes = outlineAboveBytes();
+    return switch (answer) {
+      case StoreAnswer.Held it -> new StoreAnswer.Held(Outlines.of(it.record(), aboveBytes));
+      case StoreAnswer.HeldPage it -> new StoreAnswer.HeldPage(Outlines.of(it.record(), aboveBytes), it.lastPlace());
+      case StoreAnswer.Seen it ->
+        new StoreAnswer.Seen(Outlines.of(it.record(), aboveBytes), it.summary(), it.lastPlace(), it.survey());
+      default -> answer;
+    };
+  }
 }

@@ -351,11 +351,11 @@ public sealed interface StoreStep
           && supersedesOmitted(outline);
     }
 
-    /** A publication keeps the values of an element, and each write keeps those of a publication. */
+    /** A publication keeps the values of an element, and each write keeps those that are hidden. */
     @Override
     public boolean isEnough(Bytes id, StoredRecord outline) {
       return hidden.isEmpty() && content.collection().strong().size() == 0 && supersedesOmitted(outline)
-          && Outlines.allOmitted(outline, omitted -> !omitted.content().isPublished());
+          && Outlines.allOmitted(outline, omitted -> !omitted.content().isHidden(content.collection().deleted()));
     }
 
     private boolean supersedesOmitted(StoredRecord outline) {

@@ -58,7 +58,7 @@ class SessionRulesTest {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 1));
     var before = rules.before(KEY, Terms.of(Level.STRONG)).orElseThrow();
     assertThat(before.level()).isEqualTo(Level.QUORUM);
-    assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3));
+    assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3).withoutValues(1));
     rules.learn(before, found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT, Content.of(Bytes.of("v"))), 2));
     assertThat(rules.before(KEY, Terms.of(Level.STRONG))).isEmpty();
   }

@@ -94,9 +94,12 @@ public final class Bits {
 
   private static void combine(Operation operation, byte[] source, byte[] result) {
     for (int i = 0; i < source.length; i++) {
-      result[i] = (byte) (operation == Operation.AND
-          ? result[i] & source[i]
-          : operation == Operation.OR ? result[i] | source[i] : result[i] ^ source[i]);
+      result[i] = (byte) switch (operation) {
+        case AND -> result[i] & source[i];
+        case OR -> result[i] | source[i];
+        case XOR -> result[i] ^ source[i];
+        case NOT -> throw new IllegalArgumentException("NOT has one source");
+      };
     }
   }
 }

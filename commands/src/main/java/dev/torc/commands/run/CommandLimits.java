@@ -6,7 +6,7 @@ package dev.torc.commands.run;
  * @param maxElements how many elements a command may copy, store or trim
  */
 public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElements) {
-  private static final long PART_BYTES = 1 << 20;
+  private static final long PART_BYTES = 16 << 20;
 
   public CommandLimits(int maxValueBytes, long maxReadBytes) {
     this(maxValueBytes, maxReadBytes, Integer.MAX_VALUE);
@@ -14,7 +14,7 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
 
   /** The bytes of names after which a removal leaves a {@link Rest}. It does so only if its elements are limited. */
   public long maxPartBytes() {
-    return maxElements == Integer.MAX_VALUE ? Long.MAX_VALUE : Math.min(PART_BYTES, maxReadBytes / 8);
+    return maxElements == Integer.MAX_VALUE ? Long.MAX_VALUE : Math.min(PART_BYTES, maxReadBytes / 4 * 3);
   }
 
   public CommandLimits withElements(int most) {

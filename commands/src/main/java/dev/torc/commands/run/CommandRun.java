@@ -23,12 +23,15 @@ import java.util.stream.Stream;
 public final class CommandRun {
   /** The memory of a value in a reply, beside its bytes. */
   private static final int EACH_BYTES = 128;
+  /** After a command has removed so many bytes of expired fields, it leaves those of further hashes to later ones. */
+  private static final long ENOUGH_EXPIRED_BYTES = 1 << 20;
 
   private final Keyspace keyspace;
   private final CommandInput input;
   private final CommandLimits limits;
   private final List<KeyspaceEvent> events = new ArrayList<>();
   private long readBytes;
+  private long expiredBytes;
   private boolean hasTooManyElements;
   private Optional<Rest> rest = Optional.empty();
   private List<Long> lastIds = List.of();
@@ -80,6 +83,16 @@ public final class CommandRun {
       return true;
     }
     var fields = new OpenCollection(this, hash, ValueType.HASH, true);
+    if (expiredBytes >= ENOUGH_EXPIRED_BYTES) {
+      boolean hasLiveField = expired.size() < fields.count();
+      if (!hasLiveField) {
+        fields.emit("hexpired");
+        keyspace.remove(hash);
+        emit("del", hash);
+      }
+      return hasLiveField;
+    }
+    expiredBytes += expired.stream().mapToLong(name -> EACH_BYTES + name.size()).sum();
     expired.forEach(fields::remove);
     fields.onChanged("hexpired");
     return fields.exists();

@@ -15,6 +15,7 @@ import dev.torc.protocol.command.option.ExpireRule;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -71,10 +72,11 @@ public record Hashes(CommandRun run) {
   /** The command gets the drawn fields, and returns all of them. */
   private RespValue random(OpenCollection hash, HashCommand.RandomField random) {
     var names = hash.withoutValues().draw(random.draw().orElse(new Draw(1))).stream().map(KeyElement::name).toList();
-    var values = random.withValues() ? values(hash, names) : null;
+    var values = random.withValues()
+        ? values(hash, names)
+        : Collections.nCopies(names.size(), Optional.of(Bytes.EMPTY));
     var drawn = IntStream.range(0, names.size())
-        .mapToObj(i -> new HashCommand.Field(names.get(i), values == null ? Bytes.EMPTY : values.get(i).orElseThrow()))
-        .toList();
+        .mapToObj(i -> new HashCommand.Field(names.get(i), values.get(i).orElseThrow())).toList();
     return new HashCommand.RandomField(random.key(), random.draw().map(same -> new Draw(drawn.size())),
         random.withValues()).reply(drawn, run.input().random());
   }

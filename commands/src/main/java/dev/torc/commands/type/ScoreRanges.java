@@ -53,7 +53,7 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
     if (range instanceof MemberRange.ByIndex(var ranks)) {
       int from = ranks.from(set.count());
       int to = ranks.to(set.count());
-      var members = part(set.fromNearerEnd(from, from + Math.min(most, to - from)));
+      var members = part(set.fromNearerEnd(from, from + Math.min(most, to - from))).members;
       int taken = members.size();
       if (taken < to - from) {
         run.leave(new Rest(taken, Optional.of(new IndexRange(ranks.start() + (ranks.start() < 0 ? taken : 0),
@@ -61,22 +61,28 @@ record ScoreRanges(CommandRun run, OpenCollection set) {
       }
       return members;
     }
-    var members = part(within(new Selection(range, false, 0, most)));
-    if (members.size() == most
-        || members.stream().mapToLong(it -> it.name().size()).sum() >= run.limits().maxPartBytes()) {
-      run.leave(new Rest(members.size(), Optional.empty()));
+    var part = part(within(new Selection(range, false, 0, most)));
+    if (part.members.size() == most || part.isCut) {
+      run.leave(new Rest(part.members.size(), Optional.empty()));
     }
-    return members;
+    return part.members;
   }
 
-  /** The first members, up to the bytes of one part. */
-  private List<KeyElement> part(Stream<KeyElement> members) {
+  private record Part(List<KeyElement> members, boolean isCut) {}
+
+  /** The first members, up to the bytes of one part. There is at least one, if there are any. */
+  private Part part(Stream<KeyElement> members) {
     var part = new ArrayList<KeyElement>();
-    var each = members.iterator();
-    for (long bytes = 0; bytes < run.limits().maxPartBytes() && each.hasNext(); bytes += part.getLast().name().size()) {
-      part.add(run.counted(each.next()));
+    long bytes = 0;
+    for (var each = members.iterator(); each.hasNext();) {
+      var member = each.next();
+      bytes += member.name().size();
+      if (bytes > run.limits().maxPartBytes() && !part.isEmpty()) {
+        return new Part(part, true);
+      }
+      part.add(run.counted(member));
     }
-    return part;
+    return new Part(part, false);
   }
 
   int count(MemberRange range) {

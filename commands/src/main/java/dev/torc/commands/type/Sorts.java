@@ -40,7 +40,8 @@ public record Sorts(CommandRun run) {
     var root = run.whole(key, run.read(key)).filter(it -> it.type() == type);
     var value = type == ValueType.STRING
         ? root.map(Root::value)
-        : run.collection(key, root, type).find(reference.field().get()).map(KeyElement::value);
+        : run.collection(key, root, type).find(reference.field().get())
+            .filter(field -> !run.hasPassed(field.expiresAtMillis())).map(KeyElement::value);
     return value.map(run::counted);
   }
 }

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class Trial {
   /** A refusal names a limit. A timeout is no refusal, because its request may have had an effect. */
   private static final Pattern REFUSAL = Pattern
-      .compile("(ERR|BUSY|OOM) .*(too large|too long|more than|limit|memory|exceed).*");
+      .compile("(ERR|BUSY|OOM|CLUSTERDOWN) .*(too large|too long|more than|limit|memory|exceed).*");
 
   private final Twins twins;
   private final Case tried;

@@ -37,6 +37,8 @@ public final class ExpiryIndex {
 
   /** Shorter than the time for which the other replicas leave an expired collection to the first one. */
   private static final long DELAY_MILLIS = 2_000;
+  /** The name of a field may have megabytes. A prefix of its entry leads to the same place, or a little before it. */
+  private static final int MAX_REACHED_BYTES = 2_048;
 
   private final int shard;
   private final int shards;
@@ -175,7 +177,7 @@ public final class ExpiryIndex {
         }
         boolean more = entry != null && entry[0] == bucket;
         emptyBefore[bucket] = more ? time(entry) : Long.MAX_VALUE;
-        reached[bucket] = more ? entry : null;
+        reached[bucket] = more ? Arrays.copyOf(entry, Math.min(entry.length, MAX_REACHED_BYTES)) : null;
       }
     }
     return due;

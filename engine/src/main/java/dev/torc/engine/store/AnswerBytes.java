@@ -10,7 +10,7 @@ import dev.torc.cluster.storage.StoreAnswer;
  */
 final class AnswerBytes {
   /** A read of no more than this is always answered. */
-  private static final long SMALL_BYTES = 8 << 10;
+  private static final long FREE_BYTES = 8 << 10;
 
   private static final long MIN_LIMIT_BYTES = 16 << 20;
 
@@ -43,7 +43,7 @@ final class AnswerBytes {
   /** Returns the answer, or a refusal in its place. A promise stays valid, as it does if its answer is lost. */
   StoreAnswer admit(StoreAnswer answer) {
     long size = AnswerSizes.of(answer);
-    if (size > SMALL_BYTES && isFull()) {
+    if (size > FREE_BYTES && isFull()) {
       return busy;
     }
     bytes += size;

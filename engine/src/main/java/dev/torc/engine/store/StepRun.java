@@ -348,18 +348,18 @@ public final class StepRun {
     var ids = step.elements();
     long bytes = 0;
     for (var owner : step.owners()) {
-      for (int i = -1; i < ids.size(); i++) {
-        var id = i < 0 ? null : ids.get(i);
-        var hint = id == null
-            ? values.hints.get(new HintId(owner, step.key()), WorkingSet.NO_OUTLINE, tables)
-            : values.hints.get(new HintId(owner, step.key().element(id)), it -> step.isEnough(id, it), tables);
-        if (hint.trouble != null) {
-          return new Failed(refused, hint.trouble);
-        }
+      var hint = values.hints.get(new HintId(owner, step.key()), WorkingSet.NO_OUTLINE, tables);
+      bytes += values.hints.heldBytes(hint);
+      for (int i = 0; i < ids.size() && hint.trouble == null; i++) {
+        var id = ids.get(i);
+        hint = values.hints.get(new HintId(owner, step.key().element(id)), it -> step.isEnough(id, it), tables);
         bytes += values.hints.heldBytes(hint);
-        if (id != null && bytes > maxStepBytes()) {
+        if (bytes > maxStepBytes()) {
           return null;
         }
+      }
+      if (hint.trouble != null) {
+        return new Failed(refused, hint.trouble);
       }
     }
     if (refusal(step) != null && !step.isReadOnly()) {

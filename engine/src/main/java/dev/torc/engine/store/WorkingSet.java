@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * and commits the changes as one batch. Then it calls {@link #keepHot}, or {@link #discard} if the commit failed.
  *
  * <p>
- * Each value is charged in bytes, whoever asks. Of a large value the set keeps only the outline, if that is enough for
- * the caller. Once it has no room, it does so for all values. A caller begins no further work then.
+ * Each value is charged in bytes, for each kind of step. Of a large value the set keeps only the outline, if that is
+ * enough for the caller. Once it has no room, it does so for all values. A caller begins no further work then.
  *
  * <p>
  * Values are read one by one. RocksDB's {@code multiGetAsList} returns null for a damaged value as well as for an

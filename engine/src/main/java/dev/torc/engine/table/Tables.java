@@ -37,6 +37,8 @@ import org.rocksdb.WriteOptions;
 public final class Tables implements AutoCloseable {
   /** The name of the database's directory in the data directory. */
   public static final String DIRECTORY = "rocksdb";
+
+  private static final ThreadLocal<byte[]> READ_BUFFER = ThreadLocal.withInitial(() -> new byte[0]);
   private final Tuning tuning;
   /** By the ordinal of the table; null while the database has no such table. */
   private final AtomicReferenceArray<ColumnFamilyHandle> handles = new AtomicReferenceArray<>(Table.values().length);
@@ -174,7 +176,10 @@ public final class Tables implements AutoCloseable {
     if (later != null) {
       return later.length > maxBytes ? null : later;
     }
-    var buffer = new byte[maxBytes];
+    if (READ_BUFFER.get().length != maxBytes) {
+      READ_BUFFER.set(new byte[maxBytes]);
+    }
+    var buffer = READ_BUFFER.get();
     int length = db.get(reads, key, buffer);
     return length == RocksDB.NOT_FOUND || length > maxBytes ? null : Arrays.copyOf(buffer, length);
   }

@@ -103,8 +103,8 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   }
 
   /** A message of another event loop of this node. From any thread. */
-  void onRelayed(long origin, PeerMessage message, Handover handover) {
-    LoopTurn.later(context, handover.counted(Bundles.bytes(message), () -> onPeerMessage(origin, message)));
+  void onRelayed(long origin, PeerMessage message, LoopBacklog backlog) {
+    LoopTurn.later(context, backlog.counted(Bundles.bytes(message), () -> onPeerMessage(origin, message)));
   }
 
   private void beginRound() {

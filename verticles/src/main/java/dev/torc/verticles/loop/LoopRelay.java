@@ -14,11 +14,11 @@ public final class LoopRelay {
   private final AtomicReferenceArray<CoordinatorShell> loops;
   private final AtomicInteger joined = new AtomicInteger();
   private final ExecutorLoad load;
-  private final Handover handover;
+  private final LoopBacklog backlog;
 
-  /** @param handover counts the messages that wait */
-  public LoopRelay(int loops, Handover handover) {
-    this.handover = handover;
+  /** @param backlog counts the messages that wait */
+  public LoopRelay(int loops, LoopBacklog backlog) {
+    this.backlog = backlog;
     this.loops = new AtomicReferenceArray<>(loops);
     this.load = new ExecutorLoad(loops);
   }
@@ -40,7 +40,7 @@ public final class LoopRelay {
 
   /** A reply cannot be refused. So the executors begin no round while this holds. */
   boolean isBehind() {
-    return handover.isBehind();
+    return backlog.isBehind();
   }
 
   static boolean isOfLoop(long origin) {
@@ -52,15 +52,15 @@ public final class LoopRelay {
       together.parts().forEach(part -> send(from, part, undelivered));
     } else if (message instanceof PeerMessage.Forward forward && forward.request() instanceof Request.Execute request) {
       var to = loops.get(request.anchor() % loops.length());
-      if (to == null || handover.isFull()) {
+      if (to == null || backlog.isFull()) {
         undelivered.accept(forward.id());
       } else {
-        to.onRelayed(-1 - from, message, handover);
+        to.onRelayed(-1 - from, message, backlog);
       }
     }
   }
 
   void answer(long origin, PeerMessage message) {
-    loops.get((int) (-1 - origin)).onRelayed(origin, message, handover);
+    loops.get((int) (-1 - origin)).onRelayed(origin, message, backlog);
   }
 }

@@ -20,13 +20,13 @@ import java.util.SequencedMap;
  * @param relayed ordered requests and their replies that wait for another event loop
  */
 public record NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
-    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept, Handover published,
-    Handover relayed) implements ReadSizes {
+    ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes, ByteBudget kept, LoopBacklog published,
+    LoopBacklog relayed) implements ReadSizes {
   /** Connections may keep three quarters of the limit for commands. */
   public NodeMemory(ByteBudget commands, ByteBudget ahead, ByteBudget replies, ByteBudget elements,
       ByteBudget fromPeers, ByteBudget toPeers, ValueSizes sizes) {
     this(commands, ahead, replies, elements, fromPeers, toPeers, sizes, new ByteBudget(commands.limitBytes() / 4 * 3),
-        new Handover(commands.limitBytes()), new Handover(commands.limitBytes()));
+        new LoopBacklog(commands.limitBytes()), new LoopBacklog(commands.limitBytes()));
   }
 
   /**

@@ -118,6 +118,19 @@ final class KeyCopy {
     return Optional.ofNullable(values.get(id));
   }
 
+  /** The size of the values that were fetched after their outlines. */
+  long valueBytes() {
+    return values.values().stream().mapToLong(StoredRecord::valueBytes).sum();
+  }
+
+  /** The reads of the omitted values that are not fetched yet, up to a size. */
+  List<Need.Look> unfetched(int maxBytes) {
+    return Stream.concat(Stream.of(Map.entry(OWN, root)), elements.entrySet().stream())
+        .filter(it -> !values.containsKey(it.getKey()))
+        .map(it -> Need.Look.ofValue(key, it.getKey(), Outlines.omittedBytes(it.getValue())))
+        .filter(need -> need.isOfValues() && need.valueBytes() <= maxBytes).toList();
+  }
+
   /** Only a copy of the own store drops its elements and pages. */
   void dropParts() {
     if (origin == Origin.LOCAL) {

@@ -71,9 +71,12 @@ final class KeyState {
     SortPosition floor = SortPosition.FIRST;
 
     private final boolean isOrdered;
+    /** A rollback drops a layer that began after its savepoint. So no write to it needs an {@link Undo} until then. */
+    private final int epoch;
 
-    private Layer(ValueType type) {
+    private Layer(ValueType type, int epoch) {
       isOrdered = Selected.Range.isOrdered(type);
+      this.epoch = epoch;
     }
 
     PlaceIndex<KeyElement> byPlace() {
@@ -151,6 +154,8 @@ final class KeyState {
   private long lastHlc;
   private Head head;
   private int headEpoch = -1;
+  /** The part of the head's bytes that a savepoint keeps. They count as written even after they are replaced. */
+  private long savedBytes;
   private boolean survives;
 
   /** The elements that a publication writes; null without one. */
@@ -165,7 +170,7 @@ final class KeyState {
     this.log = log;
     this.nowMillis = nowMillis;
     this.lastHlc = Math.max(leastHlc, Math.max(copy.root.written().greatestHlc(), copy.deleted.greatestHlc()));
-    var layer = copy.type == ValueType.STRING ? null : new Layer(copy.type);
+    var layer = copy.type == ValueType.STRING ? null : new Layer(copy.type, -1);
     this.head = new Head(copy.root, copy.deleted, copy.summary(), 0, false, layer, layer, 0);
   }
 
@@ -283,9 +288,11 @@ final class KeyState {
   void replace(Content content) {
     var dot = new Dot(Dot.BATCHES, tick());
     var record = head.record.replacedBy(content, VersionVector.EMPTY, dot);
-    var layer = content.isCollection() ? new Layer(content.collection().type()) : null;
+    var layer = content.isCollection() ? new Layer(content.collection().type(), log.epoch()) : null;
     change(
         new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
+    log.onWritten(savedBytes, 0);
+    savedBytes = 0;
   }
 
   /**
@@ -308,6 +315,7 @@ final class KeyState {
     if (headEpoch != log.epoch()) {
       var before = head;
       headEpoch = log.epoch();
+      savedBytes = head.bytes;
       log.add(() -> head = before);
     }
     log.onWritten(next.bytes - head.bytes, 0);
@@ -358,9 +366,7 @@ final class KeyState {
     var change = new Change(base, earlier != null ? earlier.old : view(id, base).map(KeyElement::position), record, now,
         log.epoch());
     layer.set(id, change);
-    if (earlier == null || earlier.epoch != log.epoch()) {
-      log.add(() -> layer.set(id, earlier));
-    }
+    keepForRollback(id, earlier);
     log.onWritten(0, earlier == null ? 1 : 0);
     var summary = head.summary.changing(id, earlier != null ? earlier.record : base, record, head.deleted);
     long bytes = head.bytes + change.bytes(id) - (earlier == null ? 0 : earlier.bytes(id));
@@ -380,19 +386,30 @@ final class KeyState {
     for (var entry : List.copyOf(layer.added.headMap(last, true).values())) {
       var id = Element.id(ValueType.STREAM, entry.name());
       var unwritten = layer.set(id, null);
-      log.add(() -> layer.set(id, unwritten));
+      keepForRollback(id, unwritten);
       log.onWritten(0, -1);
       bytes -= unwritten.bytes(id);
     }
     var floor = layer.floor;
     layer.floor = last.next();
-    log.add(() -> layer.floor = floor);
+    if (layer.epoch != log.epoch()) {
+      log.add(() -> layer.floor = floor);
+    }
     var content = collection();
     var dot = new Dot(Dot.BATCHES, tick());
     var record = renewed(new Content(false, Bytes.EMPTY, content.expiresAtMillis(),
         content.collection().deleting(VersionVector.of(appended))), dot);
     var summary = new Summary(head.summary.count() - count, 0, Summary.NO_EXPIRY);
     change(new Head(record, record.deleted(0), summary, dot.hlc(), false, head.first, layer, bytes));
+  }
+
+  /** @param replaced the element's change in the present layer before a write; null if it had none */
+  private void keepForRollback(Bytes id, Change replaced) {
+    var layer = head.layer;
+    if (layer.epoch != log.epoch() && (replaced == null || replaced.epoch != log.epoch())) {
+      log.add(() -> layer.set(id, replaced));
+      log.onWritten(replaced == null ? 0 : replaced.record.valueBytes(), 0);
+    }
   }
 
   /** Whether the summary lacks its checksum. */

@@ -47,8 +47,8 @@ final class LocalCopies {
   }
 
   /** Empty if the key has another state by now. */
-  Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected) {
-    var seen = look(copy, selected, Outlines.LARGE_BYTES);
+  Optional<StoreAnswer.Seen> part(KeyCopy copy, Selected selected) {
+    var seen = read(copy, selected, Outlines.LARGE_BYTES);
     if (seen.isPresent()) {
       if (partBytes > Outlines.PIECE_BYTES) {
         withParts.forEach(KeyCopy::dropParts);
@@ -66,7 +66,7 @@ final class LocalCopies {
   Optional<StoredRecord> whole(KeyCopy copy, Bytes id) {
     if (copy != lastCopy || !id.equals(lastId)) {
       keep(copy, id, null);
-      last = look(copy, Need.Look.ofValue(copy.key, id, 0).selected(), Outlines.WHOLE)
+      last = read(copy, Need.Look.ofValue(copy.key, id, 0).selected(), Outlines.WHOLE)
           .map(seen -> id.equals(KeyCopy.OWN) ? seen.record() : seen.record().element(id)).orElse(null);
     }
     return Optional.ofNullable(last);
@@ -78,7 +78,7 @@ final class LocalCopies {
     last = whole;
   }
 
-  private Optional<StoreAnswer.Seen> look(KeyCopy copy, Selected selected, int aboveBytes) {
+  private Optional<StoreAnswer.Seen> read(KeyCopy copy, Selected selected, int aboveBytes) {
     return store.apply(new StoreStep.Look(copy.key, selected, aboveBytes)) instanceof StoreAnswer.Seen seen
         && copy.fits(seen) ? Optional.of(seen) : Optional.empty();
   }

@@ -134,8 +134,7 @@ public final class MergedRun {
   }
 
   private final class Found implements Reads {
-    /** Of the values that this run has asked for, and that must be read. */
-    private long lackedBytes;
+    private final LackedValues values = new LackedValues(copies.values(), needs::add);
 
     @Override
     public KeyCopy copy(Key key) {
@@ -154,14 +153,7 @@ public final class MergedRun {
 
     @Override
     public Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes) {
-      if (copy.whole(id).isEmpty()) {
-        if (lackedBytes >= Outlines.PIECE_BYTES) {
-          throw new Unavailable();
-        }
-        lackedBytes += bytes;
-        needs.add(Need.Look.ofValue(copy.key, id, bytes));
-      }
-      return copy.whole(id);
+      return values.whole(copy, id, bytes);
     }
 
     @Override

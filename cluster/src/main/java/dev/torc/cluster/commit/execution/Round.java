@@ -8,7 +8,6 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
-import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
@@ -263,8 +262,7 @@ public final class Round<J> {
     private Fetched fetched;
     private boolean guesses;
 
-    /** Of the values that the present request has asked for, and that must be fetched. */
-    private long lackedBytes;
+    private LackedValues values;
 
     private StoreReads(Function<StoreStep.Look, StoreAnswer> store, BooleanSupplier isOver) {
       this.local = new LocalCopies(store);
@@ -274,7 +272,7 @@ public final class Round<J> {
     private void begin(Fetched next) {
       fetched = next;
       guesses = false;
-      lackedBytes = 0;
+      values = new LackedValues(next.copies().values(), this::note);
       next.takeIn(cache::findToGrow,
           (key, seen) -> new KeyCopy(key, KeyCopy.Origin.REMOTE, seen.record(), seen.summary()))
           .forEach(this::noteTorn);
@@ -323,23 +321,14 @@ public final class Round<J> {
         note(new Need.Look(copy.key, selected, copy.pages()));
         return Optional.empty();
       }
-      return Optional.of(local.look(copy, selected).orElseThrow(() -> onTorn(copy.key)));
+      return Optional.of(local.part(copy, selected).orElseThrow(() -> onTorn(copy.key)));
     }
 
-    /** After a guess, the run may ask for values that it does not need. So one run notes only one piece. */
     @Override
     public Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes) {
-      if (copy.origin == KeyCopy.Origin.LOCAL) {
-        return Optional.of(local.whole(copy, id).orElseThrow(() -> onTorn(copy.key)));
-      }
-      if (copy.whole(id).isEmpty()) {
-        if (lackedBytes >= Outlines.PIECE_BYTES) {
-          throw new Unavailable();
-        }
-        lackedBytes += bytes;
-        note(Need.Look.ofValue(copy.key, id, bytes));
-      }
-      return copy.whole(id);
+      return copy.origin == KeyCopy.Origin.LOCAL
+          ? Optional.of(local.whole(copy, id).orElseThrow(() -> onTorn(copy.key)))
+          : values.whole(copy, id, bytes);
     }
 
     @Override

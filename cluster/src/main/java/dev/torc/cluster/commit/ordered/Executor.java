@@ -253,6 +253,11 @@ public final class Executor {
     if (!longScripts.keys().isEmpty()) {
       waiting.stream().filter(it -> hasAny(longScripts.keys(), it.keys)).toList().forEach(it -> it.onLongWait(context));
     }
+    if (context.values().hasWaiters()) {
+      // The holder of a key may wait for this memory.
+      waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
+          && (hasAny(held, it.keys) || hasAny(longScripts.keys(), it.keys))).forEach(it -> it.forgetFetched(context));
+    }
     gathering.awaitGroup(false);
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
@@ -512,6 +517,7 @@ public final class Executor {
     boolean isAside = executions.getFirst().isAside;
     var keys = isAside ? List.<KeyResult>of() : group.keys();
     hold(keys);
+    executions.subList(1, executions.size()).forEach(context.values()::release);
     long left = executions.stream().mapToLong(it -> it.leftMillis(context)).max().orElseThrow();
     context.open(new FetchCoordination(group.needs(), executions.getFirst(),
         (isAside ? FETCHES_ASIDE : 1) * mostFetchedBytes, this,
@@ -524,16 +530,23 @@ public final class Executor {
           if (failure.isEmpty()) {
             repeat(executions);
           } else if (failure.get().reason() == Outcome.Reason.TOO_LARGE) {
-            executions.forEach(it -> it.forgetFetched(later));
-            executions.getFirst().refuse(failure.get(), later);
-            repeat(executions);
+            onTooLarge(executions, failure.get(), later);
           } else {
-            // Others may wait for the memory, and hold the keys meanwhile.
-            executions.stream().filter(it -> fetched.bytes() > Outlines.LARGE_BYTES)
-                .forEach(it -> it.forgetFetched(later));
             executions.forEach(it -> retries.pause(it, failure.get(), later));
           }
         }));
+  }
+
+  /** The limit holds for one request. So the requests of a group try alone first. */
+  private void onTooLarge(List<Execution> group, Outcome.Refused refusal, EventContext context) {
+    if (group.size() == 1 || group.getFirst().runsAlone) {
+      group.getFirst().refuse(refusal, context);
+    }
+    for (var execution : group) {
+      execution.forgetFetched(context);
+      execution.runsAlone = true;
+    }
+    repeat(group);
   }
 
   private static void combine(Draft draft, List<Draft> drafts) {

@@ -73,6 +73,8 @@ public final class PublicationCoordination extends CompositeCoordination {
   /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
   private int nextPlace = Key.LAST_PLACE + 1;
   private boolean isReading;
+  /** The elements of one write. They are fewer if the destination has large values of the same names. */
+  private int writtenElements = PAGE_ELEMENTS;
   private final Request.Write[] writes = new Request.Write[MOST_WRITES];
 
   /** How often each of the open writes was sent; 0 if it is not open. */
@@ -202,7 +204,7 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   private List<ElementWrite> nextPage() {
     var page = new ArrayList<ElementWrite>();
-    for (long bytes = 0; !unstaged.isEmpty() && page.size() < PAGE_ELEMENTS && bytes < PAGE_BYTES;) {
+    for (long bytes = 0; !unstaged.isEmpty() && page.size() < writtenElements && bytes < PAGE_BYTES;) {
       page.add(unstaged.poll());
       bytes += page.getLast().id().size() + page.getLast().content().value().size();
     }
@@ -218,10 +220,12 @@ public final class PublicationCoordination extends CompositeCoordination {
   /** Readers do not see the elements yet. So the write can be repeated, and an uncertain one counts as not applied. */
   private void onStaged(int write, Outcome outcome, EventContext context) {
     switch (outcome) {
-      case Outcome.Written written -> {
-        sent[write] = 0;
-        writes[write] = null;
-        goOn(context);
+      case Outcome.Written written -> free(write, context);
+      case Outcome.Refused refused when refused.reason() == Outcome.Reason.SIBLINGS
+          && writes[write].elements().size() > 1 -> {
+        writtenElements = writes[write].elements().size() / 2;
+        unstaged.addAll(writes[write].elements());
+        free(write, context);
       }
       case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);
       case Outcome.Uncertain uncertain ->
@@ -229,6 +233,12 @@ public final class PublicationCoordination extends CompositeCoordination {
             context);
       default -> finish(outcome, context);
     }
+  }
+
+  private void free(int write, EventContext context) {
+    sent[write] = 0;
+    writes[write] = null;
+    goOn(context);
   }
 
   private void onPublished(Outcome outcome, EventContext context) {

@@ -16,7 +16,7 @@ import java.util.SequencedMap;
  */
 public final class HeldValues {
   /** A smaller answer is not charged. */
-  private static final long SMALL_BYTES = 4 << 10;
+  private static final long FREE_BYTES = 4 << 10;
 
   /** Reservations share this part of the limit. Their values also pass the smaller queues between the nodes. */
   private static final int PART_FOR_RESERVATIONS = 4;
@@ -57,15 +57,22 @@ public final class HeldValues {
 
   /** Returns the answer, or a refusal in its place. */
   public StoreAnswer admit(Coordination holder, StoreAnswer answer, long bytes) {
-    if (bytes <= SMALL_BYTES) {
-      return answer;
+    return takes(holder, bytes)
+        ? answer
+        : new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+            "the open reads of a coordinator hold more than " + limitBytes + " bytes (client.reply-limit)");
+  }
+
+  /** Charges the bytes if they fit. Otherwise the operation must not keep them. */
+  public boolean takes(Coordination holder, long bytes) {
+    if (bytes <= FREE_BYTES) {
+      return true;
     }
-    if (reserved.of(holder) == 0 && !received.fits(holder, bytes, limitBytes)) {
-      return new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-          "the open reads of a coordinator hold more than " + limitBytes + " bytes (client.reply-limit)");
+    boolean fits = reserved.of(holder) > 0 || received.fits(holder, bytes, limitBytes);
+    if (fits) {
+      received.add(holder, bytes);
     }
-    received.add(holder, bytes);
-    return answer;
+    return fits;
   }
 
   /**
@@ -93,6 +100,10 @@ public final class HeldValues {
       reserved.add(holder, more);
     }
     return fits;
+  }
+
+  public boolean hasWaiters() {
+    return !waiting.bytes.isEmpty();
   }
 
   /** The bytes that must be read before a further reservation has its turn. */

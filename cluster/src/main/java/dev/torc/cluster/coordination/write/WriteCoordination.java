@@ -14,6 +14,7 @@ import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.storage.AnswerSizes;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
@@ -230,6 +231,9 @@ public final class WriteCoordination extends Coordination {
       return;
     }
     switch (answer) {
+      case StoreAnswer.Stored stored when dot == null && !context.values().takes(this, AnswerSizes.of(stored)) ->
+        finish(new Outcome.Uncertain("the write is on one replica; its siblings do not fit beside those of the other "
+            + "open writes (client.reply-limit)"), context);
       case StoreAnswer.Stored stored -> onStored(stored, context);
       case StoreAnswer.Merged caughtUp when phase == Phase.CATCHING_UP -> {
         phase = Phase.PUTTING_AGAIN;

@@ -4,7 +4,6 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.ReadSizes;
-import dev.torc.cluster.version.Outlines;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
@@ -63,9 +62,7 @@ public final class InParts {
     long bytes = 0;
     int to = from;
     while (to < requests.size() && to - from < MOST_READS && bytes <= sizes.mostOpenBytes()) {
-      bytes += requests.get(to) instanceof Request.Read read && read.bound().outlineAboveBytes() == Outlines.WHOLE
-          ? sizes.expectedBytes(read.key().bytes())
-          : 0;
+      bytes += requests.get(to) instanceof Request.Read read ? sizes.expectedBytes(read.key().bytes()) : 0;
       to++;
     }
     return to;

@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.storage.ReadStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Before;
 import dev.torc.cluster.storage.StoreStep;
@@ -285,8 +286,9 @@ class WriteTranscriptTest extends Transcript {
     var value = Content.of(Bytes.of("v"));
     long expiry = now.wallMillis() + 60_000;
     var old = NOTHING.update(NOTHING.version(), MINE.latest().orElseThrow().dot(), Content.of(Bytes.of("o"), expiry));
-    says(ask(new Request.Write(KEY, value, true, Causality.BLIND, Terms.of(Level.QUORUM))), store(2, fetch()),
-        send(others(0), 3, fetchIfSmall()));
+    says(ask(new Request.Write(KEY, value, true, Causality.BLIND, Terms.of(Level.QUORUM))),
+        store(2, outlining(fetch())),
+        send(others(0), 3, outlining(fetchIfSmall())));
     stores(2, held(old));
     var kept = new StoreStep.Put(KEY, Content.of(Bytes.of("v"), expiry), Causality.BLIND, 0);
     says(answers(3, held(old)), store(5, kept));
@@ -296,9 +298,13 @@ class WriteTranscriptTest extends Transcript {
   @Test
   void withoutAReadQuorumNoExpiryIsKeptAndNothingWritten() {
     ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.QUORUM)));
-    says(timeOut(), announce(Effect.Event.ASKED_MORE), send(others(1), 4, fetchIfSmall()),
+    says(timeOut(), announce(Effect.Event.ASKED_MORE), send(others(1), 4, outlining(fetchIfSmall())),
         reply(new Outcome.Refused(Reason.READ_LEVEL,
             "read level quorum needs 2 replicas, 0 answered in 1000 ms")));
     nothingIsOpen();
+  }
+
+  private static StoreStep outlining(StoreStep read) {
+    return ((ReadStep) read).outlining(16_384);
   }
 }

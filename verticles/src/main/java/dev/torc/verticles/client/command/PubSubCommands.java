@@ -9,7 +9,7 @@ import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.connection.ClientRegistry;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.Handover;
+import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Vertx;
 import java.util.Optional;
@@ -31,9 +31,9 @@ public final class PubSubCommands {
   private final Channels channels;
   private final Census census;
   private final SharedView shared;
-  private final Handover published;
+  private final LoopBacklog published;
 
-  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared, Handover published) {
+  public PubSubCommands(Vertx vertx, ClientRegistry clients, SharedView shared, LoopBacklog published) {
     this.published = published;
     this.vertx = vertx;
     this.channels = clients.channels();
@@ -50,9 +50,9 @@ public final class PubSubCommands {
         // The count comes first, because a client may stop listening when it gets the message.
         var receivers = census.reply(publish, Optional.of(shared));
         publish(publish);
-        answer(receivers, count -> afterHandover(count, reply));
+        answer(receivers, count -> whenLoopsKeepUp(count, reply));
       }
-      case PubSubCommand.Publish publish -> afterHandover(publish(publish), reply);
+      case PubSubCommand.Publish publish -> whenLoopsKeepUp(publish(publish), reply);
       default ->
         answer(census.reply(command, connection.isClusterClient() ? Optional.empty() : Optional.of(shared)), reply);
     }
@@ -67,9 +67,9 @@ public final class PubSubCommands {
   }
 
   /** A command holds its memory until its reply. So publishers slow down while other event loops are behind. */
-  private void afterHandover(RespValue count, Consumer<RespValue> reply) {
+  private void whenLoopsKeepUp(RespValue count, Consumer<RespValue> reply) {
     if (published.isBehind()) {
-      var again = Scopes.<Long>nextStep(timer -> afterHandover(count, reply));
+      var again = Scopes.<Long>nextStep(timer -> whenLoopsKeepUp(count, reply));
       vertx.setTimer(1, again::accept);
     } else {
       reply.accept(count);

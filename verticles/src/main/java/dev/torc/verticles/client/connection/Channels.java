@@ -85,7 +85,7 @@ public final class Channels {
     var byLoop = new LinkedHashMap<ClientLoop, List<Delivery>>();
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())
         .add(delivery));
-    byLoop.forEach((loop, its) -> loop.deliver(publish.message().size() + SharedMessage.EACH_BYTES * its.size(),
+    byLoop.forEach((loop, its) -> loop.deliver(publish.message().size(), its.size(),
         () -> its.forEach(it -> it.to.deliver(it.kind, it.name, it.message))));
     return deliveries.size();
   }
@@ -113,7 +113,7 @@ public final class Channels {
   /** A listener whose event loop takes no further message would miss one, so it is disconnected. */
   private boolean lags(ClientConnection client) {
     if (client.loop().lags()) {
-      expel(client, "its event loop is behind with messages of more bytes than client.input-limit");
+      expel(client, "its event loop is behind with messages of more than twice client.input-limit");
     }
     return !expelled.isEmpty() && expelled.contains(client);
   }

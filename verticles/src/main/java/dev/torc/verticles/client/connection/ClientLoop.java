@@ -6,12 +6,13 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.table.CommandParser;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespLimits;
+import dev.torc.verticles.client.memory.SharedMessage;
 import dev.torc.verticles.client.meter.CommandMeters;
 import dev.torc.verticles.client.meter.HotKeys;
 import dev.torc.verticles.client.socket.Loopback;
 import dev.torc.verticles.config.ClientSettings;
 import dev.torc.verticles.config.NodeConfig;
-import dev.torc.verticles.loop.Handover;
+import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
 import dev.torc.verticles.security.RefusalLog;
@@ -46,7 +47,7 @@ public final class ClientLoop {
   private final List<NetServer> servers = new ArrayList<>();
   private final Context context;
   private final Queue<Runnable> deliveries = new LinkedBlockingQueue<>();
-  private final Handover undelivered;
+  private final LoopBacklog undelivered;
   private final ClientSettings limits;
   private final RespLimits respLimits;
   private final ClientRegistry clients;
@@ -85,7 +86,7 @@ public final class ClientLoop {
     this.meters = meters;
     this.turn = turn;
     this.memory = memory;
-    this.undelivered = new Handover(memory.commands().limitBytes());
+    this.undelivered = new LoopBacklog(2 * memory.commands().limitBytes());
   }
 
   /** The first says whether this loop is cut off from its peers, the second whether Sentinels send clients here. */
@@ -203,14 +204,18 @@ public final class ClientLoop {
   }
 
   /** Passes messages to connections of this loop. From any thread. */
-  void deliver(long bytes, Runnable delivery) {
-    deliveries.add(memory.published().counted(bytes, undelivered.counted(bytes, delivery)));
+  void deliver(long bytes, int listeners, Runnable delivery) {
+    long withListenersBytes = bytes + SharedMessage.EACH_BYTES * listeners;
+    deliveries.add(memory.published().counted(withListenersBytes, undelivered.counted(bytes, delivery)));
     run(this::takeDelivery);
   }
 
-  /** Whether so many messages wait for this loop that its listeners count as lagging. From any thread. */
+  /**
+   * Whether so many messages wait for this loop that its listeners count as lagging. From any thread. The loop itself
+   * is behind only until its present command has ended.
+   */
   boolean lags() {
-    return undelivered.isFull();
+    return undelivered.isFull() && !context.equals(Vertx.currentContext());
   }
 
   /** Before a client stops listening, it gets the messages that were published so far. */

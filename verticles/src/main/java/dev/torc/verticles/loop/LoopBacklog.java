@@ -6,17 +6,17 @@ import java.util.concurrent.atomic.AtomicLong;
  * The bytes of messages that wait for an event loop. Its own queue has no limit, and it may be slower than the loops
  * that fill it. Any thread may use this class.
  */
-public final class Handover {
+public final class LoopBacklog {
   /** What a task takes beside its message. */
   private static final long EACH_BYTES = 200;
 
-  /** A source that can wait does so at this part of the limit. So only those that cannot reach the limit. */
+  /** A source that can wait pauses at this part of the limit. So only the other sources reach the limit. */
   private static final int PART_FOR_PAUSE = 4;
 
   private final long limitBytes;
   private final AtomicLong waitingBytes = new AtomicLong();
 
-  public Handover(long limitBytes) {
+  public LoopBacklog(long limitBytes) {
     this.limitBytes = limitBytes;
   }
 
