@@ -90,6 +90,7 @@ record Form(String shapes, String marks, String template, String inRedis) {
       case "$news" -> Collections.nCopies(shape.keys().size(), ">");
       case "$id" -> List.of(id);
       case "$ids" -> shape.ids();
+      case "$later" -> shape.ids().subList(1, shape.ids().size());
       case "$n" -> List.of(Integer.toString(shape.elements()));
       case "$ids=small" -> withSmallValues(shape.ids());
       case "$large" -> List.of(Scale.value(shape.elements() - 1));

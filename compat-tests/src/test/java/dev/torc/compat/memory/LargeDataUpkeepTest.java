@@ -117,7 +117,7 @@ class LargeDataUpkeepTest {
       case NAMES -> "HLEN $key";
     });
     ask(switch (shape.type()) {
-      case HASH -> "HDEL $key $ids";
+      case HASH -> "HDEL $key $later";
       case LIST -> "LTRIM $key 0 0";
       case STREAM -> "XTRIM $key MAXLEN 1";
       case ZSET -> "ZREMRANGEBYRANK $key 1 -1";
