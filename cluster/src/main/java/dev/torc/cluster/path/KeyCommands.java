@@ -87,7 +87,8 @@ public final class KeyCommands {
     } else if (path instanceof CommandPath.Ordered it) {
       order(call, it);
     } else {
-      merged.run(call.command(), call.by(), call.reply());
+      // A removal in parts must see its earlier parts. Only ordered commands do.
+      merged.run(call.command(), call.by(), call.reply(), tooLarge -> order(call, CommandPath.Ordered.ELSE_MERGED));
     }
   }
 
@@ -111,7 +112,7 @@ public final class KeyCommands {
 
   /** The command keeps its place, so later ones wait for it. It cannot enter the line again to ask about a hash. */
   private void onError(CommandCall call, CommandPath.Ordered path, Outcome error, Line.Place place) {
-    Action merge = () -> merged.run(call.command(), call.by(), place::answer);
+    Action merge = () -> merged.run(call.command(), call.by(), place::answer, place::answer);
     if (path == CommandPath.Ordered.ELSE_PLAIN && error instanceof Outcome.Refused) {
       plain.run(call.command(), call.by(), place::answer, merge);
     } else if (path == CommandPath.Ordered.ELSE_MERGED && error instanceof Outcome.Refused refused

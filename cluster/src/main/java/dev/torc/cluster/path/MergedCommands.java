@@ -38,13 +38,20 @@ final class MergedCommands {
     this.interpreter = new CommandInterpreter(limits);
   }
 
-  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply) {
+  /** @param onTooLarge gets the error of a write of one key that needs too much memory. Nothing is written then */
+  void run(Command command, ConnectionTerms by, Consumer<RespValue> reply, Consumer<RespValue> onTooLarge) {
     if (command instanceof DataCommand.Del del) {
       requests.sendAll(del.keys().stream().distinct().map(key -> requests.delete(key, by)).toList(), by, reply,
           outcomes -> RespValue.integer(Arrays.stream(outcomes).filter(ValueReplies::existed).count()));
     } else {
       execute(command, key -> levelOfReads(key, command, by), by, reply,
-          (run, executed) -> write(run, executed, by, reply));
+          (run, executed) -> {
+            if (executed.isTooLarge() && command.access() != Access.READ && command.keys().size() == 1) {
+              onTooLarge.accept(executed.reply());
+            } else {
+              write(run, executed, by, reply);
+            }
+          });
     }
   }
 

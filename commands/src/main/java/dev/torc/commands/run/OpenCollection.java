@@ -31,6 +31,7 @@ public final class OpenCollection {
   /** Redis scans a small collection at once only if none of its strings is longer. */
   private static final int SHORT_BYTES = 64;
   private static final int PAGE = 1_000;
+  private static final long PAGE_BYTES = 2 << 20;
   /** A random element is one of so many behind a random cursor. The first one alone would favour large gaps. */
   private static final int SAMPLE = 16;
 
@@ -201,7 +202,7 @@ public final class OpenCollection {
 
   /** A page of HSCAN and its relatives. As in Redis, a small collection of short strings is on the first one. */
   public Keyspace.Page<KeyElement> scan(long cursor, long count) {
-    var first = page(cursor, (int) Math.min(count, PAGE));
+    var first = pageThatFits(cursor, (int) Math.min(count, PAGE));
     if (cursor != 0 || count() > SMALL) {
       return first;
     }
@@ -218,6 +219,18 @@ public final class OpenCollection {
     return next == 0 ? new Keyspace.Page<>(sorted(all), 0) : first;
   }
 
+  /** A page of large values has fewer elements, so that each collection can be scanned. */
+  private Keyspace.Page<KeyElement> pageThatFits(long cursor, int count) {
+    if (!exists || !keepsValues) {
+      return page(cursor, count);
+    }
+    var page = keyspace.elements(key, cursor, count);
+    long bytes = page.items().stream().mapToLong(it -> it.payload().size()).sum();
+    return count > 1 && bytes > Math.min(PAGE_BYTES, run.limits().maxReadBytes() / 2)
+        ? pageThatFits(cursor, Math.max(1, Math.min(count, page.items().size()) / 2))
+        : kept(page);
+  }
+
   private static boolean isShort(KeyElement element) {
     return element.name().size() <= SHORT_BYTES && element.payload().size() <= SHORT_BYTES;
   }
@@ -226,7 +239,10 @@ public final class OpenCollection {
     if (!exists) {
       return new Keyspace.Page<>(List.of(), 0);
     }
-    var page = keyspace.elements(key, cursor, count);
+    return kept(keyspace.elements(key, cursor, count));
+  }
+
+  private Keyspace.Page<KeyElement> kept(Keyspace.Page<KeyElement> page) {
     return new Keyspace.Page<>(page.items().stream().map(this::kept).toList(), page.next());
   }
 

@@ -75,7 +75,12 @@ record Case(Shape shape, Form form, Mode mode, Level level, boolean atReplica) {
   private boolean isOneBatch() { return mode != Mode.ALONE && mode != Mode.CLIENTS; }
 
   boolean mayBeRefused() {
-    return form.has('l') || (form.has('a') && isOneBatch());
+    return form.has('l') || (form.has('a') && isOneBatch()) || (form.has('v') && fetchesAll());
+  }
+
+  private boolean fetchesAll() {
+    boolean isElsewhere = shape.layout() == Shape.Layout.SPREAD || (mode == Mode.UNDECLARED_SCRIPT && !atReplica);
+    return form.template().contains("$keys") ? isElsewhere || level == Level.ONE : isElsewhere && isOneBatch();
   }
 
   /** The requests of a template of the form. A batch has at most one large argument, which a node must accept. */

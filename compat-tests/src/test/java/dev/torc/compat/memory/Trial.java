@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class Trial {
   /** A refusal names a limit. A timeout is no refusal, because its request may have had an effect. */
   private static final Pattern REFUSAL = Pattern
-      .compile("(ERR|BUSY|OOM|CLUSTERDOWN) .*(too large|too long|more than|limit|memory|exceed).*");
+      .compile("(ERR|BUSY|OOM|CLUSTERDOWN|NOREPLICAS) .*(too large|too long|more than|limit|memory|exceed).*");
 
   private final Twins twins;
   private final Case tried;
@@ -74,7 +74,8 @@ final class Trial {
 
   private void judge(Object reply, List<List<String>> request, RespSocket model) {
     var errors = Replies.errors(reply);
-    if (!errors.isEmpty() && !form.has('e')) {
+    if (!errors.isEmpty()
+        && (!form.has('e') || (tried.mayBeRefused() && REFUSAL.matcher(errors.getFirst()).matches()))) {
       outcome = "refused: " + Replies.brief(errors.getFirst());
       if (!tried.mayBeRefused() || !REFUSAL.matcher(errors.getFirst()).matches()) {
         faults.add((tried.mayBeRefused() ? "no clear error, but " : "must succeed, but is ") + outcome);

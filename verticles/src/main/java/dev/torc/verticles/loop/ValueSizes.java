@@ -13,6 +13,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * some waiting, or gives it memory before its turn.
  */
 public final class ValueSizes {
+  /** A full pipeline of smaller values stays within a few MB. */
+  static final int ABOVE_BYTES = 8 << 10;
+
   private static final int PLACES = 1 << 16;
   private static final int REACHED_PLACES = 1 << 12;
 
@@ -40,7 +43,7 @@ public final class ValueSizes {
   }
 
   public void saw(Bytes key, long bytes) {
-    int large = bytes > ByteBudget.LARGE_BYTES ? (int) Math.min(Integer.MAX_VALUE, bytes) : 0;
+    int large = bytes > ABOVE_BYTES ? (int) Math.min(Integer.MAX_VALUE, bytes) : 0;
     if ((hadLarge ? largeBytes[place(key)] : 0) != large) {
       largeBytes[place(key)] = large;
       hadLarge = true;

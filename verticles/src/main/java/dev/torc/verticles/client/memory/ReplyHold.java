@@ -235,7 +235,9 @@ public final class ReplyHold {
   public void startWaiting() {
     while (!waiting.isEmpty()) {
       long bytes = waiting.peek().bytes;
-      if (!mayHold(heldBytes() + bytes)) {
+      // One read of a medium size never waits for other clients. Only a pipeline of them does.
+      boolean isFree = expectedBytes == 0 && bytes > 0 && bytes <= COPIES * ByteBudget.LARGE_BYTES;
+      if (!(isFree ? share.raise(0, false) : mayHold(heldBytes() + bytes))) {
         return;
       }
       expectedBytes += bytes;
@@ -271,7 +273,7 @@ public final class ReplyHold {
   public void onUnsent(long unsent, boolean isLeaving) {
     leaving = isLeaving;
     long large = unsent > ByteBudget.LARGE_BYTES ? unsent : 0;
-    if (large == unsentBytes && large == 0 && expectedBytes == 0 && share.held() == 0) {
+    if (large == unsentBytes && large == 0 && expectedBytes == 0 && share.held() == 0 && waiting.isEmpty()) {
       return;
     }
     unsentBytes = large;
