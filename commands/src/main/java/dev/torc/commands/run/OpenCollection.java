@@ -226,8 +226,9 @@ public final class OpenCollection {
     }
     var page = keyspace.elements(key, cursor, count);
     long bytes = page.items().stream().mapToLong(it -> it.payload().size()).sum();
-    return count > 1 && bytes > Math.min(PAGE_BYTES, run.limits().maxReadBytes() / 2)
-        ? pageThatFits(cursor, Math.max(1, Math.min(count, page.items().size()) / 2))
+    long maxBytes = Math.min(PAGE_BYTES, run.limits().maxReadBytes() / 2);
+    return count > 1 && bytes > maxBytes
+        ? pageThatFits(cursor, Math.clamp(page.items().size() * maxBytes / bytes * 3 / 4, 1, count - 1))
         : kept(page);
   }
 

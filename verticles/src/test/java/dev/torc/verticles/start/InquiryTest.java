@@ -77,15 +77,18 @@ class InquiryTest {
   }
 
   @Test
-  void aNodeThatIsToJoinIsRefusedByASeedThatEndsItsConnectionsAndNotByASilentOne() throws IOException {
+  void aNodeThatIsToJoinIsRefusedByASeedThatEndsItsConnectionsAndNotByASilentOne() throws Exception {
     var inquiry = begun("topology.join", "yes");
     StartEffect.Ask ask;
+    Thread accepting;
     try (var other = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       ask = new StartEffect.Ask(List.of(new Address("127.0.0.1", other.getLocalPort())), Optional.empty(), List.of());
-      Thread.ofVirtual().start(() -> endEachConnection(other));
+      accepting = Thread.ofVirtual().start(() -> endEachConnection(other));
       inquiry.ask(ask.nodes());
       assertThat(inquiry.findKey(ask, true).orElseThrow()).contains("torc.cluster.name", "torc.tls.peers");
     }
+    // The port stays open until the thread has left its accept.
+    accepting.join();
     inquiry.ask(ask.nodes());
     assertThat(inquiry.findKey(ask, true)).isEmpty();
   }

@@ -59,6 +59,9 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private static final long ELEMENT_BYTES = 300;
   private static final long PACKED_BYTES = 48;
 
+  /** Further bytes that only a rollback needs count as written. */
+  private static final long FREE_SAVED_BYTES = 8 << 20;
+
   private record Savepoint(int undos, long bytes, long elements) {}
 
   private final Reads reads;
@@ -75,6 +78,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   private int user = -1;
   private int epoch;
   private long bytes;
+  private long savedBytes;
   private long elements;
   private long readElements;
   /** With more {@link #records}, its script is long. Empty before its first script. */
@@ -112,6 +116,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
     undos.clear();
     savepoints.clear();
     bytes = 0;
+    savedBytes = 0;
     elements = 0;
     lastName = null;
     shortRecords = OptionalLong.empty();
@@ -508,7 +513,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
 
   @Override
   public long writtenBytes() {
-    return Math.max(0, bytes);
+    return Math.max(0, bytes) + Math.max(0, savedBytes - FREE_SAVED_BYTES);
   }
 
   /** A key that is only read counts too, because the batch locks it. */
@@ -525,6 +530,11 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   @Override
   public void add(KeyState.Undo undo) {
     undos.add(undo);
+  }
+
+  @Override
+  public void onSaved(long moreBytes) {
+    savedBytes += moreBytes;
   }
 
   @Override

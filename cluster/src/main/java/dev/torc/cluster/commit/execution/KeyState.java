@@ -131,6 +131,9 @@ final class KeyState {
 
     void onWritten(long bytes, int elements);
 
+    /** Replaced writes of this size stay in memory for a rollback. */
+    void onSaved(long bytes);
+
     /** Reads a value that an outline of the copy omits. */
     Bytes read(KeyCopy copy, Bytes id, Sibling omitted);
   }
@@ -154,7 +157,7 @@ final class KeyState {
   private long lastHlc;
   private Head head;
   private int headEpoch = -1;
-  /** The part of the head's bytes that a savepoint keeps. They count as written even after they are replaced. */
+  /** The part of the head's bytes that a savepoint keeps. */
   private long savedBytes;
   private boolean survives;
 
@@ -291,7 +294,7 @@ final class KeyState {
     var layer = content.isCollection() ? new Layer(content.collection().type(), log.epoch()) : null;
     change(
         new Head(record, record.deleted(0), Summary.NONE, dot.hlc(), false, head.first, layer, content.value().size()));
-    log.onWritten(savedBytes, 0);
+    log.onSaved(savedBytes);
     savedBytes = 0;
   }
 
@@ -408,7 +411,7 @@ final class KeyState {
     var layer = head.layer;
     if (layer.epoch != log.epoch() && (replaced == null || replaced.epoch != log.epoch())) {
       log.add(() -> layer.set(id, replaced));
-      log.onWritten(replaced == null ? 0 : replaced.record.valueBytes(), 0);
+      log.onSaved(replaced == null ? 0 : replaced.record.valueBytes());
     }
   }
 

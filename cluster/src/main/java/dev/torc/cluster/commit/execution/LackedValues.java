@@ -21,7 +21,10 @@ final class LackedValues {
   private final Consumer<Need> note;
   private long lackedBytes;
   private long usedBytes;
-  private StoredRecord lastUsed = StoredRecord.EMPTY;
+
+  // A command asks for a value several times.
+  private KeyCopy lastCopy;
+  private Bytes lastId;
 
   /** @param copies all that were fetched for the request */
   LackedValues(Collection<KeyCopy> copies, Consumer<Need> note) {
@@ -33,8 +36,9 @@ final class LackedValues {
   Optional<StoredRecord> whole(KeyCopy copy, Bytes id, int bytes) {
     var whole = copy.whole(id);
     if (whole.isPresent()) {
-      usedBytes += whole.get().version().equals(lastUsed.version()) ? 0 : bytes;
-      lastUsed = whole.get();
+      usedBytes += copy == lastCopy && id.equals(lastId) ? 0 : bytes;
+      lastCopy = copy;
+      lastId = id;
       return whole;
     }
     if (lackedBytes >= Outlines.PIECE_BYTES) {

@@ -73,6 +73,7 @@ public final class PublicationCoordination extends CompositeCoordination {
   /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
   private int nextPlace = Key.LAST_PLACE + 1;
   private boolean isReading;
+  private boolean writesAlone;
   /** The elements of one write. They are fewer if the destination has large values of the same names. */
   private int writtenElements = PAGE_ELEMENTS;
   private final Request.Write[] writes = new Request.Write[MOST_WRITES];
@@ -198,8 +199,10 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   /** A single element may be larger than several pages. */
   private boolean hasRoom() {
-    return Arrays.stream(writes).filter(Objects::nonNull).mapToLong(Request.Write::valueBytes)
-        .sum() < (long) MOST_WRITES * PAGE_BYTES;
+    var open = Arrays.stream(writes).filter(Objects::nonNull).toList();
+    return writesAlone
+        ? open.isEmpty()
+        : open.stream().mapToLong(Request.Write::valueBytes).sum() < (long) MOST_WRITES * PAGE_BYTES;
   }
 
   private List<ElementWrite> nextPage() {
@@ -220,19 +223,30 @@ public final class PublicationCoordination extends CompositeCoordination {
   /** Readers do not see the elements yet. So the write can be repeated, and an uncertain one counts as not applied. */
   private void onStaged(int write, Outcome outcome, EventContext context) {
     switch (outcome) {
-      case Outcome.Written written -> free(write, context);
+      case Outcome.Written written -> {
+        writtenElements = Math.min(PAGE_ELEMENTS, writtenElements + 1 + writtenElements / 4);
+        free(write, context);
+      }
       case Outcome.Refused refused when refused.reason() == Outcome.Reason.SIBLINGS
           && writes[write].elements().size() > 1 -> {
         writtenElements = writes[write].elements().size() / 2;
-        unstaged.addAll(writes[write].elements());
-        free(write, context);
+        stageLaterAlone(write, context);
       }
+      case Outcome.Uncertain uncertain when Arrays.stream(sent).filter(times -> times > 0).count() > 1 ->
+        stageLaterAlone(write, context);
       case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);
       case Outcome.Uncertain uncertain ->
         finish(new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the copy was not confirmed: " + uncertain.detail()),
             context);
       default -> finish(outcome, context);
     }
+  }
+
+  /** The answer to a write has the destination's values of the same names. Several answers may not fit at once. */
+  private void stageLaterAlone(int write, EventContext context) {
+    writesAlone = true;
+    unstaged.addAll(writes[write].elements());
+    free(write, context);
   }
 
   private void free(int write, EventContext context) {

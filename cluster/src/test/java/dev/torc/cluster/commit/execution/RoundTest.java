@@ -29,6 +29,7 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -76,6 +77,18 @@ class RoundTest {
       run.omitsValues = true;
       run.check();
     }
+  }
+
+  /** PFCOUNT ends at the first value that it lacks. A run for each key would exceed {@link #MOST_RUNS}. */
+  @Test
+  void aCommandOnManyOmittedValuesTakesFewRuns() {
+    var run = new Run(0, key -> false);
+    var keys = IntStream.range(0, 5 * MOST_RUNS).mapToObj(i -> "sketch" + i).toList();
+    keys.forEach(key -> run.writes("PFADD " + key + " " + key));
+    keys.forEach(key -> run.cache.drop(Key.of(Bytes.of(key))));
+    run.omitsValues = true;
+
+    assertThat(run.writes("PFCOUNT " + String.join(" ", keys)).isEmpty()).isTrue();
   }
 
   @Test

@@ -35,6 +35,9 @@ import java.util.function.BooleanSupplier;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {
+  /** What a waiting message takes for each of its listeners. */
+  private static final long LISTENER_BYTES = 40;
+
   /** A connection that is not answered by then is closed. */
   private static final Duration LONGEST_END = Duration.ofSeconds(10);
   /** So much time between two ticks is a pause, after which clients may have given up. */
@@ -203,20 +206,22 @@ public final class ClientLoop {
     context.runOnContext(nothing -> task.run());
   }
 
-  /** Passes messages to connections of this loop. From any thread. */
+  /** Passes messages to connections of this loop. From any thread. The loop itself catches up first. */
   void deliver(long bytes, int listeners, Runnable delivery) {
-    long withListenersBytes = bytes + SharedMessage.EACH_BYTES * listeners;
-    deliveries.add(memory.published().counted(withListenersBytes, undelivered.counted(bytes, delivery)));
+    if (undelivered.isBehind() && isCurrent()) {
+      takeDeliveries();
+    }
+    var counted = undelivered.counted(bytes + LISTENER_BYTES * listeners, delivery);
+    deliveries.add(memory.published().counted(bytes + SharedMessage.EACH_BYTES * listeners, counted));
     run(this::takeDelivery);
   }
 
-  /**
-   * Whether so many messages wait for this loop that its listeners count as lagging. From any thread. The loop itself
-   * is behind only until its present command has ended.
-   */
+  /** Whether so many messages wait for this loop that its listeners count as lagging. From any thread. */
   boolean lags() {
-    return undelivered.isFull() && !context.equals(Vertx.currentContext());
+    return undelivered.isFull() && !isCurrent();
   }
+
+  private boolean isCurrent() { return context.equals(Vertx.currentContext()); }
 
   /** Before a client stops listening, it gets the messages that were published so far. */
   void takeDeliveries() {

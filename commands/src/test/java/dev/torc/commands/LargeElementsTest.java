@@ -1,0 +1,59 @@
+package dev.torc.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.commands.keyspace.MemoryKeyspace;
+import dev.torc.commands.run.CommandLimits;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The elements of a collection have more bytes than one command may read. */
+class LargeElementsTest {
+  private static final String LARGE = "x".repeat(100_000);
+
+  private final MemoryKeyspace keyspace = new MemoryKeyspace();
+  private final Model model = new Model(keyspace, new CommandLimits(1 << 20, 1 << 20, 10_000));
+
+  @Test
+  void aScanReturnsEachFieldInPagesThatFit() {
+    model.repeat(40, "HSET h # " + LARGE);
+    var fields = new TreeSet<String>();
+    var cursor = "0";
+    do {
+      var words = Model.words(model.execute("HSCAN h " + cursor + " COUNT 1000"));
+      cursor = words.getFirst();
+      assertThat(cursor).containsOnlyDigits();
+      words.stream().skip(1).filter(word -> !word.equals(LARGE)).forEach(fields::add);
+    } while (!cursor.equals("0"));
+
+    assertThat(fields).hasSize(40);
+  }
+
+  @Test
+  void aRemovalOfLongMembersGoesOnInParts() {
+    model.repeat(40, "ZADD z # #" + LARGE);
+    int parts = 0;
+    do {
+      assertThat(model.ask("ZREMRANGEBYSCORE z 1 +inf")).containsOnlyDigits();
+      parts++;
+    } while (model.rest().isPresent());
+
+    assertThat(parts).isBetween(4, 8);
+    assertThat(model.ask("ZCARD z")).isEqualTo("1");
+  }
+
+  @Test
+  void oneCommandRemovesTheExpiredFieldsOfOnlySomeHashesAndCountsAllRightly() {
+    model.repeat(60, "HSETEX h# PX 10 FIELDS 1 " + LARGE + " v");
+    model.repeat(40, "HSET h# lasting v");
+    model.nowMillis += 20;
+    keyspace.beginRequest();
+
+    assertThat(model.ask("EXISTS " + IntStream.range(0, 60).mapToObj(i -> "h" + i).collect(Collectors.joining(" "))))
+        .isEqualTo("40");
+    assertThat(keyspace.writtenBytes()).isLessThan(2 << 20);
+    assertThat(model.ask("HKEYS h39")).isEqualTo("lasting");
+  }
+}
