@@ -38,7 +38,7 @@ import java.util.function.Supplier;
  */
 public final class PeerLinks implements Peers {
   private static final StoreAnswer NO_ROOM = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
-      "too many large answers are waiting");
+      "too many large answers are waiting (peer.queue-limit)");
 
   private static final long SILENT_NANOS = 500_000_000;
 
