@@ -100,10 +100,10 @@ class LargeDataUpkeepTest {
     return faults.isEmpty();
   }
 
-  /** A fallback holds all data as hints, and serves reads and removals. A stream needs a majority of its replicas. */
+  /** A fallback holds all data as hints, and serves reads and removals by name. A listing needs two replicas. */
   private void hints() {
     twins.remove(shape.keys());
-    var down = replicas.subList(0, shape.type() == Shape.Type.STREAM ? 1 : 2);
+    var down = replicas.subList(0, shape.type() == Shape.Type.STRING || shape.type() == Shape.Type.HASH ? 2 : 1);
     stop(down);
     twins.topUp(shape);
     ask("EXISTS $keys");

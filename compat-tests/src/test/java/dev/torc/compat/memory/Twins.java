@@ -16,6 +16,8 @@ record Twins(SmallNodes nodes, RedisServer redis) {
     var socket = nodes.connect(nodes.running().getFirst());
     if (nodes.running().size() == nodes.all().size()) {
       socket.call("KV.LEVEL", "READ", "ALL", "WRITE", "ALL");
+    } else if (nodes.running().size() == nodes.all().size() - 2) {
+      socket.call("KV.LEVEL", "READ", "ONE"); // A fallback cannot count elements.
     }
     return socket;
   }
