@@ -74,8 +74,8 @@ class AddedUpTest {
 
     var replies = List.of(send(node, reads), send(node, reads));
 
-    assertThat(replies)
-        .allSatisfy(reply -> assertThat(Replies.leaves(reply.join()).filter(value::equals)).hasSize(800));
+    assertThat(replies).allSatisfy(reply -> assertThat(Replies.leaves(reply.join())).hasSize(800)
+        .allMatch(found -> found.toString().startsWith("(" + value.length() + " bytes")));
   }
 
   private static CompletableFuture<List<Object>> send(int node, List<List<List<String>>> requests) {

@@ -46,6 +46,8 @@ final class Execution extends CompositeCoordination {
   /** Whether its last run lacked something. Then it runs again without newcomers, which could lack more. */
   boolean hasFetched;
 
+  /** Whether {@link #fetched} also has what other requests have lacked. */
+  boolean sharesFetched;
   /** How many of its batches have failed. */
   int failures;
 
@@ -189,6 +191,7 @@ final class Execution extends CompositeCoordination {
     context.values().release(this);
     fetched = new Fetched();
     hasFetched = false;
+    sharesFetched = false;
   }
 
   /** Runs again after a random time, which grows with its failures. */

@@ -526,6 +526,7 @@ public final class Executor {
           for (var execution : executions) {
             execution.fetched = fetched;
             execution.hasFetched = true;
+            execution.sharesFetched |= executions.size() > 1;
           }
           if (failure.isEmpty()) {
             repeat(executions);
@@ -539,7 +540,7 @@ public final class Executor {
 
   /** The limit holds for one request. So the requests of a group try alone first. */
   private void onTooLarge(List<Execution> group, Outcome.Refused refusal, EventContext context) {
-    if (group.size() == 1 || group.getFirst().runsAlone) {
+    if (!group.getFirst().sharesFetched || group.getFirst().runsAlone) {
       group.getFirst().refuse(refusal, context);
     }
     for (var execution : group) {
