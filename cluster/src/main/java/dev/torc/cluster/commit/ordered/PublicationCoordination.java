@@ -232,14 +232,21 @@ public final class PublicationCoordination extends CompositeCoordination {
         writtenElements = writes[write].elements().size() / 2;
         stageLaterAlone(write, context);
       }
-      case Outcome.Uncertain uncertain when Arrays.stream(sent).filter(times -> times > 0).count() > 1 ->
+      case Outcome.Refused refused when refused.reason() == Outcome.Reason.BUSY && hasSeveralOpen() ->
         stageLaterAlone(write, context);
+      case Outcome.Refused refused when refused.reason() == Outcome.Reason.BUSY && sent[write] < MOST_SENDS ->
+        stage(write, context);
+      case Outcome.Uncertain uncertain when hasSeveralOpen() -> stageLaterAlone(write, context);
       case Outcome.Uncertain uncertain when sent[write] < MOST_SENDS -> stage(write, context);
       case Outcome.Uncertain uncertain ->
         finish(new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, "the copy was not confirmed: " + uncertain.detail()),
             context);
       default -> finish(outcome, context);
     }
+  }
+
+  private boolean hasSeveralOpen() {
+    return Arrays.stream(sent).filter(times -> times > 0).count() > 1;
   }
 
   /** The answer to a write has the destination's values of the same names. Several answers may not fit at once. */

@@ -206,6 +206,10 @@ public final class ClientConnection implements Caller {
   /** Sends a message of a channel, unless the client has stopped listening since it was published. */
   void deliver(Kind kind, Bytes name, SharedMessage message) {
     if (listener.has(kind, name)) {
+      // One turn of the loop may bring more messages than fit into the memory.
+      if (listener.bytes() > 0 && areMessagesOverLimit()) {
+        write();
+      }
       push(message);
     } else {
       message.release();
@@ -218,16 +222,23 @@ public final class ClientConnection implements Caller {
       message.release();
       return;
     }
-    long mostBytes = loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes();
     boolean isBehind = output.isBehindWithMessages();
     listener.add(message, session.version());
-    if (isBehind && loop.clients().channels().waitingBytes() > mostBytes) {
+    if (isBehind && areMessagesOverLimit()) {
       LOG.warn("closing {}: it is behind with its messages, and those of all listeners have more than {} bytes",
-          session.address, mostBytes);
+          session.address, maxMessageBytes());
       drop();
     } else {
       checkUnread();
     }
+  }
+
+  private boolean areMessagesOverLimit() {
+    return loop.clients().channels().waitingBytes() > maxMessageBytes();
+  }
+
+  private long maxMessageBytes() {
+    return loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes();
   }
 
   ClientLoop loop() {
@@ -685,13 +696,7 @@ public final class ClientConnection implements Caller {
 
   private void flush() {
     flushing = false;
-    if (closed) {
-      return;
-    }
-    try {
-      output.flush(loop.buffer());
-    } catch (RuntimeException | StackOverflowError fault) {
-      onFault(fault);
+    if (!write()) {
       return;
     }
     countStranger();
@@ -700,6 +705,20 @@ public final class ClientConnection implements Caller {
       closing.onAnswered(outlet.unsentBytes() == 0);
     } else if ((paused || readsAhead) && mayRun()) {
       readCommands();
+    }
+  }
+
+  /** False if the connection has ended. */
+  private boolean write() {
+    if (closed) {
+      return false;
+    }
+    try {
+      output.flush(loop.buffer());
+      return true;
+    } catch (RuntimeException | StackOverflowError fault) {
+      onFault(fault);
+      return false;
     }
   }
 
