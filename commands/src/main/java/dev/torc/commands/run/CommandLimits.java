@@ -17,8 +17,9 @@ public record CommandLimits(int maxValueBytes, long maxReadBytes, int maxElement
     return maxElements == Integer.MAX_VALUE ? Long.MAX_VALUE : Math.min(PART_BYTES, maxReadBytes / 4 * 3);
   }
 
+  /** The same with at most so many elements. */
   public CommandLimits withElements(int most) {
-    return new CommandLimits(maxValueBytes, maxReadBytes, most);
+    return new CommandLimits(maxValueBytes, maxReadBytes, Math.min(most, maxElements));
   }
 
   /** The same with at most so much memory. */

@@ -2,6 +2,7 @@ package dev.torc.compat.interpreter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.commands.CommandForms;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.keyspace.MemoryKeyspace;
 import dev.torc.commands.run.CommandInput;
@@ -109,7 +110,7 @@ class InterpreterComparisonTest {
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void randomCommandsHaveTheRepliesAndEventsOfRedis(int protocol) {
-    assertThat(compare(protocol, RandomCommands.COLLECTIONS)).hasSizeGreaterThan(110);
+    assertThat(compare(protocol, CommandForms.COLLECTIONS)).hasSizeGreaterThan(110);
   }
 
   @ParameterizedTest
@@ -117,20 +118,20 @@ class InterpreterComparisonTest {
   void randomCommandsOnStreamsHaveTheRepliesAndEventsOfRedis(int protocol) {
     ours(List.of("SET", "s0", "other"), RespVersion.RESP2);
     theirs(List.of("SET", "s0", "other"), RespVersion.RESP2);
-    assertThat(compare(protocol, RandomCommands.STREAMS)).hasSizeGreaterThan(15);
+    assertThat(compare(protocol, CommandForms.STREAMS)).hasSizeGreaterThan(15);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {2, 3})
   void randomCommandsOnHyperLogLogsAndPlacesHaveTheRepliesAndEventsOfRedis(int protocol) {
-    assertThat(compare(protocol, RandomCommands.SKETCHES_AND_PLACES)).hasSizeGreaterThan(12);
+    assertThat(compare(protocol, CommandForms.SKETCHES_AND_PLACES)).hasSizeGreaterThan(12);
   }
 
   /** Returns the names of the commands. */
   private Set<String> compare(int protocol, String forms) {
     client.send(RespSocket.command("HELLO", Integer.toString(protocol))).readRaw();
     var version = protocol == 2 ? RespVersion.RESP2 : RespVersion.RESP3;
-    var commands = new RandomCommands(protocol, forms);
+    var commands = new CommandForms(protocol, forms);
     var differences = new LinkedHashMap<String, String>();
     var compared = new TreeSet<String>();
     for (int i = 0; i < COMMANDS; i++) {
@@ -175,7 +176,7 @@ class InterpreterComparisonTest {
     execute(List.of("XADD", "long", "18446744073709551615-18446744073709551615", "last", "007"));
     client.call("CONFIG", "SET", "sanitize-dump-payload", "yes");
     checkRoundTrip("long");
-    var commands = new RandomCommands(5, RandomCommands.STREAMS);
+    var commands = new CommandForms(5, CommandForms.STREAMS);
     for (int i = 0; i < 1_000; i++) {
       execute(commands.next());
       checkRoundTrip("r0");
@@ -203,7 +204,7 @@ class InterpreterComparisonTest {
 
   @Test
   void eachRestoresWhatTheOtherHasDumped() {
-    var commands = new RandomCommands(4, RandomCommands.COLLECTIONS);
+    var commands = new CommandForms(4, CommandForms.COLLECTIONS);
     for (int i = 0; i < 500; i++) {
       var words = commands.next();
       if (!words.contains("FIELDS")) {

@@ -1,5 +1,6 @@
 package dev.torc.compat.interpreter;
 
+import dev.torc.commands.CommandForms;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.table.CommandTable;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The commands of {@link RandomCommands} with expiries that pass within moments, and those that differ on each server.
+ * The commands of {@link CommandForms} with expiries that pass within moments, and those that differ on each server.
  * The keys get new names now and then, so that later commands do not overwrite what has gone wrong.
  */
 public final class RandomWrites {
@@ -26,13 +27,13 @@ public final class RandomWrites {
       EVAL redis.call('RESTORE',KEYS[1],ARGV[1],redis.call('DUMP',KEYS[2]),'REPLACE') 2 <K> <K>|x 0|SOON
       """;
 
-  private final RandomCommands commands;
+  private final CommandForms commands;
   private final Random random;
   private int count;
 
   public RandomWrites(long seed) {
-    commands = new RandomCommands(seed,
-        RandomCommands.COLLECTIONS + RandomCommands.STREAMS + RandomCommands.SKETCHES_AND_PLACES + FURTHER);
+    commands = new CommandForms(seed,
+        CommandForms.COLLECTIONS + CommandForms.STREAMS + CommandForms.SKETCHES_AND_PLACES + FURTHER);
     random = new Random(seed);
   }
 

@@ -1,5 +1,5 @@
 /**
  * Compares the module {@code commands} with redis-server, without a node. {@code InterpreterComparisonTest} checks
- * replies and events, and {@code RandomCommands} makes its commands.
+ * replies and events, and {@code CommandForms} makes its commands.
  */
 package dev.torc.compat.interpreter;

@@ -3,6 +3,8 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -48,6 +50,8 @@ public final class SimCluster {
   private final BitSet slotsWithKeys = new BitSet();
   private final Map<List<?>, SlotTable> targets = new LinkedHashMap<>();
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
+  private PolicyTable policies = SimConnection.POLICIES;
+  private ReplicaCounts counts = ReplicaCounts.UNIFORM;
   private boolean compares;
 
   private boolean gossips;
@@ -55,7 +59,7 @@ public final class SimCluster {
   private boolean delaysOutcomes;
   private boolean delaysShards;
   private Interpreter interpreter = SimPrograms::run;
-  private final Map<Effect.Event, Integer> counts = new EnumMap<>(Effect.Event.class);
+  private final Map<Effect.Event, Integer> events = new EnumMap<>(Effect.Event.class);
 
   public SimCluster(SimKernel kernel, SimConfig config, Mutant mutant) {
     this(kernel, config, mutant, false);
@@ -119,8 +123,28 @@ public final class SimCluster {
     return ring;
   }
 
+  /** All nodes have the same policies. */
+  public PolicyTable policies() {
+    return policies;
+  }
+
+  /** No node has started yet. */
+  public void usePolicies(PolicyTable table) {
+    policies = table;
+    counts = ReplicaCounts.of(table);
+  }
+
+  ReplicaCounts replicaCounts() {
+    return counts;
+  }
+
+  /** N of the key by its policy; 0 is the ring's. */
+  public int replicasOf(Key key) {
+    return counts.of(key.bytes());
+  }
+
   /** Whether the owners of slots change during the run. */
-  boolean moves() {
+  public boolean moves() {
     return moves;
   }
 
@@ -314,10 +338,10 @@ public final class SimCluster {
   }
 
   void count(Effect.Event event) {
-    counts.merge(event, 1, Integer::sum);
+    events.merge(event, 1, Integer::sum);
   }
 
   public Map<Effect.Event, Integer> counts() {
-    return counts;
+    return events;
   }
 }

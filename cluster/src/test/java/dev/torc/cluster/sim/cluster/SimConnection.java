@@ -52,7 +52,7 @@ public final class SimConnection implements Caller {
   /** Keys with this prefix are also counters that merge. */
   public static final String COUNTED = "counted:";
 
-  private static final PolicyTable POLICIES = PolicyTable.EMPTY.with(Bytes.of(MERGED), merging(Optional.empty()))
+  static final PolicyTable POLICIES = PolicyTable.EMPTY.with(Bytes.of(MERGED), merging(Optional.empty()))
       .with(Bytes.of(COUNTED), merging(Optional.of(KvCommand.Conflict.COUNTER)));
   private static final CommandParser PARSER = new CommandParser();
 
@@ -73,7 +73,8 @@ public final class SimConnection implements Caller {
     this.loop = new KernelLoop(cluster.kernel(), node::moment, cluster.kernel().split(), node.process());
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
-    var levels = new Levels(Level.SLOPPY, Level.SLOPPY, cluster.mutant().config().maxTimeoutMillis(), () -> POLICIES);
+    var levels = new Levels(Level.SLOPPY, Level.SLOPPY, cluster.mutant().config().maxTimeoutMillis(),
+        cluster::policies);
     var ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
         waiters);
     this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);

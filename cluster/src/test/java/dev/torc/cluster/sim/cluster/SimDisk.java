@@ -113,6 +113,7 @@ public final class SimDisk {
   /** A process starts with the data that is on the disk. */
   void open(HybridClock clock) {
     var opened = new MemoryReplicaStore(clock, cluster.kernel().split());
+    opened.trees().partitionBy(cluster.replicaCounts());
     if (store != null) {
       opened.continueFrom(store);
     }

@@ -37,27 +37,29 @@ final class SimTasks {
    */
   static List<BackgroundTask> of(SimCluster cluster, SimDisk disk, long ceiling, Consumer<Progress> progress,
       Consumer<ProofState> proof) {
+    Supplier<List<Integer>> counts = () -> cluster.replicaCounts().inUse();
     var config = new CatchUpConfig(4, 300, 600, SimConfig.COORDINATOR.timeoutMillis(),
         SimConfig.COORDINATOR.timeoutMillis(), SimConfig.SKEW_MILLIS, 1 << 20, 1 << 20);
-    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), () -> List.of(0), disk.store().disks()::known,
+    var catchUp = new CatchUp(config, disk.store(), disk.store().trees(), counts, disk.store().disks()::known,
         state -> {});
     var tasks = new ArrayList<>(List.of(
         new AntiEntropy(SimConfig.ANTI_ENTROPY, disk.store().trees(), catchUp::isTakingIn, round -> {}),
-        new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, key -> 0, tally -> {}),
-        new LossWatch(disk.store(), () -> List.of(0), peer -> hasLostSlots(cluster, peer),
+        new HintedHandoff(cluster.hasFewHints() ? SimConfig.FEW_HINTS : SimConfig.MANY_HINTS, cluster::replicasOf,
+            tally -> {}),
+        new LossWatch(disk.store(), counts, peer -> hasLostSlots(cluster, peer),
             proof.andThen(catchUp::onProof)),
         new DiskWatch(disk.store().disks()::known, SimConfig.COORDINATOR.timeoutMillis(),
             peer -> disk.directory().onOutdated()),
         catchUp, new LedgerWatch(disk.ledger()),
-        new Reaper(cluster.mutant().reaping(cluster.config().reaping()), key -> 0)));
+        new Reaper(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf)));
     if (!cluster.oracle().followsAll()) {
       tasks.add(new ElementSweep(0));
     }
     if (cluster.moves()) {
-      tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), key -> 0, MOST_ENTRIES, 1 << 20));
-      Supplier<List<Integer>> counts = () -> List.of(0);
+      tasks.add(new Baselines(cluster.mutant().reaping(cluster.config().reaping()), cluster::replicasOf, MOST_ENTRIES,
+          1 << 20));
       tasks.addAll(List.of(new NewSlots(disk.store(), counts),
-          new GivenSlots(disk.store().trees(), key -> 0, 1 << 20),
+          new GivenSlots(disk.store().trees(), cluster::replicasOf, 1 << 20),
           new MoveWatch(counts, SimLinks.NOTICE_MILLIS, cluster.mutant().watch(progress))));
     }
     return tasks;

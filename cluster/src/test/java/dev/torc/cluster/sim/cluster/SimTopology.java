@@ -143,7 +143,8 @@ public final class SimTopology {
 
   /** An operator has this node decide alone, if the council cannot decide any more. */
   public void recover() {
-    perform(agreement.recover(BY_ITSELF, new ForcedTopology.Loss(List.of(), List.of(), List.of(0)), CHANGE_MILLIS,
+    perform(agreement.recover(BY_ITSELF, new ForcedTopology.Loss(List.of(), List.of(), cluster.replicaCounts().inUse()),
+        CHANGE_MILLIS,
         node.moment()));
   }
 

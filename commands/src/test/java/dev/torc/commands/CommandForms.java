@@ -1,4 +1,4 @@
-package dev.torc.compat.interpreter;
+package dev.torc.commands;
 
 import java.util.List;
 import java.util.Random;
@@ -10,9 +10,9 @@ import java.util.stream.Stream;
  * for a kind of word, and {@code a|b} for a choice. A choice may be empty, and a plus separates its words. Only the
  * hash x has fields that expire, because Redis lists such a hash in another order.
  */
-final class RandomCommands {
+public final class CommandForms {
   private static final Pattern KIND = Pattern.compile("<([A-Z])>");
-  static final String COLLECTIONS = """
+  public static final String COLLECTIONS = """
       SET <S> <V> |NX|XX |GET |KEEPTTL|PXAT+<T>; GET <S>; SETNX <S> <V>; GETSET <S> <V>; GETDEL <S>; STRLEN <S>
       GETEX <S> |PERSIST|PXAT+<T>|PXAT+1; MSET|MSETNX <S> <V> <S> <V>; MGET <S> <K>; APPEND <S> <V>; INCR|DECR <S>
       INCRBY|DECRBY <S> <N>|9223372036854775807; INCRBYFLOAT <S> <F>; SETRANGE <S> <P> <V>; GETRANGE <S> <N> <N>
@@ -46,7 +46,7 @@ final class RandomCommands {
       HSETEX x |FNX|FXX |KEEPTTL|PXAT+<T> FIELDS 2 <M> <V> <M> <V>; DIGEST <S>; DELEX <S> |IFEQ+<V>|IFNE+<V>
       """;
   /** The ids of a stream are named, because {@code *} depends on the clock. */
-  static final String STREAMS = """
+  public static final String STREAMS = """
       XADD <R> |NOMKSTREAM <I>|<U>-* <M> <V> |<M>+<V>; XADD <R> <U>-* <M> <V>; XADD <R> 9-* <M> <V>; XADD <R> 9-* a <V>
       XADD <R> MAXLEN+<U>|MAXLEN+=+<U>|MINID+<I> 9-* <M> <V>; XTRIM <R> MAXLEN+<U>|MINID+<I>|MINID+~+0-1; XLEN <R>
       XDEL <R> <I> |<I>; XRANGE|XREVRANGE <R> <J> <J> |COUNT+<N>; XREAD |COUNT+<N> STREAMS <R>+<I>|<R>+<R>+<I>+$
@@ -61,7 +61,7 @@ final class RandomCommands {
       XTRIM <R> MAXLEN+<U>|MINID+<I>|MAXLEN+~+<U> DELREF|ACKED; XADD <R> KEEPREF|DELREF|ACKED |MAXLEN+<U> 9-* a <V>
       """;
 
-  static final String SKETCHES_AND_PLACES = """
+  public static final String SKETCHES_AND_PLACES = """
       PFADD p<P> |<W>|<W>+<W>+<W>+<W>; PFCOUNT p<P>|<S> |p<P>; PFMERGE p<P> |p<P>|p<P>+<S>; STRLEN p<P>; SET s<P> <V>
       GEOADD <Z> |NX|XX |CH <O> <A> <M> |<O>+<A>+<M>; GEOADD <Z> <O> <A> <W>; GEOPOS|GEOHASH <Z> <M> <M>
       GEODIST <Z> <M> <M> |km|ft|MI|yd; GEORADIUS|GEORADIUS_RO <Z> <O> <A> <D> km|mi |WITHDIST |WITHHASH |ASC|COUNT+3
@@ -75,12 +75,12 @@ final class RandomCommands {
   private final List<String> templates;
   private final Random random;
 
-  RandomCommands(long seed, String forms) {
+  public CommandForms(long seed, String forms) {
     templates = forms.lines().flatMap(line -> Stream.of(line.split("; "))).toList();
     random = new Random(seed);
   }
 
-  List<String> next() {
+  public List<String> next() {
     return Stream.of(templates.get(random.nextInt(templates.size())).split(" "))
         .map(choices -> oneOf(choices.split("\\|", -1))).filter(choice -> !choice.isEmpty())
         .flatMap(choice -> Stream.of(choice.split("\\+", -1)))
