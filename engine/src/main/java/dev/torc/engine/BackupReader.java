@@ -24,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import org.rocksdb.RocksDBException;
@@ -38,7 +39,20 @@ public final class BackupReader implements AutoCloseable {
   private final List<Copy> copies = new ArrayList<>();
 
   /** @param slots which of them lack data of their own */
-  private record Copy(Backup backup, Tables tables, SlotBook slots) {}
+  private record Copy(Backup backup, Tables tables, SlotBook slots, Set<NodeId> hintOwners) {
+    /** @param value of the key in the table; null if it has none */
+    private void addTo(KeyCopies found, Key key, BiPredicate<NodeId, Key> isReplica, Table table, byte[] value) {
+      if (value == null || table == Table.ACCEPTORS && !isReplica.test(backup.node(), key)) {
+        return;
+      }
+      switch (table) {
+        case RECORDS -> found.add(RecordCodec.decode(value));
+        case ACCEPTORS -> found.add(FormerState.decode(value));
+        case HINTS -> found.add(HintCodec.decode(value).record());
+        default -> throw new IllegalStateException("it holds no records: " + table);
+      }
+    }
+  }
 
   /**
    * @param memoryBytes that all databases may use together
@@ -52,10 +66,11 @@ public final class BackupReader implements AutoCloseable {
         var tables = Tables.openForReading(backup.database(),
             EngineConfig.of(backup.directory(), memoryBytes / backups.size()));
         var slots = new SlotBook();
-        reader.copies.add(new Copy(backup, tables, slots));
+        reader.copies.add(new Copy(backup, tables, slots, new TreeSet<>()));
         tables.verify();
         slots.load(tables, true);
         tables.journal().load();
+        reader.copies.getLast().hintOwners.addAll(HintOwners.inWhole(tables));
       } catch (RocksDBException damaged) {
         reader.close();
         throw unreadable(backup, damaged);
@@ -112,7 +127,7 @@ public final class BackupReader implements AutoCloseable {
         opened.add(new Cursor(copy, Table.ACCEPTORS, NOTHING));
         if (!acceptorsOnly) {
           opened.add(new Cursor(copy, Table.RECORDS, NOTHING));
-          for (var owner : owners(copy)) {
+          for (var owner : copy.hintOwners) {
             opened.add(new Cursor(copy, Table.HINTS, HintKey.of(owner)));
           }
         }
@@ -136,12 +151,22 @@ public final class BackupReader implements AutoCloseable {
     }
   }
 
-  private static Set<NodeId> owners(Copy copy) {
-    try {
-      return HintOwners.inWhole(copy.tables);
-    } catch (RocksDBException damaged) {
-      throw unreadable(copy.backup, damaged);
+  /** What {@link #read} passes for one key. */
+  public KeyCopies find(BiPredicate<NodeId, Key> isReplica, Key key) {
+    var found = new KeyCopies();
+    var disk = DiskKey.of(key);
+    for (var copy : copies) {
+      try {
+        copy.addTo(found, key, isReplica, Table.RECORDS, copy.tables.record(disk));
+        copy.addTo(found, key, isReplica, Table.ACCEPTORS, copy.tables.acceptor(disk));
+        for (var owner : copy.hintOwners) {
+          copy.addTo(found, key, isReplica, Table.HINTS, copy.tables.hint(HintKey.of(owner, key)));
+        }
+      } catch (MalformedException | RocksDBException damaged) {
+        throw unreadable(copy.backup, damaged);
+      }
     }
+    return found;
   }
 
   /** One table of one copy; of the hints, those for one owner. */
@@ -187,16 +212,7 @@ public final class BackupReader implements AutoCloseable {
 
     private void addTo(KeyCopies found, Key of, BiPredicate<NodeId, Key> isReplica) {
       try {
-        switch (table) {
-          case RECORDS -> found.add(RecordCodec.decode(values.of(key, entries)));
-          case ACCEPTORS -> {
-            if (isReplica.test(copy.backup.node(), of)) {
-              found.add(FormerState.decode(entries.value()));
-            }
-          }
-          case HINTS -> found.add(HintCodec.decode(entries.value()).record());
-          default -> throw new IllegalStateException("it holds no records: " + table);
-        }
+        copy.addTo(found, of, isReplica, table, values.of(key, entries));
       } catch (MalformedException | RocksDBException damaged) {
         throw unreadable(copy.backup, damaged);
       }

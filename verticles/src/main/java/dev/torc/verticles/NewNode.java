@@ -2,6 +2,7 @@ package dev.torc.verticles;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.StoredRecord;
@@ -31,11 +32,13 @@ final class NewNode implements AutoCloseable {
   private long bytes;
   private long keys;
 
-  NewNode(Member member, Path directory, long memoryBytes) {
+  /** The store knows the format and the N of each key. So it writes all outlines, counts and trees. */
+  NewNode(Member member, Path directory, long memoryBytes, ReplicaCounts counts) {
     this.member = member;
     this.directory = directory;
-    this.engine = RocksEngine.open(EngineConfig.of(directory, memoryBytes),
-        EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken));
+    this.engine = RocksEngine.open(EngineConfig.of(directory, memoryBytes).withHotRecordsBytes(MOST_BYTES),
+        EngineHost.ofThisMachine(clock::now, new SecureRandom(), TorcNode::onBroken).with(saved -> counts));
+    engine.onFormat(member.format());
   }
 
   Member member() {
@@ -57,13 +60,17 @@ final class NewNode implements AutoCloseable {
 
   /** Keys come in the order of their slots. */
   void add(Key key, StoredRecord record) {
-    if (key.slot() != slot || waiting.size() == MOST_STEPS || bytes >= MOST_BYTES) {
+    if (key.slot() != slot) {
       write();
     }
     slot = key.slot();
     bytes += key.bytes().size() + record.valueBytes();
     keys += key.database() < Key.DATABASES && record.isLive(clock.now().wallMillis()) ? 1 : 0;
     waiting.add(new StoreStep.Merge(key, record));
+    // A large value does not wait for the next one. Otherwise each new node would hold one.
+    if (waiting.size() == MOST_STEPS || bytes >= MOST_BYTES) {
+      write();
+    }
   }
 
   /** Writes what was added. While the disk is too slow for the writes, this waits. */

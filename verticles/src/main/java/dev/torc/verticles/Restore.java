@@ -10,18 +10,19 @@ import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
 import dev.torc.cluster.restore.Decisions;
 import dev.torc.cluster.restore.FormerCluster;
-import dev.torc.cluster.restore.KeyCopies;
+import dev.torc.cluster.restore.RestoredRecords;
 import dev.torc.cluster.ring.AcceptorState;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Seat;
 import dev.torc.cluster.ring.Topology;
-import dev.torc.cluster.storage.ReapStep;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.wire.gossip.TopologyCodec;
 import dev.torc.engine.Backup;
 import dev.torc.engine.BackupReader;
 import dev.torc.engine.BackupSet;
+import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.protocol.acl.UserTable;
@@ -36,6 +37,7 @@ import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -45,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Founds a new cluster from the copies of a backup. All nodes are new: their ids, their actors, and the digest of the
@@ -138,15 +141,15 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
   }
 
   private List<Restored> write(BackupReader reader, FormerCluster former, PolicyTable policies) throws IOException {
-    requireEmptyTarget();
     var unfinished = target.resolve(UNFINISHED);
+    var lock = takeTarget(unfinished);
     var made = new ArrayList<NewNode>();
     try {
       try {
         var plan = plan(reader, former, policies);
         for (var member : plan.members.stream().filter(it -> isWritten.test(addressOf(it))).toList()) {
           NodeIdentity.ofDirectory(unfinished.resolve(member.name()), member.id()::value);
-          made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size()));
+          made.add(new NewNode(member, unfinished.resolve(member.name()), MEMORY_BYTES / nodes.size(), plan.counts));
         }
         fill(reader, former, plan, made);
         var key = ClusterKey.none(Optional.empty());
@@ -168,6 +171,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
       return restored;
     } finally {
       DirectoryTree.delete(unfinished);
+      lock.close();
     }
   }
 
@@ -175,13 +179,30 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     return new Seed(member.host(), member.clientPort(), member.peerPort());
   }
 
-  private void requireEmptyTarget() throws IOException {
-    Files.createDirectories(target);
-    try (var files = Files.list(target)) {
-      if (files.findAny().isPresent()) {
-        throw new StartException("--to = " + target + " is not allowed; allowed: a new or empty directory");
-      }
+  /** Deletes what an interrupted restore has left. That includes nodes that it has moved, unless they have run. */
+  private DirectoryLock takeTarget(Path unfinished) throws IOException {
+    boolean wasInterrupted = Files.isDirectory(unfinished, LinkOption.NOFOLLOW_LINKS);
+    List<Path> moved;
+    try (var files = Files.list(Files.createDirectories(target))) {
+      moved = files.filter(it -> !wasInterrupted || !it.equals(unfinished)).toList();
     }
+    if (!moved.stream().allMatch(it -> wasInterrupted && hasNeverRun(it))) {
+      throw new StartException("--to = " + target + " is not allowed; allowed: a new or empty directory");
+    }
+    var lock = DirectoryLock.take(unfinished);
+    try (var files = Files.list(unfinished)) {
+      for (var left : Stream.concat(moved.stream(), files.filter(Files::isDirectory)).toList()) {
+        DirectoryTree.delete(left);
+      }
+      return lock;
+    } catch (IOException failed) {
+      lock.close();
+      throw failed;
+    }
+  }
+
+  private static boolean hasNeverRun(Path node) {
+    return Files.isDirectory(node) && NodeIdentity.intactIn(node).filter(it -> it.generation() == 0).isPresent();
   }
 
   private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies) {
@@ -220,14 +241,13 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     made.forEach(node -> nodes.put(node.member().id(), node));
     var decisions = new Decisions();
     reader.readAcceptors(former::isReplica, (key, found) -> decisions.learn(found));
-    reader.read(former::isReplica, (key, found) -> add(key, found, decisions, plan, nodes));
+    var records = new RestoredRecords(decisions, key -> reader.find(former::isReplica, key));
+    reader.read(former::isReplica, (key, found) -> add(key, records.of(key, found), plan, nodes));
     made.forEach(NewNode::write);
   }
 
-  private static void add(Key key, KeyCopies found, Decisions decisions, Plan plan, TreeMap<NodeId, NewNode> nodes) {
-    var record = decisions.settle(key, found);
-    // A new cluster has no older value that a deletion would have to outweigh.
-    if (!ReapStep.isDeleted(record)) {
+  private static void add(Key key, StoredRecord record, Plan plan, TreeMap<NodeId, NewNode> nodes) {
+    if (!record.isEmpty()) {
       for (var holder : plan.ring.preferenceList(key.slot(), plan.counts.of(key.bytes())).nodes()) {
         Optional.ofNullable(nodes.get(holder)).ifPresent(node -> node.add(key, record));
       }

@@ -3,6 +3,6 @@
  * They are combined as a coordinator would do it.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.restore.KeyCopies}, {@link dev.torc.cluster.restore.Decisions}.
+ * Read first: {@link dev.torc.cluster.restore.KeyCopies}, {@link dev.torc.cluster.restore.RestoredRecords}.
  */
 package dev.torc.cluster.restore;
