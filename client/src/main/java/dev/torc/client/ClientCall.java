@@ -13,7 +13,7 @@ final class ClientCall {
   enum Safety {
     /** It changes nothing, so it may be sent to several nodes at once. */
     READ,
-    /** It stores given values, so it may be applied again. */
+    /** It stores given values, so it may be applied again, once no earlier attempt can be applied any more. */
     IDEMPOTENT,
     /** It has an id, by which the replicas find a repetition. */
     EXACTLY_ONCE,
@@ -70,6 +70,8 @@ final class ClientCall {
   /** The id and the deadline of KV.ONCE; null before the first attempt. */
   byte[] id;
   long deadlineMillis;
+  /** Of a plain write: when the time in UNTIL of the last attempt has passed. */
+  long untilNanos;
   /** Why the last attempt has failed; null if none has. */
   Throwable trouble;
 

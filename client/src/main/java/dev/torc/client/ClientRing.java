@@ -174,7 +174,7 @@ final class ClientRing {
     if (answer.kind() != TorcReply.Kind.MAP) {
       return;
     }
-    source.onTime(answer.field("time").asLong());
+    source.onAnswer(answer);
     dataCenter = dataCenter == null ? answer.field("data-center").asText() : dataCenter;
     identity = identity.after(answer);
     if (!answer.field("nodes").isNil() && !cluster.options().isSeedsOnly) {

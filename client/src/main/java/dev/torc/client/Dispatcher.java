@@ -38,6 +38,10 @@ import java.util.stream.Stream;
  * {@link Safety} of the call says whether it is repeated then. After a doubt, no error says that nothing was applied.
  *
  * <p>
+ * A plain write has no id that replicas keep. A frozen node could apply it after its repetition, and undo later writes.
+ * So each attempt names the time until which it may be applied, and the next one follows after that time.
+ *
+ * <p>
  * A call has no timer of its own. While calls are open, one timer looks at them all.
  */
 final class Dispatcher implements KnownNode.Owner {
@@ -51,10 +55,15 @@ final class Dispatcher implements KnownNode.Owner {
   private static final long LEAST_DEADLINE_MILLIS = 10_000;
   private static final long MOST_DEADLINE_MILLIS = 50_000;
   private static final long SKEW_MILLIS = 1_000;
+  /** For so long an attempt of a plain write may be applied, and as long again for each megabyte. */
+  private static final long UNTIL_MILLIS = 1_000;
+  /** That time doubles with each attempt, because the nodes may be slow. */
+  private static final int MAX_DOUBLINGS = 3;
   /** So many reads earn one second read. A slow cluster thus gets a tenth more load at most. */
   private static final int READS_OF_A_HEDGE = 10;
   private static final int MOST_CREDIT = 100 * READS_OF_A_HEDGE;
   private static final byte[] ONCE = TorcCommand.word("KV.ONCE");
+  private static final byte[] UNTIL = TorcCommand.word("UNTIL");
   /** These errors come before a node looks for the reply to an earlier attempt. */
   private static final Set<String> BEFORE_EXECUTION = Set.of("NOAUTH", "NOPERM", "NOSCRIPT", "EXECABORT");
 
@@ -241,6 +250,7 @@ final class Dispatcher implements KnownNode.Owner {
     ring.nodes().forEach(node -> {
       node.watch(now);
       node.closeIdle(now);
+      node.refresh(ring.question(), now);
     });
     meters.onConnections(ring.nodes().stream().mapToInt(KnownNode::connections).sum());
     var choice = isAskingRing || hasEnded ? null : ring.choose(controlCall(), now);
@@ -385,7 +395,7 @@ final class Dispatcher implements KnownNode.Owner {
     for (int i = 0; i < call.before.size(); i++) {
       choice.socket().send(call.before.get(i), attempt);
     }
-    choice.socket().send(call.safety == Safety.EXACTLY_ONCE ? withId(call, nowNanos) : call.words, attempt);
+    choice.socket().send(wordsOf(call, nowNanos), attempt);
     for (int i = 0; i < call.after.size(); i++) {
       choice.socket().send(call.after.get(i), attempt);
     }
@@ -394,23 +404,36 @@ final class Dispatcher implements KnownNode.Owner {
     }
   }
 
+  private byte[][] wordsOf(ClientCall call, long nowNanos) {
+    if (call.safety == Safety.EXACTLY_ONCE) {
+      return withId(call, nowNanos);
+    }
+    if (call.safety != Safety.IDEMPOTENT || (call.id == null && !call.node.takesUntil())) {
+      return call.words;
+    }
+    long millis = (UNTIL_MILLIS + (UNTIL_MILLIS * call.bytes >> 20)) << Math.min(call.attempts - 1, MAX_DOUBLINGS);
+    call.untilNanos = nowNanos + (millis + TICK_MILLIS) * MILLI;
+    return withId(call, nowNanos, UNTIL, TorcCommand.word(call.node.wallMillis(nowNanos) + millis));
+  }
+
   /**
    * Once an attempt may have been applied, id and deadline stay the same. After a refusal they stay while the deadline
    * fits the node's clock, because a script may have returned the same error after its writes.
    */
-  private byte[][] withId(ClientCall call, long nowNanos) {
+  private byte[][] withId(ClientCall call, long nowNanos, byte[]... options) {
     long wallMillis = call.node.wallMillis(nowNanos);
     long leftMillis = call.leftNanos(nowNanos) / MILLI;
     long aheadMillis = call.deadlineMillis - wallMillis;
-    boolean fits = call.id != null && aheadMillis <= MOST_DEADLINE_MILLIS + SKEW_MILLIS
+    boolean fits = aheadMillis <= MOST_DEADLINE_MILLIS + SKEW_MILLIS
         && aheadMillis >= Math.min(leftMillis, LEAST_DEADLINE_MILLIS) - SKEW_MILLIS;
-    if (call.doubts == 0 && !fits) {
+    if (call.id == null || (call.doubts == 0 && !fits)) {
       call.id = TorcCommand.word(idPrefix + Long.toString(ids++, 36));
       call.deadlineMillis = wallMillis + Math.clamp(leftMillis, LEAST_DEADLINE_MILLIS, MOST_DEADLINE_MILLIS);
     }
     var head = TorcCommand.words(ONCE, call.id, call.deadlineMillis, call.doubts + 1);
-    var words = Arrays.copyOf(head, head.length + call.words.length);
-    System.arraycopy(call.words, 0, words, head.length, call.words.length);
+    var words = Arrays.copyOf(head, head.length + options.length + call.words.length);
+    System.arraycopy(options, 0, words, head.length, options.length);
+    System.arraycopy(call.words, 0, words, head.length + options.length, call.words.length);
     return words;
   }
 
@@ -517,8 +540,17 @@ final class Dispatcher implements KnownNode.Owner {
     call.doubts++;
     if (call.safety == Safety.AT_MOST_ONCE) {
       finish(call, null, call.failure("the command is not safe to repeat", cause));
-    } else {
+    } else if (call.safety != Safety.IDEMPOTENT) {
       repeat(call, cause);
+    } else if (call.id != null) {
+      repeat(call, cause);
+      call.wakeNanos += Math.max(0, call.untilNanos - call.wakeNanos);
+    } else if (call.socket.isClosedByNode() && !cluster.options().isSeedsOnly) {
+      // The process has ended, or has answered all that it had begun. A load balancer also closes for a frozen node.
+      repeat(call, cause);
+    } else {
+      finish(call, null, call.failure("the node could apply it after a repetition. Repetitions need format 5 on all "
+          + "nodes, and the right to send KV.RING", cause));
     }
   }
 

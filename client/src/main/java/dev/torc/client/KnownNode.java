@@ -28,6 +28,8 @@ final class KnownNode {
   private static final long AVOIDED_NANOS = 1_000 * MILLI;
   private static final long IDLE_NANOS = 60_000 * MILLI;
   private static final long LEAST_LATE_NANOS = 20 * MILLI;
+  private static final long REFRESH_NANOS = 5_000 * MILLI;
+  private static final int FORMAT_OF_UNTIL = 5;
   private static final int MOST_EXCLUSIVE = 256;
   private static final byte[][] PING = TorcCommand.words("PING");
 
@@ -63,6 +65,8 @@ final class KnownNode {
   private long probedNanos = reconnectNanos;
   private boolean isProbed;
   private boolean isRetired;
+  private boolean takesUntil;
+  private long answeredNanos = reconnectNanos;
   private long usualNanos;
   /** The node's wall clock, minus the client's steady one. */
   private long clockOffsetMillis = System.currentTimeMillis() - System.nanoTime() / MILLI;
@@ -215,8 +219,27 @@ final class KnownNode {
 
   // ---- time
 
-  void onTime(long wallMillis) {
-    clockOffsetMillis = wallMillis - System.nanoTime() / MILLI;
+  /** Takes the node's answer to KV.RING. Its time was read earlier, so {@link #wallMillis} is never ahead. */
+  void onAnswer(TorcReply ring) {
+    if (ring.kind() == TorcReply.Kind.MAP) {
+      answeredNanos = System.nanoTime();
+      clockOffsetMillis = ring.field("time").asLong() - answeredNanos / MILLI;
+      takesUntil = !ring.field("format").isNil() && ring.field("format").asLong() >= FORMAT_OF_UNTIL;
+    }
+  }
+
+  /** Clocks drift and clusters are upgraded, so a node that gets plain writes is asked now and then. */
+  void refresh(byte[][] question, long nowNanos) {
+    var plain = lanes[Lane.PLAIN.ordinal()].open;
+    if (nowNanos - answeredNanos > REFRESH_NANOS && !plain.isEmpty()) {
+      answeredNanos = nowNanos;
+      plain.getFirst().ask(question).onSuccess(this::onAnswer);
+    }
+  }
+
+  /** Whether its cluster refuses a plain write after the time that the client names. */
+  boolean takesUntil() {
+    return takesUntil;
   }
 
   /** What the node's clock shows, whatever that of the client does. */

@@ -53,14 +53,20 @@ final class NodeSocket {
   private byte[] out = new byte[FIRST_BYTES];
   private int size;
   private boolean hasHungUp;
+  private boolean isClosedByNode;
   /** When bytes last arrived, or when a command followed a time without any. */
   private long activeNanos = System.nanoTime();
 
   private NodeSocket(ContextInternal context, NetSocket socket) {
     this.context = context;
     this.socket = socket;
-    socket.handler(this::onData).exceptionHandler(this::close)
-        .closeHandler(nothing -> close(new IOException("the connection was closed")));
+    socket.handler(this::onData).exceptionHandler(this::onEnd)
+        .closeHandler(nothing -> onEnd(new IOException("the connection was closed")));
+  }
+
+  private void onEnd(Throwable cause) {
+    isClosedByNode |= !isClosed();
+    close(cause);
   }
 
   /** The event loop of the caller, if it is one. Then its requests change no thread. */
@@ -272,6 +278,9 @@ final class NodeSocket {
   }
 
   boolean isClosed() { return closed.future().isComplete(); }
+
+  /** False if it is open, or if the client has closed it. */
+  boolean isClosedByNode() { return isClosedByNode; }
 
   /** Succeeds with the cause, before the receivers learn of it. */
   Future<Throwable> closed() {

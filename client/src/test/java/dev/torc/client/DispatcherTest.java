@@ -143,6 +143,36 @@ class DispatcherTest {
   }
 
   @Test
+  void aPlainWriteIsRepeatedOnlyAfterItsEarlierAttemptHasExpired() throws InterruptedException {
+    first.upgrade();
+    var keys = clientOfOne(PATIENT).keys(Codec.text());
+    long startNanos = System.nanoTime();
+    var set = keys.set("k", "v");
+    var lost = received.take();
+    lost.socket().close();
+    var repeated = received.take();
+    long nodeMillis = ScriptedNode.CLOCK_MILLIS + (System.nanoTime() - startNanos) / 1_000_000;
+    repeated.answer("+OK");
+
+    set.await();
+    assertThat(String.join(" ", lost.words())).matches("KV.ONCE \\S+ \\d+ 1 UNTIL \\d+ SET k v");
+    assertThat(Long.parseLong(lost.words().get(5))).isBetween(ScriptedNode.CLOCK_MILLIS, nodeMillis);
+    assertThat(repeated.words()).startsWith("KV.ONCE", lost.words().get(1), lost.words().get(2), "2", "UNTIL");
+  }
+
+  @Test
+  void belowFormatFiveAPlainWriteIsRepeatedOnlyIfItsNodeHasClosedTheConnection() throws InterruptedException {
+    var set = client(PATIENT).keys(Codec.text()).set("k", "v");
+    received.take().socket().close();
+    var repeated = received.take();
+    repeated.node().isSilent = true;
+
+    assertThat(repeated.words()).containsExactly("SET", "k", "v");
+    assertThatThrownBy(set::await).isInstanceOf(TorcException.Uncertain.class).hasMessageContaining("format 5");
+    assertThat(received).isEmpty();
+  }
+
+  @Test
   void aLateReadAlsoGoesToAnotherNode() throws InterruptedException {
     var registry = new SimpleMeterRegistry();
     var value = client(PATIENT.withMetrics(registry)).keys(Codec.text()).value("k");

@@ -71,6 +71,10 @@ final class ScriptedNode {
         + " +zone +z +data-center +d +state +up +port :" + server.actualPort()).replace(" ", "\r\n");
   }
 
+  void upgrade() {
+    ring = ring.replaceFirst("%2", "%3\r\n+format\r\n:5");
+  }
+
   /** Another process takes the address. */
   void restartWith(String newRing) {
     ring = "-LOADING";

@@ -244,6 +244,11 @@ public sealed interface Request {
       return new Write(key, content, false, Causality.BLIND, Terms.of(level));
     }
 
+    /** An ordered write in the place of this plain one. */
+    public Write ordered() {
+      return new Write(key, content, false, Causality.BLIND.until(causality.untilMillis()), terms.at(Level.STRONG));
+    }
+
     public Level level() {
       return terms.level();
     }

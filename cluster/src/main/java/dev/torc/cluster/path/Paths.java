@@ -7,6 +7,7 @@ import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.Levels;
+import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
@@ -62,7 +63,7 @@ public final class Paths {
 
   /** The row is null for an unknown command. */
   public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
-    if (by.requestId().isPresent() || ProgramSteps.isCall(command)
+    if (by.requestId().filter(RequestId::orders).isPresent() || ProgramSteps.isCall(command)
         || (command instanceof TransactionCommand.Exec exec && ProgramSteps.isOrdered(exec, by))) {
       return Ordered.ONLY;
     }
@@ -90,9 +91,10 @@ public final class Paths {
     // A plain write knows neither the expiry of its key, nor whether the key is new.
     boolean needsPast = (command instanceof DataCommand.Set set && set.expiry() instanceof Expiry.KeepTtl)
         || (command.access() != Access.READ && policies.events().sends('n'));
+    // A command with an id has a line of its own, so it joins no run.
     return mayJoin && needsPast
         ? Ordered.ELSE_PLAIN
-        : new CommandPath.Plain(mayJoin, merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
+        : new CommandPath.Plain(mayJoin && by.requestId().isEmpty(), merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
   }
 
   /** Whether an executor of the former release could get the command, and would not know it. */

@@ -308,6 +308,9 @@ public sealed interface StoreStep
    */
   record Put(Key key, Content content, Causality causality, long seenHlc, SiblingLimits limits,
       Optional<Hidden> hidden, List<ElementWrite> writes, boolean isFar) implements OnKey {
+    public static final StoreAnswer.Failed OVERDUE = new StoreAnswer.Failed(StoreAnswer.Cause.BUSY,
+        "the time that UNTIL names has passed");
+
     public Put {
       writes = ElementWrite.checked(writes);
     }
@@ -369,8 +372,8 @@ public sealed interface StoreStep
      */
     public Put above(Hidden hidden) {
       var own = new Context(VersionVector.EMPTY, Optional.of(hidden.dot()));
-      return new Put(key, content, new Causality(Optional.of(own), Context.NOTHING, causality.latestOnly()), seenHlc,
-          limits, Optional.of(hidden), writes, isFar);
+      var again = new Causality(Optional.of(own), Context.NOTHING, causality.latestOnly(), causality.untilMillis());
+      return new Put(key, content, again, seenHlc, limits, Optional.of(hidden), writes, isFar);
     }
 
     public Put far() {
@@ -385,6 +388,9 @@ public sealed interface StoreStep
     Applied applyAs(long actor, StoredRecord current, Stamper at) {
       if (hidden.isPresent() && !hidden.get().isSkipped() && current.hasSuperseded(hidden.get().dot())) {
         return new Applied(current, new StoreAnswer.Held(current));
+      }
+      if (causality.isOverdue(at.now().wallMillis())) {
+        return new Applied(current, OVERDUE);
       }
       // A write from a node with a wrong clock may already be here. Only a client that has seen it can supersede it.
       if (at.clock().isTooFarAhead(causality.greatestHlc(), at.now()) && !causality.isKnownTo(current.version())) {

@@ -11,14 +11,34 @@ import java.util.Optional;
  *   unknown
  * @param latestOnly whether concurrent values are not kept; then the write supersedes all values, because its dot is
  *   the latest
+ * @param untilMillis after this wall time the write gets no dot. Its client may have repeated it by then, and it would
+ *   supersede that client's later writes
  */
-public record Causality(Optional<Context> context, Context seen, boolean latestOnly) {
+public record Causality(Optional<Context> context, Context seen, boolean latestOnly, long untilMillis) {
+  public static final long ANY_TIME = Long.MAX_VALUE;
   /** A plain write: it supersedes all that its coordinator holds. */
   public static final Causality BLIND = new Causality(Optional.empty(), Context.NOTHING, false);
 
   public Causality {
     Objects.requireNonNull(context);
     Objects.requireNonNull(seen);
+  }
+
+  public Causality(Optional<Context> context, Context seen, boolean latestOnly) {
+    this(context, seen, latestOnly, ANY_TIME);
+  }
+
+  public Causality until(long wallMillis) {
+    return wallMillis == untilMillis ? this : new Causality(context, seen, latestOnly, wallMillis);
+  }
+
+  public boolean isOverdue(long wallMillis) {
+    return wallMillis > untilMillis;
+  }
+
+  /** Whether both supersede the same writes. */
+  public boolean equalsButForTime(Causality other) {
+    return latestOnly == other.latestOnly && context.equals(other.context) && seen.equals(other.seen);
   }
 
   /**

@@ -124,9 +124,12 @@ public sealed interface KvCommand extends Command {
    *
    * @param deadlineMillis in Unix time. No attempt is applied after it
    * @param attempt 1, unless an earlier attempt may have been applied
+   * @param untilMillis if present, a plain write stays plain, and this attempt is not applied after that Unix time
    * @param words of the command
    */
-  record Once(Bytes id, long deadlineMillis, long attempt, List<Bytes> words) implements KvCommand {}
+  record Once(Bytes id, long deadlineMillis, long attempt, OptionalLong untilMillis, List<Bytes> words)
+      implements
+        KvCommand {}
 
   /**
    * KV.RING: the nodes, and the replicas of each slot.

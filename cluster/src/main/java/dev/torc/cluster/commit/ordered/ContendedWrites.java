@@ -10,7 +10,6 @@ import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -104,8 +103,7 @@ public final class ContendedWrites {
       answered.forEach(it -> context.reply(it.target, outcome));
       if (!sent.isEmpty()) {
         var last = sent.getLast().write;
-        context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
-            new ReplyTarget.Part(this));
+        context.open(last.ordered(), new ReplyTarget.Part(this));
       }
     }
 

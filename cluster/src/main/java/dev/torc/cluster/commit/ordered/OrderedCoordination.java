@@ -17,7 +17,9 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.time.ByteTime;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.SegmentedValues;
@@ -58,6 +60,8 @@ public final class OrderedCoordination extends Coordination {
   private final Routes routes;
   /** Null unless the client gives id and deadline. */
   private Request.Once once;
+  /** Without the client's id, a write is not executed after this wall time. */
+  private long untilMillis = Causality.ANY_TIME;
   private long requestId;
   private long deadlineMillis;
   /**
@@ -72,6 +76,7 @@ public final class OrderedCoordination extends Coordination {
   private long reserveMillis;
   private CommitLevel level;
   private int anchor;
+  private boolean hasBegun;
   private boolean isNearby;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
@@ -120,12 +125,14 @@ public final class OrderedCoordination extends Coordination {
   /** @param expected if present, the write is refused unless it covers all siblings */
   static OrderedCoordination of(Request.Write write, Optional<Context> expected, Executor own, ReplyTarget target) {
     var work = new Work.OnRecord(expected, Optional.of(write.content()), write.keepsExpiry());
-    return onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
+    var coordination = onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
       var version = reply.record().version();
       return reply.isWritten()
           ? new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas)
           : new Outcome.Refused(Outcome.Reason.CONTENTION, "the key has changed");
     });
+    coordination.untilMillis = write.causality().untilMillis();
+    return coordination;
   }
 
   public static OrderedCoordination of(Request.Swap swap, Executor own, ReplyTarget target, long nowMillis) {
@@ -192,6 +199,7 @@ public final class OrderedCoordination extends Coordination {
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     routes.onBegun(this, context.now());
+    hasBegun = true;
     // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
     // they stay here, unless they meet the locks of another executor.
     isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
@@ -256,10 +264,14 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void sendTo(NodeId chosen, EventContext context) {
+    if (once == null && context.now().wallMillis() > untilMillis) {
+      refuse(Refusals.of(StoreStep.Put.OVERDUE), context);
+      return;
+    }
     context.dropCalls(this);
     executor = chosen;
     long left = Math.min(leftMillis(context),
-        once == null ? Long.MAX_VALUE : deadlineMillis - context.now().wallMillis());
+        (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
     mayBeGivenBack = !isLong && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
@@ -469,7 +481,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
-    if (sends > 0) {
+    if (hasBegun) {
       routes.onEnded(this);
     }
     context.end(this);

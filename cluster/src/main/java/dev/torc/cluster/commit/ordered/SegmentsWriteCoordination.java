@@ -43,7 +43,7 @@ public final class SegmentsWriteCoordination extends CompositeCoordination {
     if (failure == null && !(outcome instanceof Outcome.Written)) {
       failure = outcome;
       var beside = new Causality(Optional.of(SegmentedValues.withoutSegments(seen)), Context.NOTHING,
-          write.causality().latestOnly());
+          write.causality().latestOnly(), write.causality().untilMillis());
       context.open(new Request.Write(write.key(), write.content(), write.keepsExpiry(), beside, write.terms(),
           write.line()), new ReplyTarget.Part(this));
     } else {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -56,6 +57,10 @@ final class BorrowDot extends AskLenders {
 
   @Override
   void stamp(EventContext context) {
+    if (write.causality().isOverdue(context.now().wallMillis())) {
+      context.reply(target(), Refusals.of(StoreStep.Put.OVERDUE));
+      return;
+    }
     var chosen = chosen();
     context.onSeen(chosen.dot().hlc());
     var record = new StoredRecord(chosen.past().with(chosen.dot()),

@@ -11,7 +11,6 @@ import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
-import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
@@ -153,8 +152,7 @@ public final class BorrowedWrites {
       } while (joins(later.peek(), context) && later.peek().write.isPlain());
       var last = running.getFirst().within(running.getLast().write, context);
       if (isContended.test(running.getLast().write, context)) {
-        context.open(new Request.Write(key, last.content(), false, Causality.BLIND, last.terms().at(Level.STRONG)),
-            new ReplyTarget.Part(this, ALL));
+        context.open(last.ordered(), new ReplyTarget.Part(this, ALL));
       } else {
         context.open(new BorrowDot(last, new ReplyTarget.Part(this, ALL), context));
       }

@@ -67,7 +67,7 @@ public final class CoalescedWrites extends Coalescing<Request.Write> {
   @Override
   protected boolean canShare(Request.Write one, Request.Write other) {
     return one.key().equals(other.key()) && one.terms().equals(other.terms())
-        && one.causality().equals(other.causality());
+        && one.causality().equalsButForTime(other.causality());
   }
 
   @Override

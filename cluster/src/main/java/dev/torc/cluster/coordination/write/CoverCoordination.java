@@ -35,7 +35,7 @@ final class CoverCoordination extends CompositeCoordination {
   @Override
   public void onPart(Outcome outcome, EventContext context) {
     if (outcome instanceof Outcome.Found found) {
-      var seen = Causality.after(Context.of(found.record().version()));
+      var seen = Causality.after(Context.of(found.record().version())).until(write.causality().untilMillis());
       var content = found.record().superseding(write.content());
       var again = new Request.Write(write.key(), content, false, seen, write.terms());
       var replicas = context.ring().preferenceList(write.key().slot(), write.terms().replicas());

@@ -167,8 +167,9 @@ public final class KeyRequests {
 
   private Request write(Key key, Content content, boolean keepsExpiry, Optional<Context> after, Terms terms,
       boolean isPlain, ConnectionTerms by) {
-    return new Request.Write(key, content, keepsExpiry, causality(key, after, by), terms, by.line(), List.of(),
-        isPlain);
+    long untilMillis = by.requestId().isPresent() ? by.requestId().get().untilMillis() : Causality.ANY_TIME;
+    return new Request.Write(key, content, keepsExpiry, causality(key, after, by).until(untilMillis), terms, by.line(),
+        List.of(), isPlain);
   }
 
   private Causality causality(Key key, Optional<Context> after, ConnectionTerms by) {

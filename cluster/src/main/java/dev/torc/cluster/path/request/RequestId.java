@@ -1,11 +1,15 @@
 package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.version.Causality;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
+import dev.torc.protocol.command.option.Level;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -13,19 +17,26 @@ import java.util.stream.Stream;
  * words. So a client finds no reply of another user or of another command, whatever id it sends.
  */
 public final class RequestId {
-  private final long id;
+  /** Most commands with UNTIL never need it. */
+  private final LongSupplier id;
   private final long deadlineMillis;
+  private final OptionalLong untilMillis;
   private Request.Sending sending;
   private boolean isSpent;
 
   public RequestId(long id, long deadlineMillis, boolean isRepeated) {
+    this(() -> id, deadlineMillis, isRepeated, OptionalLong.empty());
+  }
+
+  private RequestId(LongSupplier id, long deadlineMillis, boolean isRepeated, OptionalLong untilMillis) {
     this.id = id;
+    this.untilMillis = untilMillis;
     this.deadlineMillis = deadlineMillis;
     this.sending = isRepeated ? Request.Sending.AFTER_LOSS : Request.Sending.FIRST;
   }
 
   public RequestId(KvCommand.Once once, Identity identity) {
-    this(hash(once, identity), once.deadlineMillis(), once.attempt() > 1);
+    this(() -> hash(once, identity), once.deadlineMillis(), once.attempt() > 1, once.untilMillis());
   }
 
   private static long hash(KvCommand.Once once, Identity identity) {
@@ -51,9 +62,20 @@ public final class RequestId {
     return sending == Request.Sending.AFTER_LOSS;
   }
 
+  /** Whether the command is ordered, whatever its level is. With UNTIL, a plain write stays plain. */
+  public boolean orders() {
+    return untilMillis.isEmpty();
+  }
+
+  /** The wall time after which a plain write is not applied. */
+  long untilMillis() {
+    return untilMillis.orElse(Causality.ANY_TIME);
+  }
+
   /** The request as the coordinator gets it. */
   public Request attachTo(Request request) {
-    return isSpent ? request : new Request.Once(request, id, deadlineMillis, sending);
+    boolean staysPlain = !orders() && request instanceof Request.Write write && !Level.STRONG.equals(write.level());
+    return isSpent || staysPlain ? request : new Request.Once(request, id.getAsLong(), deadlineMillis, sending);
   }
 
   /** From now on, replicas keep the reply even if it writes nothing. Returns whether they did not before. */

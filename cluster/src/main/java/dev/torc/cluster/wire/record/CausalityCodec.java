@@ -1,5 +1,6 @@
 package dev.torc.cluster.wire.record;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
@@ -13,19 +14,29 @@ import java.util.Optional;
  * write.
  */
 public final class CausalityCodec {
+  private static final int LATEST_ONLY = 1;
+  /** From format 5 on. */
+  private static final int HAS_TIME = 2;
+
   private CausalityCodec() {}
 
   public static void write(Causality causality, ByteWriter out) {
     out.bool(causality.context().isPresent());
     causality.context().ifPresent(context -> writeContext(context, out));
     writeContext(causality.seen(), out);
-    out.bool(causality.latestOnly());
+    boolean hasTime = causality.untilMillis() != Causality.ANY_TIME && out.format() > Format.FOURTH;
+    out.u8((causality.latestOnly() ? LATEST_ONLY : 0) | (hasTime ? HAS_TIME : 0));
+    if (hasTime) {
+      out.varint(causality.untilMillis());
+    }
   }
 
   public static Causality read(ByteReader in) {
     var context = in.bool() ? Optional.of(readContext(in)) : Optional.<Context>empty();
     var seen = readContext(in);
-    return new Causality(context, seen, in.bool());
+    int flags = in.below(in.format() > Format.FOURTH ? 2 * HAS_TIME : HAS_TIME);
+    return new Causality(context, seen, (flags & LATEST_ONLY) != 0,
+        (flags & HAS_TIME) == 0 ? Causality.ANY_TIME : in.varint());
   }
 
   public static void writeContext(Context context, ByteWriter out) {

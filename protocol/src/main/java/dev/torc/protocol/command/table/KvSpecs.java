@@ -49,8 +49,8 @@ final class KvSpecs {
   }
 
   private static void clients(CommandGroup group) {
-    group.row("KV.ONCE id deadline=integer attempt=integer command [argument [argument ...]]", -5, "noscript",
-        KeyRange.NONE,
+    group.row("KV.ONCE id deadline=integer attempt=integer [UNTIL time=integer] command [argument [argument ...]]", -5,
+        "noscript", KeyRange.NONE,
         SINCE, "That of the command.", "Runs a command exactly once, through whichever nodes it is sent.",
         KvParsing::once);
     group.row("KV.RING [version]", -1, "noscript loading stale @connection tip:nondeterministic_output", KeyRange.NONE,

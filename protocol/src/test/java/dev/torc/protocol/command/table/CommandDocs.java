@@ -61,7 +61,7 @@ final class CommandDocs {
       | `KV.LRANGE` | | An id and a value for each item, from the head on. `after` and `before` are such ids, or empty \
       for an end of the list. An item keeps its id, so pages miss nothing while clients pop |
       | `KV.RING` | `time`, `data-center` | the clock of this node in Unix milliseconds, and its data centre |
-      | | `cluster`, `name` | the id of the cluster, and the name of this node |
+      | | `cluster`, `format`, `name` | the id and the format of the cluster, and the name of this node |
       | | `version` | If the client names the present one, `nodes` and `slots` are left out |
       | | `nodes` | An array of maps with `name`, `host`, `port`, `zone`, `data-center` and `state` (`up`, `starting`, \
       `stopping`, `suspect` or `down`). With TLS, `port` is one for TLS. After `KV.RING`, a connection sees all keys \

@@ -3,6 +3,7 @@ package dev.torc.verticles.client.connection;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.FunctionCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.ScriptCommand;
@@ -35,7 +36,12 @@ final class OnceRules {
     if (command instanceof Command.Refused) {
       return command;
     }
-    if (isInTransaction ? !(command instanceof TransactionCommand.Exec) : !isOrderedWrite(spec, command)) {
+    if (once.untilMillis().isPresent()) {
+      if (isInTransaction || !isPlainWrite(command)) {
+        return new Command.Refused(Errors.notAllowed("command", once.words().getFirst(),
+            "with UNTIL, a SET without a condition, MSET, KV.SET without FIELD or KV.DEL, outside of a transaction"));
+      }
+    } else if (isInTransaction ? !(command instanceof TransactionCommand.Exec) : !isOrderedWrite(spec, command)) {
       return new Command.Refused(Errors.notAllowed("command", once.words().getFirst(), isInTransaction
           ? "EXEC, because a transaction is open"
           : "one that writes keys, a script, or EXEC. KV.SET and KV.DEL need LEVEL STRONG, and no FIELD"));
@@ -56,6 +62,11 @@ final class OnceRules {
   /** The command behind the id, the deadline and the attempt, even if these are malformed. */
   static List<Bytes> inner(List<Bytes> words) {
     return words.size() > OWN_WORDS ? words.subList(OWN_WORDS, words.size()) : words;
+  }
+
+  private static boolean isPlainWrite(Command command) {
+    return command instanceof DataCommand.Set || command instanceof DataCommand.MSet || command instanceof KvCommand.Del
+        || (command instanceof KvCommand.Set set && set.field().isEmpty());
   }
 
   private static boolean isOrderedWrite(CommandSpec spec, Command command) {

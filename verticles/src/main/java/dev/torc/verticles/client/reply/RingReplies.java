@@ -46,7 +46,8 @@ public final class RingReplies {
         RespValue.bulk("data-center"), RespValue.bulk(current.self().dataCenter()),
         RespValue.bulk("version"), RespValue.bulk(version), RespValue.bulk("cluster"),
         RespValue.bulk(Long.toHexString(current.ring().cluster())),
-        RespValue.bulk("name"), RespValue.bulk(current.self().name())));
+        RespValue.bulk("name"), RespValue.bulk(current.self().name()),
+        RespValue.bulk("format"), RespValue.integer(current.format())));
     if (!known.equals(version)) {
       slots = slots == null ? slots(current) : slots;
       fields.addAll(List.of(RespValue.bulk("nodes"), nodes, RespValue.bulk("slots"), slots));

@@ -2,6 +2,7 @@ package dev.torc.verticles.client.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.SharedNode;
 import dev.torc.verticles.time.SystemClock;
@@ -75,6 +76,36 @@ class OnceCommandTest extends SharedNode {
     assertThat(client.ask(once("b", 1, "LTRIM long 29000 -1"))).isEqualTo("+OK");
     assertThat(client.ask(once("b", 2, "LTRIM long 29000 -1"))).startsWith("-UNCERTAIN the command is too large");
     assertThat(client.askAll("LLEN long", "LLEN copy")).containsExactly(":1000", ":30000");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET u v", "SETEX u 100 v", "MSET u v", "KV.SET u v LEVEL ONE", "KV.DEL u"})
+  void aPlainWriteStaysPlainAndIsRefusedAfterItsTime(String write) {
+    client.ask("SET u before");
+    long ordered = node.state().events().of(Effect.Event.STRONG);
+
+    assertThat(client.ask(once("a", 1, "UNTIL 1 " + write))).startsWith("-BUSY the time that UNTIL names has passed");
+    assertThat(client.ask("GET u")).isEqualTo("'before'");
+    assertThat(client.ask(once("a", 1, "UNTIL " + deadline + " " + write))).doesNotStartWith("-");
+    assertThat(client.ask("GET u")).isNotEqualTo("'before'");
+    assertThat(node.state().events().of(Effect.Event.STRONG)).isEqualTo(ordered);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SET strong:u v", "MSET strong:u v", "KV.SET strong:u v", "KV.DEL strong:u"})
+  void aWriteThatItsPolicyOrdersIsAppliedOnceAlsoWithUntil(String write) {
+    client.ask("KV.POLICY SET strong: MODE STRONG");
+    assertThat(client.ask(once("a", 2, "UNTIL " + deadline + " " + write))).doesNotStartWith("-");
+    client.ask("SET strong:u later");
+
+    client.ask(once("a", 1, "UNTIL " + deadline + " " + write));
+    assertThat(client.ask("GET strong:u")).isEqualTo("'later'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UNTIL 5", "UNTIL soon SET k v", "UNTIL 5 HSET k f v", "UNTIL 5 GET k"})
+  void untilNeedsATimeAndAPlainWrite(String rest) {
+    assertThat(client.ask(once("a", 1, rest))).startsWith("-ERR ");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.torc.protocol.command.parse.data.KvOptions.Option;
 import dev.torc.protocol.resp.Decimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /** Torc's own commands, except KV.POLICY. */
 public final class KvParsing {
@@ -81,8 +82,14 @@ public final class KvParsing {
     if (id.size() < 1 || id.size() > MOST_ID_BYTES) {
       throw new RefusedException(Errors.notAllowed("id", id, "1 to " + MOST_ID_BYTES + " bytes"));
     }
+    boolean hasUntil = words.get(4).isWord("UNTIL");
+    if (hasUntil && words.size() < 7) {
+      throw Words.syntax();
+    }
     return new KvCommand.Once(id, Words.between("deadline", words.get(2), 1, Long.MAX_VALUE),
-        Words.between("attempt", words.get(3), 1, Integer.MAX_VALUE), Words.from(words, 4));
+        Words.between("attempt", words.get(3), 1, Integer.MAX_VALUE),
+        hasUntil ? OptionalLong.of(Words.between("UNTIL", words.get(5), 1, Long.MAX_VALUE)) : OptionalLong.empty(),
+        Words.from(words, hasUntil ? 6 : 4));
   }
 
   public static Command ring(List<Bytes> words) {

@@ -1,0 +1,68 @@
+package dev.torc.cluster.sim.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.sim.cluster.SimNode;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.wire.record.CausalityCodec;
+import dev.torc.protocol.binary.ByteReader;
+import dev.torc.protocol.binary.ByteWriter;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A plain write with UNTIL is delayed on its way, while its client goes on at another node. */
+class OverdueWriteTest {
+  private final Schedule schedule = new Schedule();
+
+  /** What a read returns after a step of the older write has waited for the newer one. */
+  private String afterDelay(boolean isAtReplica, boolean hasUntil) {
+    schedule.begin(5, false, "a").withQuickDisks();
+    var replicas = IntStream.of(schedule.replicas("a")).boxed().toList();
+    int node = isAtReplica
+        ? replicas.getFirst()
+        : IntStream.range(0, 5).filter(it -> !replicas.contains(it)).findFirst().orElseThrow();
+    var delay = schedule.hold((from, effect) -> from.index() == node
+        && (effect instanceof Effect.Send || SimNode.stepOf(effect).orElse(null) instanceof StoreStep.Put));
+    long now = schedule.cluster.node(node).moment().wallMillis();
+    var until = "KV.ONCE 7 " + (now + 20_000) + " 1 UNTIL " + (now + 1_000) + " ";
+    var replies = schedule.pipe(schedule.connect(node), (hasUntil ? until : "") + "SET a old");
+    delay.awaitOne();
+    schedule.pass(1_500);
+    schedule.call(schedule.connect(replicas.getLast()), "SET a new");
+
+    delay.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    return schedule.get(replicas.getLast(), "a").reply();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itUndoesNoLaterWrite(boolean isAtReplica) {
+    assertThat(afterDelay(isAtReplica, true)).isEqualTo("new");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void withoutUntilItDoes(boolean isAtReplica) {
+    assertThat(afterDelay(isAtReplica, false)).isEqualTo("old");
+  }
+
+  @Test
+  void onlyAPeerOfFormatFiveGetsTheTime() {
+    var timed = Causality.BLIND.until(4711);
+
+    assertThat(sent(timed, Format.CURRENT)).isEqualTo(timed);
+    assertThat(sent(timed, Format.FOURTH)).isEqualTo(Causality.BLIND);
+  }
+
+  private static Causality sent(Causality causality, int format) {
+    var out = new ByteWriter(16).inFormat(format);
+    CausalityCodec.write(causality, out);
+    return CausalityCodec.read(new ByteReader(out.toArray()).inFormat(format));
+  }
+}
