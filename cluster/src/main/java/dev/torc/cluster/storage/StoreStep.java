@@ -684,23 +684,29 @@ public sealed interface StoreStep
   int EVERY_DATABASE = -1;
   /** For a scan of the elements of all collections. It is for a node's own store. */
   int ELEMENTS = -2;
+  /** For a scan of the keys and elements of all clients that have siblings. No key is in it. It needs format 5. */
+  int SIBLINGS = Key.ELEMENTS - 1;
 
   /**
    * Lists keys with a live value in {@code ranges} (ascending, apart from each other), starting at {@code from}. A
    * store looks at a limited number of records for one answer. So a page may be short or empty without being the last.
    * Keys with the same position are always on one page.
    *
-   * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, or {@link #ELEMENTS}
+   * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, {@link #ELEMENTS} or {@link #SIBLINGS}
    */
   record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) implements StoreStep {
     /** Whether it lists the keys of this database. */
     public boolean includes(int keysDatabase) {
       return keysDatabase == database || database == EVERY_DATABASE && keysDatabase < Key.DATABASES
-          || database == ELEMENTS && Key.isOfElements(keysDatabase);
+          || database == ELEMENTS && Key.isOfElements(keysDatabase)
+          || (database == SIBLINGS && (keysDatabase < Key.DATABASES || Key.isOfElements(keysDatabase)));
     }
 
     /** Whether it lists a key with this record. An element is there as long as any of its values is. */
     public boolean lists(StoredRecord record, long wallMillis) {
+      if (database == SIBLINGS) {
+        return record.siblings().size() > 1 && record.hasValue();
+      }
       return database == ELEMENTS ? !ReapStep.isDeleted(record) : record.isLive(wallMillis);
     }
   }

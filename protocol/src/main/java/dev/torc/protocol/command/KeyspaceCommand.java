@@ -38,6 +38,9 @@ public sealed interface KeyspaceCommand extends Command {
   /** SCAN over the whole cluster. */
   record KvScan(long cursor, Optional<Glob> pattern, long count) implements KeyspaceCommand {}
 
+  /** KV.SCAN with SIBLINGS: the keys and fields of all databases that may have siblings. */
+  record SiblingScan(long cursor, Optional<Glob> pattern, long count) implements KeyspaceCommand {}
+
   /** DBSIZE over the whole cluster. */
   record KvSize() implements KeyspaceCommand {}
 

@@ -110,7 +110,7 @@ final class KvSpecs {
         "Sets one or more keys, each by itself.", KvParsing::mSet);
     group.row("KV.SIZE", 1, "readonly @keyspace", KeyRange.NONE, SINCE, ALL_KEYS,
         "Returns the number of keys in the cluster.", words -> new KeyspaceCommand.KvSize());
-    group.row("KV.SCAN cursor [MATCH pattern] [COUNT count]", -2, "readonly @keyspace", KeyRange.NONE, SINCE,
+    group.row("KV.SCAN cursor [MATCH pattern] [COUNT count] [SIBLINGS]", -2, "readonly @keyspace", KeyRange.NONE, SINCE,
         "O(1) for every call.", "Iterates over the key names of the cluster.", KeyParsing::kvScan);
   }
 

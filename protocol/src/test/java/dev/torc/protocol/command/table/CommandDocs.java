@@ -58,6 +58,8 @@ final class CommandDocs {
       | `KV.SESSION TOKEN` | | [a text](../programs/consistency.md#how-do-i-read-my-own-writes) of at most 8 KiB |
       | `KV.ONCE` | | the reply of its command: \
       [exactly once](../programs/transactions.md#how-do-i-repeat-a-command-safely) |
+      | `KV.SCAN … SIBLINGS` | | A cursor, and the keys and fields of all databases that may have siblings. Each is a \
+      database, a key, and a field or nil. This includes keys whose latest sibling is a deletion |
       | `KV.LRANGE` | | An id and a value for each item, from the head on. `after` and `before` are such ids, or empty \
       for an end of the list. An item keeps its id, so pages miss nothing while clients pop |
       | `KV.RING` | `time`, `data-center` | the clock of this node in Unix milliseconds, and its data centre |

@@ -74,6 +74,7 @@ class CommandParserTest {
         of("SCAN -1", new KeyspaceCommand.Scan(-1, Optional.empty(), 10, Optional.empty())),
         of("SCAN 0 MATCH *", new KeyspaceCommand.Scan(0, Optional.empty(), 10, Optional.empty())),
         of("KV.SCAN 5 COUNT 100", new KeyspaceCommand.KvScan(5, Optional.empty(), 100)),
+        of("KV.SCAN 5 COUNT 100 siblings", new KeyspaceCommand.SiblingScan(5, Optional.empty(), 100)),
         of("kv.size", new KeyspaceCommand.KvSize()), of("FLUSHALL", new KeyspaceCommand.Flush(true, false)),
         of("FLUSHDB async", new KeyspaceCommand.Flush(false, true)), of("WAIT 2 100", new KeyspaceCommand.Wait(2, 100)),
         of("PING", new ConnectionCommand.Ping(Optional.empty())),

@@ -2,6 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.notification.ChangedKeys;
@@ -13,6 +14,7 @@ import dev.torc.cluster.path.request.ValueReplies;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.cluster.version.Element;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.KeyspaceCommand;
@@ -81,6 +83,7 @@ public final class KeyspaceCommands {
       case KeyspaceCommand.KvScan scan ->
         scan(page(database, SlotRange.ALL, scan.cursor(), scan.count()), scan.pattern(), Optional.empty(),
             reply);
+      case KeyspaceCommand.SiblingScan scan -> siblings(scan, by, reply);
       case KeyspaceCommand.Flush flush ->
         flush(flush.isEveryDatabase() ? StoreStep.EVERY_DATABASE : database, flush.async(), by, reply);
       case KeyspaceCommand.Wait wait -> waits.run(wait, by.writes(), isLeaving, reply);
@@ -221,6 +224,35 @@ public final class KeyspaceCommands {
         ofType(type.get(), keys, new ArrayList<>(), reply, then);
       }
     });
+  }
+
+  /** Each item is a database, a key, and a field or nil. The name of a field is data, so it needs the right to read. */
+  private void siblings(KeyspaceCommand.SiblingScan scan, ConnectionTerms by, Consumer<RespValue> reply) {
+    if (shell.format() <= Format.FOURTH) {
+      reply.accept(RespValue.error("ERR SIBLINGS works when all nodes are upgraded"));
+      return;
+    }
+    shell.request(page(StoreStep.SIBLINGS, SlotRange.ALL, scan.cursor(), scan.count()), outcome -> {
+      if (!(outcome instanceof Outcome.Listed listed)) {
+        reply.accept(OutcomeReplies.error(outcome));
+        return;
+      }
+      var matcher = new GlobMatcher();
+      var items = new ArrayList<RespValue>();
+      for (var key : matcher.filter(scan.pattern(), listed.keys(), it -> owner(it).bytes())) {
+        if (!key.isElement() || (key.elementId().at(0) == ValueType.HASH.ordinal()
+            && by.identity().user().mayRead(owner(key).bytes()))) {
+          items.add(RespValue.array(RespValue.integer(owner(key).database()), RespValue.bulk(owner(key).bytes()),
+              key.isElement() ? RespValue.bulk(Element.name(key.elementId())) : RespValue.NIL));
+        }
+      }
+      reply.accept(matcher
+          .orError(RespValue.array(RespValue.bulk(Long.toString(listed.next().cursor())), RespValue.array(items))));
+    });
+  }
+
+  private static Key owner(Key key) {
+    return key.isElement() ? key.collection() : key;
   }
 
   /**

@@ -35,6 +35,19 @@ class KeyspaceCommandsTest extends SharedNode {
   }
 
   @Test
+  void aScanOfSiblingsNamesKeysBelowADeletionAndOnlyTheFieldsThatItsUserMayRead() {
+    client.askAll("SET single 1", "HSET hash single 1 both 1", "SELECT 1", "SET deleted 1");
+    client.sendRaw("KV.DEL deleted CONTEXT ''\r\nSELECT 0\r\nKV.SET hash 2 FIELD both CONTEXT ''\r\n");
+    assertThat(client.read(3)).noneMatch(reply -> reply.startsWith("-"));
+    assertThat(client.ask("KV.SCAN 0 COUNT 100 SIBLINGS")).startsWith("['0', ")
+        .contains("[:1, 'deleted', nil]", "[:0, 'hash', 'both']").doesNotContain("single");
+    assertThat(client.ask("KV.SCAN 0 MATCH h* SIBLINGS")).contains("both").doesNotContain("deleted");
+    client.askAll("ACL SETUSER lister on nopass +@all ~deleted", "AUTH lister any");
+    assertThat(client.ask("KV.SCAN 0 SIBLINGS")).contains("deleted").doesNotContain("both");
+    assertThat(client.askAll("AUTH default any", "ACL DELUSER lister")).containsExactly("+OK", ":1");
+  }
+
+  @Test
   void aScanFiltersByPatternAndType() {
     fill(100);
     client.ask("SET other 1");

@@ -48,8 +48,11 @@ public final class KeyParsing {
 
   public static Command kvScan(List<Bytes> words) {
     long cursor = cursor(words.get(1));
-    var options = new ScanOptions(words, 2, "");
-    return new KeyspaceCommand.KvScan(cursor, options.pattern(), options.count());
+    boolean hasSiblings = words.size() % 2 == 1 && words.getLast().isWord("SIBLINGS");
+    var options = new ScanOptions(words.subList(0, words.size() - (hasSiblings ? 1 : 0)), 2, "");
+    return hasSiblings
+        ? new KeyspaceCommand.SiblingScan(cursor, options.pattern(), options.count())
+        : new KeyspaceCommand.KvScan(cursor, options.pattern(), options.count());
   }
 
   public static Command flushAll(List<Bytes> words) {
