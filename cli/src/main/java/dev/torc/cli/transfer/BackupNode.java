@@ -66,13 +66,13 @@ final class BackupNode implements AutoCloseable {
     return new ClusterAccess(new NodeQuery(HOST, ports[0], TIMEOUT_MILLIS, new Login(login.user(), login.password())));
   }
 
-  /** The selected keys as an RDB file, which outlasts this node. */
-  SourceFiles export(String source, KeySelection selection, Login login, TransferReport report) throws IOException {
-    var file = directory.resolve("selected.rdb");
+  /** Writes the selected keys into files, which outlast this node. */
+  void export(UnpackedBackup to, KeySelection selection, Login login, TransferReport report) throws IOException {
     try (var cluster = access(login)) {
-      ExportCommand.write(cluster, selection::includes, file, report);
+      ExportCommand.write(cluster, selection::includes, to.keys(), report);
+      to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, out)
+          .ifPresent(error -> report.problem("skipped all siblings: " + error)));
     }
-    return SourceFiles.opened(source, file);
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.torc.cli.remote.AskedNode;
 import dev.torc.cluster.key.Key;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.RdbExport;
 import dev.torc.verticles.transfer.TransferException;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiPredicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,9 +61,26 @@ public final class ExportCommand implements Callable<Integer> {
         var backup = copies.isEmpty() ? null : BackupNode.start(copies, directory, starter, report);
         var cluster = backup == null ? ClusterAccess.of(node) : backup.access(node.login())) {
       write(cluster, (database, name) -> true, file, report);
+      countSiblings(cluster, report);
       return report.exitCode();
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException(file + " cannot be written: " + failed.getMessage(), failed);
+    }
+  }
+
+  private static void countSiblings(ClusterAccess cluster, TransferReport report) {
+    var values = new AtomicLong();
+    var example = new AtomicReference<DumpedPart.Head>();
+    var error = KeySiblings.scan(cluster.connect(), (database, name) -> true, report, siblings -> {
+      values.addAndGet(siblings.hiddenValues());
+      example.set(siblings.place().key());
+    });
+    var why = ". An RDB file holds only the latest value of a key or field. A backup keeps all";
+    if (error.isPresent()) {
+      report.warn("the file may lack siblings, which the cluster does not list (" + error.get() + ")" + why);
+    } else if (values.get() > 0) {
+      report
+          .warn(TransferReport.text("the file lacks %,d siblings, such as of %s%s", values.get(), example.get(), why));
     }
   }
 

@@ -151,7 +151,8 @@ final class FileSource implements KeySource {
   void read(int maxBytes, AtomicLong readBytes, KeySelection selection, KeySink sink) {
     if (commandsStart > 0) {
       readSnapshot(maxBytes, readBytes,
-          new Filter(key -> selection.includes(key.database(), key.name()) && lasts(key.database(), 1), sink));
+          new Filter(key -> selection.includes(key.database(), key.name()) && lasts(key.database(), 1),
+              selection.takesLibraries(), sink));
     }
   }
 
@@ -178,7 +179,7 @@ final class FileSource implements KeySource {
     }
   }
 
-  private record Filter(Predicate<DumpedPart.Head> isWanted, KeySink sink) implements KeySink {
+  private record Filter(Predicate<DumpedPart.Head> isWanted, boolean takesLibraries, KeySink sink) implements KeySink {
     @Override
     public void onPart(DumpedPart part) {
       if (isWanted.test(part.head())) {
@@ -195,7 +196,9 @@ final class FileSource implements KeySource {
 
     @Override
     public void onLibrary(Bytes text) {
-      sink.onLibrary(text);
+      if (takesLibraries) {
+        sink.onLibrary(text);
+      }
     }
 
     @Override

@@ -1,12 +1,14 @@
 package dev.torc.cli.transfer;
 
 import static dev.torc.verticles.transfer.KeyServer.words;
+import static dev.torc.verticles.transfer.UnfinishedImports.BANDS;
+import static dev.torc.verticles.transfer.UnfinishedImports.BAND_MILLIS;
+import static dev.torc.verticles.transfer.UnfinishedImports.keyOfBand;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.rdb.DumpPayload;
 import dev.torc.protocol.rdb.DumpedPart;
 import dev.torc.protocol.resp.Decimal;
-import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.time.SystemClock;
 import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyServer;
@@ -14,8 +16,6 @@ import dev.torc.verticles.transfer.TransferException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.LongUnaryOperator;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -24,10 +24,6 @@ import java.util.stream.Stream;
  * treat it as the source does. {@link ExpiryRelease} moves it back. Each import into a cluster has its own band.
  */
 final class HeldExpiries {
-  /** Later times, from the year 2248 on, are not moved. */
-  static final long BAND_MILLIS = 1L << 43;
-  /** The bands end at the latest time that a field can have. */
-  private static final int BANDS = 4;
   private static final long FIRST_MILLIS = BANDS * BAND_MILLIS;
   private static final String BAND = "band";
   private static final String OF_KEYS = "holds-expiries";
@@ -50,24 +46,13 @@ final class HeldExpiries {
   private static int freeBand(KeyServer cluster, String id) {
     var take = "return redis.call('SET', KEYS[1], ARGV[1], 'NX', 'GET') or ARGV[1]";
     for (int band = 0; band < BANDS; band++) {
-      if (Answers.text(cluster.askOne(0, "EVAL", take, 1, keyOf(band), id)).equals(id)) {
+      if (Answers.text(cluster.askOne(0, "EVAL", take, 1, keyOfBand(band), id)).equals(id)) {
         return band;
       }
     }
     throw new TransferException(
         "the cluster has " + BANDS + " unfinished imports that apply commands; allowed: " + BANDS
-            + ". Finish one. If one was given up, delete its key " + keyOf("*"));
-  }
-
-  private static String keyOf(Object band) {
-    return ImportIdentity.PREFIX + "band:" + band;
-  }
-
-  /** Gives the real time for each time in the cluster. */
-  static LongUnaryOperator realTimes(KeyServer cluster) {
-    var taken = LongStream.range(0, BANDS).filter(it -> cluster.askOne(0, "GET", keyOf(it)) instanceof RespValue.Bulk)
-        .boxed().toList();
-    return millis -> taken.contains(millis / BAND_MILLIS - BANDS) ? millis % BAND_MILLIS : millis;
+            + ". Finish one. If one was given up, delete its key " + keyOfBand("*"));
   }
 
   /** Gives all keys and fields their real times. It may be repeated. */
@@ -80,13 +65,13 @@ final class HeldExpiries {
   /** Leaves the band of a complete import to others. */
   static void leaveBand(ImportState state, KeyServer cluster) {
     if (!state.get(BAND).isEmpty()) {
-      Answers.number(cluster.askOne(0, "DELIFEQ", keyOf(state.get(BAND)), state.get(ImportIdentity.ID)));
+      Answers.number(cluster.askOne(0, "DELIFEQ", keyOfBand(state.get(BAND)), state.get(ImportIdentity.ID)));
     }
   }
 
   // ---- keys and commands
 
-  /** A time that lies in a band by itself becomes the last one before the bands. */
+  /** Times from the year 2248 on are not moved. One that lies in a band becomes the last one before the bands. */
   private long held(long millis) {
     note(OF_KEYS);
     if (millis < BAND_MILLIS) {

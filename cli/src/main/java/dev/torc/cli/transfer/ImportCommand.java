@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -106,29 +107,65 @@ public final class ImportCommand implements Callable<Integer> {
     }
     var selection = selection();
     try (var report = new TransferReport(spec.commandLine().getOut(), spec.commandLine().getErr())) {
-      var files = server.isPresent() ? null : files(selection, report);
-      try (var cluster = ClusterAccess.of(node)) {
-        if (isDryRun || verifies) {
-          check(server.isPresent() ? server.get() : new FileSource(files), selection, cluster, report);
-        } else {
-          try (var saved = ImportState.open(state, finishes)) {
-            var run = new ImportRun(new ImportContext(cluster, saved, selection, report), replaces);
-            server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(files));
-          }
-        }
+      if (BackupCopies.areIn(source)) {
+        ofBackup(selection.inBackup(), report);
+      } else {
+        ofRedis(server, selection, report);
       }
       return report.exitCode();
     }
   }
 
-  private SourceFiles files(KeySelection selection, TransferReport report) {
-    var scratch = state.toAbsolutePath().getParent();
-    if (!BackupCopies.areIn(source)) {
-      return SourceFiles.of(source, scratch, report);
+  private void ofRedis(Optional<RedisSource> server, KeySelection selection, TransferReport report) {
+    var files = server.isPresent() ? null : SourceFiles.of(source, state.toAbsolutePath().getParent(), report);
+    try (var cluster = ClusterAccess.of(node)) {
+      if (isDryRun || verifies) {
+        check(server.isPresent() ? server.get() : new FileSource(files), selection, cluster, report);
+        return;
+      }
+      try (var saved = ImportState.open(state, finishes)) {
+        var run = new ImportRun(new ImportContext(cluster, saved, selection, report), replaces);
+        server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(files));
+      }
     }
+  }
+
+  private void ofBackup(KeySelection selection, TransferReport report) {
+    var name = source + (backup.equals(BackupArchive.LATEST) ? "" : " --backup " + backup);
+    try (var cluster = ClusterAccess.of(node)) {
+      if (isDryRun || verifies) {
+        checkBackup(new UnpackedBackup(name, state.toAbsolutePath().resolveSibling("import-" + UUID.randomUUID())),
+            selection, cluster, report);
+        return;
+      }
+      try (var saved = ImportState.open(state, false)) {
+        var unpacked = new UnpackedBackup(name, state.toAbsolutePath().resolve(ImportState.UNPACKED));
+        new ImportRun(new ImportContext(cluster, saved, selection, report), replaces).ofBackup(unpacked,
+            () -> unpack(unpacked, selection, report));
+      }
+    }
+  }
+
+  private void checkBackup(UnpackedBackup unpacked, KeySelection selection, ClusterAccess cluster,
+      TransferReport report) {
+    try {
+      unpack(unpacked, selection, report);
+      if (verifies) {
+        new SiblingLoad(cluster.connect(), report).verify(unpacked.siblings());
+      }
+      check(new FileSource(unpacked.files()), selection, cluster, report);
+    } finally {
+      unpacked.delete();
+    }
+  }
+
+  /** It first removes what an interrupted run has left. */
+  private void unpack(UnpackedBackup to, KeySelection selection, TransferReport report) {
+    to.delete();
+    var scratch = to.directory();
     try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
         var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {
-      return restored.export(source, selection, node.login(), report);
+      restored.export(to, selection, node.login(), report);
     } catch (IOException | UncheckedIOException failed) {
       throw new TransferException("the backup cannot be unpacked in " + scratch + ": " + failed, failed);
     }

@@ -15,11 +15,10 @@ import java.util.stream.Collectors;
  * replication history, and a file the same checksum.
  */
 record ImportIdentity(ImportContext context) {
-  /** Of the keys that an import has in the cluster until it is complete. */
-  static final String PREFIX = "torc-import:";
   static final String ID = "id";
   private static final String OF = "import";
   private static final String CLUSTER = "cluster";
+  private static final String BACKUP = "backup";
   private static final String CHECKSUM = "checksum";
   private static final String SELECTION = "selection";
   private static final String EMPTY = "was-empty";
@@ -46,6 +45,22 @@ record ImportIdentity(ImportContext context) {
     context.state().put(CHECKSUM, checksum);
   }
 
+  /** Precedes {@link #ofFile}. The state keeps the files of a backup, so their checksum proves nothing. */
+  void ofBackup(String name, Runnable unpack) {
+    if (isNew()) {
+      context.state().keepProblemsOf(context.report());
+      unpack.run();
+      context.state().put(BACKUP, name);
+    } else if (!saved(BACKUP).equals(name)) {
+      throw ofAnotherImport();
+    }
+  }
+
+  private TransferException ofAnotherImport() {
+    return new TransferException(context.state().directory() + " belongs to the unfinished import of " + saved(OF)
+        + saved(SELECTION) + ". Continue that, remove the directory, or give this import its own --state");
+  }
+
   /** After a failover, the shards have other addresses. Until a snapshot has come, the address must be the same. */
   void ofServer(RedisSource server, List<ReplicaLink> links, boolean follows) {
     var slots = links.stream().map(link -> " " + link.shard().slots()).collect(Collectors.joining()).stripTrailing();
@@ -66,8 +81,7 @@ record ImportIdentity(ImportContext context) {
           EMPTY, Boolean.toString(cluster.keys() == 0)));
     } else if (!isSameSource.test(former.substring(0, former.lastIndexOf(INTO))) || former.endsWith(FOLLOWS) != follows
         || !saved(SELECTION).equals(selection)) {
-      throw new TransferException(context.state().directory() + " belongs to the unfinished import of " + former
-          + saved(SELECTION) + ". Continue that, remove the directory, or give this import its own --state");
+      throw ofAnotherImport();
     }
     context.state().keepProblemsOf(context.report());
     if (!former.isEmpty()) {
@@ -126,6 +140,7 @@ record ImportIdentity(ImportContext context) {
     for (int shard = 0; !saved(ImportState.ofShard(shard, "begun")).isEmpty(); shard++) {
       Replay.ownKeys(context, shard).forEach(key -> Answers.number(server.askOne(0, "DEL", key)));
     }
+    new FormerKeys(context, server).end();
     HeldExpiries.leaveBand(context.state(), server);
     if (!saved(MARKED).equals("false")) {
       context.state().put(MARKED, "removed");

@@ -19,8 +19,10 @@ import java.util.stream.IntStream;
  * file. The commands behind the snapshot are stored meanwhile, and a {@link Follower} applies them.
  */
 final class ImportRun {
-  /** Names the last of the three steps below that is complete. */
+  /** Names the last of the steps below that is complete. */
   static final String COMPLETE = "complete";
+  /** The siblings of a backup follow its keys. */
+  private static final String KEYS = "keys";
   private static final String SNAPSHOT = "snapshot";
   private static final String COMMANDS = "commands";
   private static final String ALL = "all";
@@ -66,16 +68,36 @@ final class ImportRun {
     complete();
   }
 
+  void ofBackup(UnpackedBackup backup, Runnable unpack) {
+    identity.ofBackup(backup.name(), unpack);
+    var file = check(List.of(backup.files())).getFirst();
+    identity.ofFile(file);
+    var siblings = new SiblingLoad(cluster.connect(), report);
+    if (isAt("")) {
+      if (!backup.chosenSiblings().exists()) {
+        siblings.choose(backup.siblings(), backup.chosenSiblings(), replaces);
+      }
+      load(List.of(file), false);
+      state.put(COMPLETE, KEYS);
+    }
+    if (isAt(KEYS)) {
+      siblings.write(backup.chosenSiblings(), replaces);
+      state.put(COMPLETE, ALL);
+    }
+    complete();
+  }
+
   void ofServer(RedisSource source, Mode mode) {
     if (mode == Mode.FINISH && (isAt(COMMANDS) || isAt(ALL))) {
       identity.withoutSource();
     } else if (!copy(source, mode)) {
-      report.end("Another process finishes the import.");
+      report.end("Another process finishes the import. Start the applications when that one has ended.");
       return;
     }
     boolean hasFollowed = mode == Mode.FINISH && state.get(SCANS).isEmpty();
     complete();
     if (hasFollowed) {
+      report.end("All commands are applied, and the imported keys expire at their times.");
       report.end("The cluster has all writes of the source%s. Applications may use it now.",
           report.problems() > 0 ? ", except those above" : "");
     }
@@ -151,6 +173,10 @@ final class ImportRun {
   }
 
   private void load(List<FileSource> files, boolean hasCommands) {
+    if (hasCommands && !identity.wasEmpty()) {
+      identity.mark();
+      new FormerKeys(context, cluster.connect()).list(files);
+    }
     var elements = report.begin("importing", "strings and elements",
         context.selection().toString().isEmpty() ? files.stream().mapToLong(FileSource::elements).sum() : -1);
     loadEach(files.size(), hasCommands, elements, (loader, i) -> files.get(i).read(cluster.maxBytes(), new AtomicLong(),
@@ -252,7 +278,7 @@ final class ImportRun {
     each(followers.size(), i -> followers.get(i).run(finishes));
     if (finishes) {
       state.put(COMPLETE, COMMANDS);
-      report.end("All commands are applied. Imported keys do not expire until the next step has reached them.");
+      report.end("Starting the expiries. Do not start the applications yet.");
     }
     return finishes;
   }

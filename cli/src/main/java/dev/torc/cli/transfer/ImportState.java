@@ -4,6 +4,7 @@ import dev.torc.cli.local.Patience;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DirectoryInUseException;
 import dev.torc.engine.files.DirectoryLock;
+import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.TransferException;
@@ -23,12 +24,15 @@ import java.util.stream.Stream;
 
 /** The directory from which an interrupted import continues. One process has it at a time, with all its threads. */
 final class ImportState implements AutoCloseable {
+  /** The directory of an {@link UnpackedBackup}. */
+  static final String UNPACKED = "unpacked-backup";
   private static final String VALUES = "import.properties";
   private static final String PROBLEMS = "skipped.txt";
   private static final String FINISH = "finish";
   /** Only these files are ever deleted. */
   private static final Pattern OWN = Pattern
-      .compile("import\\.properties.*|skipped\\.txt|finish|torc\\.lock|snapshot-\\d+\\.rdb|commands-\\d+-\\d+");
+      .compile("import\\.properties.*|skipped\\.txt|finish|torc\\.lock|snapshot-\\d+\\.rdb|commands-\\d+-\\d+|"
+          + UNPACKED);
 
   private final Path directory;
   private final DirectoryLock lock;
@@ -163,6 +167,9 @@ final class ImportState implements AutoCloseable {
       if (values.isEmpty()) {
         Files.deleteIfExists(directory.resolve(VALUES));
         for (var file : files(directory).stream().filter(ImportState::isOwn).toList()) {
+          if (file.endsWith(UNPACKED)) {
+            DirectoryTree.delete(file);
+          }
           Files.deleteIfExists(file);
         }
         if (files(directory).isEmpty() && !Files.isSameFile(directory, Path.of(""))) {

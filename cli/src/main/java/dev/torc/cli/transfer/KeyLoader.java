@@ -151,11 +151,7 @@ final class KeyLoader implements KeySink {
 
   @Override
   public void onLibrary(Bytes text) {
-    var load = rules.replaces ? words("FUNCTION", "LOAD", "REPLACE", text) : words("FUNCTION", "LOAD", text);
-    if (server.ask(0, List.of(load)).getFirst() instanceof RespValue.Error error
-        && !present.libraries().contains(text)) {
-      report.problem("skipped the library " + KeyDigest.nameOfLibrary(text) + ": " + error.text());
-    }
+    new SourceLibraries(server, state, report).load(text, rules.replaces);
   }
 
   /** Returns when the cluster has all keys that were passed. */

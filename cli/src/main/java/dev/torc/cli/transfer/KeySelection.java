@@ -5,7 +5,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.resp.QuotedWord;
 import dev.torc.verticles.config.file.ConfigException;
-import java.util.Arrays;
+import dev.torc.verticles.transfer.UnfinishedImports;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -17,9 +17,7 @@ import java.util.stream.Stream;
  * @param databases empty for all
  * @param patterns of which a name must match one; empty for all names
  */
-record KeySelection(List<Integer> databases, List<Glob> patterns) {
-  private static final byte[] OWN = Bytes.of(ImportIdentity.PREFIX).array();
-
+record KeySelection(List<Integer> databases, List<Glob> patterns, boolean takesLibraries) {
   static KeySelection of(List<String> databases, List<String> patterns) {
     for (var database : databases) {
       if (!database.matches("\\d{1,2}") || Integer.parseInt(database) >= Key.DATABASES) {
@@ -27,7 +25,12 @@ record KeySelection(List<Integer> databases, List<Glob> patterns) {
       }
     }
     return new KeySelection(databases.stream().map(Integer::valueOf).distinct().sorted().toList(),
-        patterns.stream().distinct().sorted().map(Glob::of).toList());
+        patterns.stream().distinct().sorted().map(Glob::of).toList(), true);
+  }
+
+  /** An import of some keys of a backup leaves the libraries of the cluster as they are. */
+  KeySelection inBackup() {
+    return new KeySelection(databases, patterns, databases.isEmpty() && patterns.isEmpty());
   }
 
   boolean includes(int database) {
@@ -35,7 +38,7 @@ record KeySelection(List<Integer> databases, List<Glob> patterns) {
   }
 
   boolean includes(int database, Bytes name) {
-    return includes(database) && !Arrays.equals(name.array(), 0, Math.min(name.size(), OWN.length), OWN, 0, OWN.length)
+    return includes(database) && !UnfinishedImports.isOwnKey(name)
         && (patterns.isEmpty() || patterns.stream().anyMatch(pattern -> pattern.matches(name)));
   }
 

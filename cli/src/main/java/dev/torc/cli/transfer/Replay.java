@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>Nothing expires in the cluster meanwhile ({@link HeldExpiries}). The source logs each expiry as a deletion.
+ * <li>A key that the snapshot lacks is absent for the first command that uses it ({@link FormerKeys}).
  * <li>A batch is one script, which also compares and moves a checkpoint. It writes nothing if a command fails.
  * <li>If Torc cannot apply a command, the keys that it writes become <em>stale</em>. So do those of each command that
  * uses a stale key, or a key that is not imported.
@@ -80,6 +81,7 @@ final class Replay {
   private final String begun;
   private final String checkpointKey;
   private final StaleKeys stale;
+  private final FormerKeys former;
   private RespInput in;
   private long inStart;
   private String stored;
@@ -98,6 +100,7 @@ final class Replay {
     this.begun = ImportState.ofShard(shard, "begun");
     this.checkpointKey = ownKeys(context, shard).getFirst();
     this.stale = new StaleKeys(target, ownKeys(context, shard).getLast());
+    this.former = new FormerKeys(context, target);
   }
 
   static List<String> ownKeys(ImportContext context, int shard) {
@@ -179,12 +182,17 @@ final class Replay {
     }
   }
 
-  /** A repetition of such a command changes nothing, or fails without harm. */
+  /**
+   * A repetition of such a command changes nothing. SCRIPT FLUSH is left out, because the cluster has its own scripts.
+   */
   private void applyWithoutKeys(LoggedCommand command) {
-    if (!IMPOSSIBLE.contains(command.name())) {
-      if (target.ask(0, List.of(command.words())).getFirst() instanceof RespValue.Error error
-          && !error.text().matches("(?s).*(already exists|not found).*")) {
-        context.report().problem("skipped a command " + command.name() + ": " + error.text());
+    var words = command.words();
+    if (command.name().equals("FUNCTION")) {
+      new SourceLibraries(target, context.state(), context.report()).apply(words);
+    } else if (command.name().equals("SCRIPT")) {
+      if (words.size() > 1 && words.get(1).isWord("LOAD")
+          && target.ask(0, List.of(words)).getFirst() instanceof RespValue.Error error) {
+        context.report().problem("skipped a command SCRIPT: " + error.text());
       }
     } else if (!command.name().equals("FLUSHDB") || context.selection().includes(command.end().database())) {
       throw context.state().lost("the source has run " + command.name()
@@ -254,9 +262,11 @@ final class Replay {
     if (written.isEmpty() && !(command.isScript() && uses.isEmpty())) {
       return Optional.empty();
     }
+    uses.stream().map(LoggedCommand.Use::key).filter(isWanted).forEach(former::onUse);
     boolean hasInputs = command.isBlind()
         || (uses.stream().allMatch(use -> isWanted.test(use.key()) && !stale.contains(use.key()))
-            && (!command.hasPatterns() || (stale.isEmpty() && context.selection().patterns().isEmpty())));
+            && (!command.hasPatterns()
+                || (stale.isEmpty() && former.isEmpty() && context.selection().patterns().isEmpty())));
     var words = command.narrowedTo(isWanted);
     if (hasInputs && !command.isCut() && command.end().database() < Key.DATABASES && isValid(words)) {
       return Optional.of(new Planned(command, LoggedCommand.pieces(held.hold(command.name(), words)), written));
@@ -304,6 +314,7 @@ final class Replay {
     if (call.size() > MOST_WORDS || call.stream().mapToLong(Bytes::size).sum() > MOST_BYTES) {
       return RespValue.error("ERR the batch is too large");
     }
+    former.deleteUsed();
     stale.save();
     var reply = target.ask(0, List.of(call)).getFirst();
     if (Answers.isError(reply, "NOPERM") || Answers.isError(reply, "OOM")) {

@@ -74,9 +74,8 @@ final class SourceFiles {
     }
   }
 
-  /** The file may be deleted now. */
-  static SourceFiles opened(String name, Path file) throws IOException {
-    return new SourceFiles(name, name, List.of(), FileChannel.open(file));
+  static SourceFiles named(String name, Path file) {
+    return new SourceFiles(name, name, List.of(file), null);
   }
 
   private static SourceFiles stored(String name, InputStream pipe, Path scratch) throws IOException {

@@ -34,8 +34,7 @@ final class StaleKeys {
     do {
       var page = Answers.items(target.askOne(0, "SSCAN", setKey, cursor, "COUNT", 1_000));
       cursor = Answers.text(page.getFirst());
-      Answers.items(page.getLast()).stream().map(Answers::bytes)
-          .forEach(member -> keys.add(new DumpedPart.Head(member.at(0), member.slice(1, member.size()), 0)));
+      Answers.items(page.getLast()).forEach(member -> keys.add(keyOf(Answers.bytes(member))));
     } while (!cursor.equals(KeyScanner.START));
   }
 
@@ -72,10 +71,18 @@ final class StaleKeys {
     return commands("SREM", repaired);
   }
 
-  /** A member is the database in one byte, and the name. */
+  /** A key as a member of a set: the database in one byte, and the name. */
+  static Bytes member(DumpedPart.Head key) {
+    return Bytes
+        .of(ByteBuffer.allocate(1 + key.name().size()).put((byte) key.database()).put(key.name().array()).array());
+  }
+
+  static DumpedPart.Head keyOf(Bytes member) {
+    return new DumpedPart.Head(member.at(0), member.slice(1, member.size()), 0);
+  }
+
   private List<List<Bytes>> commands(String name, List<DumpedPart.Head> some) {
-    var members = some.stream().map(key -> Bytes
-        .of(ByteBuffer.allocate(1 + key.name().size()).put((byte) key.database()).put(key.name().array()).array()));
+    var members = some.stream().map(StaleKeys::member);
     return some.isEmpty()
         ? List.of()
         : LoggedCommand.pieces(Stream.concat(words(name, setKey).stream(), members).toList());

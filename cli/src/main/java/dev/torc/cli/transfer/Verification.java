@@ -10,6 +10,7 @@ import dev.torc.verticles.transfer.Answers;
 import dev.torc.verticles.transfer.KeyScanner;
 import dev.torc.verticles.transfer.KeyServer;
 import dev.torc.verticles.transfer.TransferException;
+import dev.torc.verticles.transfer.UnfinishedImports;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
@@ -42,7 +43,7 @@ final class Verification implements KeySink {
     this.report = report;
     this.selection = selection;
     this.server = cluster.connect();
-    this.realTimes = HeldExpiries.realTimes(server);
+    this.realTimes = UnfinishedImports.realTimes(server);
     this.scanner = new KeyScanner(server, Integer.MAX_VALUE);
     this.libraries = new HashSet<>(scanner.libraries());
   }

@@ -9,6 +9,7 @@ import dev.torc.compat.process.Ports;
 import dev.torc.compat.process.Program;
 import dev.torc.compat.process.RedisServer;
 import dev.torc.compat.process.Torc;
+import dev.torc.compat.resp.KvReply;
 import dev.torc.compat.resp.RespSocket;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -258,6 +259,78 @@ class TransferTest {
           .map(line -> torc.call(line.split(" "))))
           .containsExactly(List.of("k"), "2", Long.valueOf(SampleData.LATE), "OK", List.of("k"), "OK", List.of());
     }
+  }
+
+  /** The cluster is as an earlier import of the same files has left it, and has a key and a library of its own. */
+  @Test
+  void theCommandsOfASourceMeetNoFormerValueAndFlushOnlyItsLibraries() {
+    var source = appendOnly("yes");
+    write(source, "RPUSH jobs a b; INCRBY balance 100; SADD a 1; SUNIONSTORE both a b; SELECT 1; SETNX leader new");
+    write(source, List.of(List.of("FUNCTION", "LOAD", library("gone", 1)), List.of("FUNCTION", "FLUSH"),
+        List.of("FUNCTION", "LOAD", library("app", 2))));
+    try (var torc = cluster.connect(0)) {
+      Stream.of("own", "app").forEach(name -> torc.call("FUNCTION", "LOAD", library(name, 1)));
+      ask(torc, "RPUSH jobs a b; SET balance 100; SADD b 2; SET own 1; SELECT 1; SET leader old; SELECT 0");
+      var imported = run("import", directory.resolve("appendonlydir"), "--replace");
+      assertSucceeds(imported);
+      assertThat(ask(torc, "LRANGE jobs 0 -1; GET balance; SMEMBERS both; GET own; DBSIZE; SELECT 1; GET leader"))
+          .containsExactly(List.of("a", "b"), "100", List.of("1"), "1", 5L, "OK", "new");
+      assertThat(torc.call("FUNCTION", "LIST").toString()).contains("own", "app").doesNotContain("gone");
+      assertThat(ask(torc, "FCALL own 0; FCALL app 0")).containsExactly(1L, 2L);
+      assertThat(imported.err()).contains("1 keys that the cluster had before are not in the source, such as \"own\"");
+    }
+  }
+
+  /** The manual lets applications start at the end, and that of format 4 at the line about all commands. */
+  @Test
+  void noExpiryIsHeldInAnExportOrWhenApplicationsMayStart() throws IOException {
+    var source = keep(RedisServer.start(OPEN));
+    var names = IntStream.range(0, 1_000).mapToObj(i -> "session:" + i).toList();
+    write(source, names.stream().map(name -> List.of("SET", name, "", "PXAT", SampleData.LATE)).toList());
+    follow(source);
+    awaitFollowed(source);
+    assertExportEquals(source);
+    var log = directory.resolve("finish.log");
+    imports.add(Torc.start(log, line("import", address(source), "--finish")));
+    Eventually.that("applications may start", LIMIT, () -> Files.readString(log).contains("All commands are applied"));
+    try (var torc = cluster.connect(0)) {
+      assertThat(Contents.ask(torc, names.stream().map(name -> List.of("PEXPIRETIME", name)).toList()))
+          .containsOnly(Long.valueOf(SampleData.LATE));
+    }
+    assertThat(imports.getLast().onExit().join().exitValue()).as(Files.readString(log)).isZero();
+  }
+
+  @Test
+  @Tag("long")
+  void aPartOfABackupChangesNoOtherKeyAndNamesTheSiblingsThatItCannotKeep() {
+    try (var torc = cluster.connect(0)) {
+      Stream.of("cart:gone", "cart:resolved", "cart:latest").forEach(
+          key -> Stream.of("milk", "bread").forEach(value -> torc.call("KV.SET", key, value, "CONTEXT", "")));
+      torc.call("FUNCTION", "LOAD", library("app", 1));
+      var target = directory.resolve("target").toFile();
+      assertThat(target.mkdir()).isTrue();
+      assertSucceeds(run("backup", "night", "--to", target));
+      torc.call("FUNCTION", "LOAD", "REPLACE", library("app", 2));
+      ask(torc, "DEL cart:gone cart:latest; SET cart:resolved bread; KV.POLICY SET cart:latest CONFLICT LATEST");
+      var first = run("import", target, "--backup", "night", "--match", "cart:*");
+      assertThat(first.exit()).as(first.text()).isEqualTo(2);
+      assertThat(first.err()).contains("\"cart:resolved\": it exists with other siblings",
+          "the siblings of \"cart:latest\": the cluster does not keep them").doesNotContain("cart:gone", "library");
+      assertThat(Stream.of("cart:gone", "cart:resolved", "cart:latest")
+          .map(key -> KvReply.call(torc, "KV.GET", key).siblings()))
+          .containsExactly(List.of("bread", "milk"), List.of("bread"), List.of("bread"));
+      assertSucceeds(run("import", target, "--backup", "night", "--match", "cart:r*", "--replace"));
+      assertThat(KvReply.call(torc, "KV.GET", "cart:resolved").siblings()).containsExactly("bread", "milk");
+      assertThat(torc.call("FCALL", "app", "0")).isEqualTo(2L);
+    }
+  }
+
+  private static String library(String name, int answer) {
+    return "#!lua name=%s\nredis.register_function('%s', function() return %d end)".formatted(name, name, answer);
+  }
+
+  private static List<Object> ask(RespSocket socket, String lines) {
+    return Stream.of(lines.split("; ")).map(line -> socket.call(line.split(" "))).toList();
   }
 
   /** It leaves many deleted elements, which later scans would pass. */

@@ -9,16 +9,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 
-/** Writes the functions and keys of a server as an RDB file. */
+/** Writes the functions and keys of a server as an RDB file, without the traces of {@link UnfinishedImports}. */
 public final class RdbExport implements KeySink {
   private final RdbFileWriter file;
   private final BiConsumer<DumpedPart.Head, String> unfit;
   private final AtomicLong keys;
+  private final LongUnaryOperator realTimes;
 
-  private RdbExport(RdbFileWriter file, AtomicLong keys, BiConsumer<DumpedPart.Head, String> unfit) {
+  private RdbExport(RdbFileWriter file, LongUnaryOperator realTimes, AtomicLong keys,
+      BiConsumer<DumpedPart.Head, String> unfit) {
     this.file = file;
+    this.realTimes = realTimes;
     this.keys = keys;
     this.unfit = unfit;
   }
@@ -36,11 +40,13 @@ public final class RdbExport implements KeySink {
     try (var spool = new FileSpool(scratch)) {
       var scanner = new KeyScanner(server, Integer.MAX_VALUE, scratch);
       var libraries = scanner.libraries();
-      var export = new RdbExport(new RdbFileWriter(output, spool), keys, unfit);
+      var export = new RdbExport(new RdbFileWriter(output, spool), UnfinishedImports.realTimes(server), keys, unfit);
       libraries.forEach(export.file::addLibrary);
       IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START,
           (names, cursor) -> scanner.read(database,
-              names.stream().filter(name -> isWanted.test(database, name)).toList(), export)));
+              names.stream().filter(name -> isWanted.test(database, name) && !UnfinishedImports.isOwnKey(name))
+                  .toList(),
+              export)));
       export.file.end();
       return export.file.hasFieldExpiries();
     }
@@ -48,7 +54,7 @@ public final class RdbExport implements KeySink {
 
   @Override
   public void onPart(DumpedPart part) {
-    file.add(part);
+    file.add(part.withExpiries(realTimes));
     keys.addAndGet(part.isLast() ? 1 : 0);
   }
 
