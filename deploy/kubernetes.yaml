@@ -77,6 +77,19 @@ spec:
   - {name: clients, port: 7001}
   - {name: sentinel, port: 27001}
 ---
+# Source: torc/templates/network.yaml
+apiVersion: v1
+kind: Service
+metadata:
+  # This name has an address only while some pod is ready and not deleted. The hook preStop looks it up.
+  name: torc-ready
+  labels: {app: "torc"}
+spec:
+  clusterIP: None
+  selector: {app: "torc"}
+  ports:
+  - {name: clients, port: 7001}
+---
 # Source: torc/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
@@ -87,7 +100,8 @@ spec:
   # A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
   replicas: 3
   serviceName: torc
-  # The founders become ready together.
+  # The founders become ready together. With this policy an update deletes a pod while another one is down, and it
+  # ignores the disruption budget. So the hook preStop keeps the majority.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: "torc"}
@@ -97,7 +111,7 @@ spec:
     spec:
       # Kubernetes would describe these services in variables that begin with TORC_.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: 604890
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -151,11 +165,31 @@ spec:
         - {name: sentinel, containerPort: 27001}
         - {name: peers, containerPort: 17001}
         - {name: gossip, containerPort: 17001, protocol: UDP}
+        # A deleted pod keeps serving while its stop would take a majority, until the missing node is back.
+        # It does not wait if its node is silent, if no node is missing (N below 3), or if no other pod stays.
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - bash
+              - -c
+              - |
+                a_pod_stays() { getent hosts torc-ready || ! getent hosts kubernetes.default.svc; }
+                doubts=0
+                until answer=$(torc ok-to-stop "$TORC_NAME"); do
+                  if [[ $answer == *'replicas; '* ]] && a_pod_stays >/dev/null; then
+                    doubts=0
+                  elif ((++doubts == 3)); then
+                    break
+                  fi
+                  sleep 5
+                done
         # A restore or a migration may take hours.
         startupProbe:
           httpGet: {path: /live, port: http}
           periodSeconds: 2
           failureThreshold: 43200
+          terminationGracePeriodSeconds: 90
         # A node is ready when it has caught up. So a rolling update stops the next one only then.
         readinessProbe:
           httpGet: {path: /health, port: http}
@@ -167,6 +201,7 @@ spec:
           httpGet: {path: /live, port: http}
           periodSeconds: 10
           failureThreshold: 6
+          terminationGracePeriodSeconds: 90
         resources:
           limits:
             memory: 1536Mi

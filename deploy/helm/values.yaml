@@ -20,6 +20,9 @@ settings: {}
 # How long the DNS of the cluster keeps the former address of a pod. A new pod is ready 15 s after that, at the earliest.
 dnsCacheSeconds: 30
 
+# How long a deleted pod keeps serving at most, while another node is down and its stop would take a majority.
+stopWaitSeconds: 604800
+
 resources:
   requests: {cpu: "1", memory: 1536Mi}
   limits: {memory: 1536Mi}

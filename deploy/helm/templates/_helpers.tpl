@@ -7,6 +7,11 @@
 
 {{- define "torc.secret" }}{{ .Values.secret | default .Release.Name }}{{ end }}
 
+{{/* The options of a command that asks the node of its own pod. */}}
+{{- define "torc.tls" }}
+{{- if and .Values.tls.secret (eq .Values.tls.clients "required") }} --tls --cacert /tls/ca.crt --cert /tls/tls.crt --key /tls/tls.key{{ end }}
+{{- end }}
+
 {{/* The keys of the configuration, as variables. Services need some seconds to notice that a pod stops. */}}
 {{- define "torc.settings" }}
 {{- $seeds := list }}

@@ -29,6 +29,18 @@ spec:
   - {name: {{ $name }}, port: {{ $port }}}
   {{- end }}
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  # This name has an address only while some pod is ready and not deleted. The hook preStop looks it up.
+  name: {{ .Release.Name }}-ready
+  labels: {app: {{ .Release.Name | quote }}}
+spec:
+  clusterIP: None
+  selector: {app: {{ .Release.Name | quote }}}
+  ports:
+  - {name: clients, port: 7001}
+---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -18,7 +18,8 @@ spec:
   # A greater number adds nodes. Before you choose a smaller one, read docs/operate/topology.md.
   replicas: {{ .Values.replicas }}
   serviceName: {{ .Release.Name }}
-  # The founders become ready together.
+  # The founders become ready together. With this policy an update deletes a pod while another one is down, and it
+  # ignores the disruption budget. So the hook preStop keeps the majority.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app: {{ .Release.Name | quote }}}
@@ -28,7 +29,7 @@ spec:
     spec:
       # Kubernetes would describe these services in variables that begin with TORC_.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 90
+      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 90 }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -89,11 +90,31 @@ spec:
         {{- end }}
         - {name: peers, containerPort: 17001}
         - {name: gossip, containerPort: 17001, protocol: UDP}
+        # A deleted pod keeps serving while its stop would take a majority, until the missing node is back.
+        # It does not wait if its node is silent, if no node is missing (N below 3), or if no other pod stays.
+        lifecycle:
+          preStop:
+            exec:
+              command:
+              - bash
+              - -c
+              - |
+                a_pod_stays() { getent hosts {{ .Release.Name }}-ready || ! getent hosts kubernetes.default.svc; }
+                doubts=0
+                until answer=$(torc ok-to-stop "$TORC_NAME"{{ include "torc.tls" . }}); do
+                  if [[ $answer == *'replicas; '* ]] && a_pod_stays >/dev/null; then
+                    doubts=0
+                  elif ((++doubts == 3)); then
+                    break
+                  fi
+                  sleep 5
+                done
         # A restore or a migration may take hours.
         startupProbe:
           httpGet: {path: /live, port: http}
           periodSeconds: 2
           failureThreshold: 43200
+          terminationGracePeriodSeconds: 90
         # A node is ready when it has caught up. So a rolling update stops the next one only then.
         readinessProbe:
           httpGet: {path: /health, port: http}
@@ -105,6 +126,7 @@ spec:
           httpGet: {path: /live, port: http}
           periodSeconds: 10
           failureThreshold: 6
+          terminationGracePeriodSeconds: 90
         resources:
           {{- toYaml .Values.resources | nindent 10 }}
         securityContext:

@@ -2,9 +2,12 @@ package dev.torc.compat.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.compat.process.Cluster;
+import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.Manifests;
 import dev.torc.compat.process.Packages;
 import dev.torc.compat.process.Program;
+import dev.torc.compat.process.Torc;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.file.ConfigSources;
 import dev.torc.verticles.security.Authority;
@@ -26,6 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The chart, as Helm prints it. No Kubernetes runs it here. */
 @Tag("system")
 class HelmChartTest {
+  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int MAX_PAUSES = 3;
+  private static final String READY = " torc-ready ";
+  private static final String API = " kubernetes.default.svc ";
+
   @Test
   void theFileIsWhatTheChartPrints() {
     assertThat(Packages.CHECKOUT.resolve("deploy/kubernetes.yaml")).hasContent(Manifests.of().text());
@@ -79,6 +87,65 @@ class HelmChartTest {
     assertThat(Manifests.of().ofContainer("readinessProbe").toString()).contains("initialDelaySeconds=45");
     assertThat(Manifests.of("dnsCacheSeconds=5").ofContainer("readinessProbe").toString())
         .contains("initialDelaySeconds=20");
+  }
+
+  /** The controller of a parallel StatefulSet deletes a pod for an update, whatever the state of lower pods. */
+  @Test
+  void aDeletedPodKeepsServingWhileItsStopWouldTakeTheMajority() {
+    var chart = Manifests.of();
+    assertThat((int) chart.at("StatefulSet torc/spec/template/spec/terminationGracePeriodSeconds"))
+        .isGreaterThan(86_400);
+    assertThat(chart.at("Service torc-ready/spec").toString()).contains("clusterIP=None").doesNotContain("publish");
+    try (var cluster = Cluster.start("pre-stop", 3, Cluster.HASTE); var socket = cluster.connect(2)) {
+      Eventually.that("all are fit", PATIENCE, () -> "OK".equals(socket.call("KV.TOPOLOGY", "CANSTOP", "n3")));
+      var torc = Torc.script() + " \"$@\" --port " + cluster.port(2);
+      assertThat(pausesOfHook(chart, torc, READY + API)).as("all nodes are up").isZero();
+
+      socket.call("KV.POLICY", "SET", "cache:", "N", "1");
+      assertThat(pausesOfHook(chart, refusal(cluster), READY + API)).as("waiting cannot help").isLessThan(MAX_PAUSES);
+      socket.call("KV.POLICY", "DEL", "cache:");
+
+      cluster.kill(0);
+      Eventually.that("n1 is missed", PATIENCE, () -> !"OK".equals(socket.call("KV.TOPOLOGY", "CANSTOP", "n3")));
+      var refusal = refusal(cluster);
+      assertThat(pausesOfHook(chart, refusal, READY + API)).as("n1 is down").isEqualTo(MAX_PAUSES);
+      assertThat(pausesOfHook(chart, refusal, "")).as("the DNS is down too").isEqualTo(MAX_PAUSES);
+      assertThat(pausesOfHook(chart, refusal, API)).as("all pods are deleted").isLessThan(MAX_PAUSES);
+      assertThat(pausesOfHook(chart, "false", READY + API)).as("its own node is silent").isLessThan(MAX_PAUSES);
+    }
+  }
+
+  /** A command that repeats the present answer of the real one, without a start of Java. */
+  private static String refusal(Cluster cluster) {
+    var asked = Torc.run("ok-to-stop", "n3", "--port=" + cluster.port(2));
+    assertThat(asked.out()).startsWith("n3 cannot stop");
+    return "echo '" + asked.out() + "'; return " + asked.exit();
+  }
+
+  /**
+   * Runs the hook of n3, and ends it at the last pause. Shell functions stand for the programs that it calls.
+   *
+   * @param names those that the DNS has
+   */
+  private static int pausesOfHook(Manifests chart, String torc, String names) {
+    var line = new ArrayList<>(
+        ((List<?>) chart.ofContainer("lifecycle/preStop/exec/command")).stream().map(Object::toString).toList());
+    line.add("torc() { " + torc + "; }\ngetent() { [[ $NAMES == *\" $2 \"* ]]; }\n"
+        + "sleep() { echo pause; ((++pauses < " + MAX_PAUSES + ")) || exit 0; }\n" + line.removeLast());
+    var environment = new HashMap<>(Torc.environment());
+    environment.putAll(Map.of("TORC_NAME", "n3", "NAMES", names));
+    var ended = Program.run(line, environment, new byte[0]);
+    assertThat(ended.text()).matches("(pause\n)*");
+    assertThat(ended.exit()).isZero();
+    return ended.lines().size();
+  }
+
+  @Test
+  void theHookUsesTlsIfItsPortHasIt() {
+    var hook = "lifecycle/preStop/exec/command/2";
+    assertThat(Manifests.of("tls.secret=certificate").ofContainer(hook).toString()).contains("--tls --cacert /tls/");
+    assertThat(Manifests.of("tls.secret=certificate", "tls.clients=optional").ofContainer(hook).toString())
+        .doesNotContain("--tls");
   }
 
   @Test
