@@ -1,22 +1,26 @@
-// A client that finds its node through Sentinel: node sentinel.js ioredis|node-redis PORT...
+// A client that finds its node through Sentinel: node sentinel.js ioredis|node-redis master|replica PORT...
 // For each line of its input, it prints the port at which it is served, or 0 after an error.
 const readline = require('node:readline');
 const Redis = require('ioredis');
 const { createSentinel } = require('redis');
 
-const nodes = process.argv.slice(3).map(port => ({ host: '127.0.0.1', port: Number(port) }));
+const [library, role, ...ports] = process.argv.slice(2);
+const nodes = ports.map(port => ({ host: '127.0.0.1', port: Number(port) }));
+const name = 'mymaster';
 const ignore = () => {};
 
 async function main() {
   // node-redis logs its retries.
   console.log = console.error;
   // Without pauses between its attempts, ioredis gets the events of a failover while it asks for the master.
-  const client = process.argv[2] === 'ioredis'
-    ? new Redis({ name: 'mymaster', sentinels: nodes, failoverDetector: true, retryStrategy: () => 0 })
-      .on('error', ignore)
-    : await createSentinel({ name: 'mymaster', sentinelRootNodes: nodes }).on('error', ignore).connect();
+  const client = library === 'ioredis'
+    ? new Redis({ name, sentinels: nodes, role: role === 'replica' ? 'slave' : 'master', failoverDetector: true,
+      retryStrategy: () => 0 }).on('error', ignore)
+    : await createSentinel({ name, sentinelRootNodes: nodes, replicaPoolSize: role === 'replica' ? 1 : 0 })
+      .on('error', ignore).connect();
   for await (const _ of readline.createInterface({ input: process.stdin })) {
-    process.stdout.write(`${await client.info('server').then(text => text.match(/tcp_port:(\d+)/)[1], () => 0)}\n`);
+    const info = client.get('sentinel:read').then(() => client.info('server'));
+    process.stdout.write(`${await info.then(text => text.match(/tcp_port:(\d+)/)[1], () => 0)}\n`);
   }
   process.exit();
 }

@@ -7,10 +7,8 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
@@ -29,9 +27,7 @@ public final class Masters {
   /** A node that starts or returns replaces no other node for this time, because it still lacks links. */
   static final long SETTLE_MILLIS = 3_000;
   static final long ISOLATED_MILLIS = 500;
-  static final int MOST_NAMES = 256;
 
-  private static final int MOST_NAME_BYTES = 256;
   private static final long GOSSIP_MILLIS = 1_000;
   private static final int FANOUT = 3;
 
@@ -62,8 +58,7 @@ public final class Masters {
   private final RandomGenerator random;
   private final Effects effects;
   private final Map<Integer, MasterChoice> choices = new TreeMap<>();
-  /** Those that clients have asked for at any node. Events name them. */
-  private final SequencedSet<Bytes> asked = new LinkedHashSet<>();
+  private final AskedNames asked = new AskedNames();
   private final Map<NodeId, Long> unfitSinceMillis = new TreeMap<>();
   private Outlook outlook = new Outlook(List.of(), List.of(), false);
   private long reachSinceMillis = Long.MIN_VALUE / 2;
@@ -89,18 +84,15 @@ public final class Masters {
   }
 
   public List<Bytes> names() {
-    return Stream.concat(configured.stream(), asked.stream()).distinct().toList();
+    return Stream.concat(configured.stream(), asked.names().stream()).distinct().toList();
   }
 
-  /** A client asks for this name. */
+  /** A client of this user asks for the name. */
+  public void onAsked(Bytes user, Bytes name) {
+    hasNews |= asked.onAsked(user, name);
+  }
+
   public MasterChoice masterOf(Bytes name, Moment now) {
-    if (name.size() <= MOST_NAME_BYTES) {
-      hasNews |= !asked.contains(name);
-      asked.addLast(name);
-      if (asked.size() > MOST_NAMES) {
-        asked.removeFirst();
-      }
-    }
     int bucket = MasterChoice.bucketOf(name);
     if (!choices.containsKey(bucket)) {
       adopt(MasterChoice.among(outlook.fit.isEmpty() ? List.of(self) : outlook.fit, bucket, 1, now));
@@ -120,7 +112,7 @@ public final class Masters {
   public void onGossip(Bytes gossip) {
     var in = new ByteReader(gossip.array());
     for (var name : in.all(ByteReader::bytes)) {
-      hasNews |= asked.size() < MOST_NAMES && asked.add(name);
+      hasNews |= asked.onGossip(name);
     }
     in.all(MasterChoice::read).forEach(this::adopt);
   }
@@ -133,7 +125,8 @@ public final class Masters {
     choices.put(choice.bucket(), choice);
     hasNews = true;
     if (old != null && !old.node().equals(choice.node())) {
-      asked.stream().filter(name -> MasterChoice.bucketOf(name) == choice.bucket())
+      Stream.concat(asked.names().stream(), configured.stream()).distinct()
+          .filter(name -> MasterChoice.bucketOf(name) == choice.bucket())
           .forEach(name -> effects.onSwitch(name, old.node(), choice.node()));
     }
   }
@@ -195,7 +188,7 @@ public final class Masters {
       gossipAtMillis = now.steadyMillis() + GOSSIP_MILLIS;
     }
     receivers
-        .forEach(peer -> effects.send(peer, new ByteWriter(256).all(List.copyOf(asked), (name, out) -> out.bytes(name))
+        .forEach(peer -> effects.send(peer, new ByteWriter(256).all(asked.names(), (name, out) -> out.bytes(name))
             .all(List.copyOf(choices.values()), MasterChoice::write).finish()));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -19,6 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Nodes with links that break, and gossip that is lost or late, under a seed. */
 class MastersTest {
   private static final Bytes NAME = Bytes.of("shop");
+  private static final Bytes CONFIGURED = Bytes.of("mymaster");
+  private static final Bytes USER = Bytes.of("app");
   private static final long TICK_MILLIS = 100;
 
   private final SplittableRandom random = new SplittableRandom(1);
@@ -35,7 +38,7 @@ class MastersTest {
     private int depositions;
 
     Node(NodeId id) {
-      masters = new Masters(id, List.of(), random, this);
+      masters = new Masters(id, List.of(CONFIGURED), random, this);
     }
 
     @Override
@@ -65,7 +68,9 @@ class MastersTest {
     inFlight.clear();
     random.longs(count, 1, Long.MAX_VALUE).mapToObj(NodeId::new).toList().forEach(id -> nodes.put(id, new Node(id)));
     run(Masters.SETTLE_MILLIS);
-    var master = nodes.get(anyNode()).masters.masterOf(NAME, now).node();
+    var asked = nodes.get(anyNode()).masters;
+    asked.onAsked(USER, NAME);
+    var master = asked.masterOf(NAME, now).node();
     run(1_000);
     return master;
   }
@@ -107,7 +112,35 @@ class MastersTest {
   void namesSpreadOverTheNodesAndOnlySomeAreKept() {
     start(5);
     assertThat(IntStream.range(0, 1_000).mapToObj(i -> agreed(Bytes.of("app" + i))).distinct()).hasSize(5);
-    assertThat(nodes.get(anyNode()).masters.names()).hasSize(Masters.MOST_NAMES).contains(Bytes.of("app999"));
+    var masters = nodes.get(anyNode()).masters;
+    IntStream.range(0, 1_000).forEach(i -> masters.onAsked(USER, Bytes.of("app" + i)));
+    assertThat(masters.names()).hasSize(1 + AskedNames.MAX_NAMES).contains(Bytes.of("app999"));
+  }
+
+  @Test
+  void theNamesOfOneUserSilenceNeitherAConfiguredNameNorThatOfAnotherUser() {
+    var first = start(3);
+    var masters = nodes.get(first).masters;
+    masters.onAsked(USER, NAME);
+    masters.masterOf(CONFIGURED, now);
+    run(1_000);
+    var other = Bytes.of("other");
+    masters.onAsked(other, NAME);
+    IntStream.range(0, 1_000).forEach(i -> masters.onAsked(other, Bytes.of("other" + i)));
+    run(1_000);
+
+    Stream.of(NAME, CONFIGURED).forEach(name -> masters.replace(masters.masterOf(name, now), now));
+    run(1_000);
+    assertThat(nodes.values()).allSatisfy(node -> assertThat(node.switched).contains(NAME, CONFIGURED));
+  }
+
+  @Test
+  void aNameWithSpacesFromAnOlderNodeGetsNoEvents() {
+    start(3);
+    var masters = nodes.get(anyNode()).masters;
+    masters.onGossip(new ByteWriter(64).all(List.of(Bytes.of("shop x x 127.0.0.1 1"), Bytes.of("plain")),
+        (name, out) -> out.bytes(name)).all(List.<MasterChoice>of(), MasterChoice::write).finish());
+    assertThat(masters.names()).containsExactly(CONFIGURED, NAME, Bytes.of("plain"));
   }
 
   @Test

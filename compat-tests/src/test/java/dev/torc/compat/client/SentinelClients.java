@@ -33,8 +33,11 @@ public final class SentinelClients implements AutoCloseable {
 
   /** By the name of the client. */
   public Map<String, Callable<String>> open(List<Integer> ports) throws IOException {
-    program("node-redis", ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), "node-redis");
-    program("ioredis", ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), "ioredis");
+    for (var library : List.of("node-redis", "ioredis")) {
+      for (var role : List.of("master", "replica")) {
+        program(library + " at a " + role, ports, "node", Packages.PROGRAMS.resolve("sentinel.js"), library, role);
+      }
+    }
     program("redis-py", ports, "/usr/bin/python3", Packages.PROGRAMS.resolve("sentinel.py"));
     program("redis-rb", ports, "ruby", Packages.PROGRAMS.resolve("sentinel.rb"));
     var urls = ports.stream().map(port -> "redis://" + HOST + ":" + port).toList();

@@ -1,5 +1,7 @@
 package dev.torc.verticles.config;
 
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.parse.server.SentinelParsing;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.config.file.Settings;
 import java.util.ArrayList;
@@ -40,9 +42,11 @@ public record SentinelSettings(Port plain, Port secure, List<String> names) {
   /** @param ports the other ports without TLS; the first is the client port */
   static SentinelSettings from(Settings settings, List<Integer> ports, TlsSettings tls) {
     var names = settings.texts(NAMES);
-    names.stream().filter(name -> !name.matches("[^\\s,]{1,64}")).findFirst().ifPresent(name -> {
-      throw new ConfigException(NAMES, Allowed.quoted(name), "names of 1 to 64 characters, without spaces and commas");
-    });
+    names.stream().filter(name -> !name.matches("[^,]{1,64}") || !SentinelParsing.isName(Bytes.of(name))).findFirst()
+        .ifPresent(name -> {
+          throw new ConfigException(NAMES, Allowed.quoted(name),
+              "names of 1 to 64 characters, without spaces and commas");
+        });
     var taken = new ArrayList<>(ports);
     taken.addAll(List.of(tls.port(), tls.clusterPort().number()));
     var first = Port.from(settings, "torc.sentinel.port", ports.getFirst(), taken);

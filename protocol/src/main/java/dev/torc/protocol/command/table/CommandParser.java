@@ -55,6 +55,9 @@ public final class CommandParser {
       return new Command.Refused(Errors.wrongArity(spec.name()));
     }
     try {
+      if (spec.keys().isNone() && spec.flags().contains("admin")) {
+        AdminLimits.check(spec, words);
+      }
       checkKeys(spec.keys(), words);
       return spec.parsing().parse(words);
     } catch (RefusedException e) {

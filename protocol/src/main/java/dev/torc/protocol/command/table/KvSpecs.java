@@ -74,7 +74,7 @@ final class KvSpecs {
         "O(N) where N is the number of new bytes.",
         "Has all nodes upload a backup. An empty name stands for the time, and an empty target for backup.target.",
         words -> new KvCommand.BackupUpload(words.get(2).size() == 0 ? "" : BackupParsing.name(words),
-            words.get(3).text()));
+            BackupParsing.target(words.get(3))));
   }
 
   private static void oneKey(CommandGroup group) {

@@ -3,6 +3,7 @@ package dev.torc.protocol.command.table;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.ServerCommand.Sentinel.Question;
+import dev.torc.protocol.command.parse.server.SentinelParsing;
 import dev.torc.protocol.command.spec.CommandGroup;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.spec.KeyRange;
@@ -20,7 +21,8 @@ final class SentinelSpecs {
       row(sentinel, "GET-MASTER-ADDR-BY-NAME name", Question.ADDRESS, "Returns the address of the node for a name.");
       row(sentinel, "MASTER name", Question.MASTER, "Describes the node for a name.");
       row(sentinel, "MASTERS", Question.MASTERS, "Describes the nodes for all known names.");
-      row(sentinel, "REPLICAS name", Question.REPLICAS, "Returns an empty list, because each node is a master.");
+      row(sentinel, "REPLICAS name", Question.REPLICAS,
+          "Lists the master itself for ioredis and node-redis, and nothing for other clients.");
       row(sentinel, "SLAVES name", Question.REPLICAS, "The former name of SENTINEL REPLICAS.");
       row(sentinel, "SENTINELS name", Question.SENTINELS, "Lists the Sentinel ports of other nodes.");
       row(sentinel, "CKQUORUM name", Question.QUORUM, "Checks that another node could become the master.");
@@ -35,6 +37,6 @@ final class SentinelSpecs {
     sentinel.row(usage, hasName ? 3 : 2, question == Question.FAILOVER ? "admin noscript" : "noscript @connection",
         KeyRange.NONE,
         SINCE, "O(N) where N is the number of nodes.", summary,
-        words -> new ServerCommand.Sentinel(question, hasName ? words.get(2) : Bytes.EMPTY));
+        words -> new ServerCommand.Sentinel(question, hasName ? SentinelParsing.name(words.get(2)) : Bytes.EMPTY));
   }
 }

@@ -48,6 +48,10 @@ public final class NodeSentinel implements Masters.Effects {
     return use.apply(masters);
   }
 
+  public synchronized void onAsked(Bytes user, Bytes name) {
+    masters.onAsked(user, name);
+  }
+
   public synchronized MasterChoice masterOf(Bytes name) {
     return masters.masterOf(name, SystemClock.now());
   }
@@ -92,7 +96,7 @@ public final class NodeSentinel implements Masters.Effects {
       var channels = clients.sentinelChannels(isSecure);
       channels.deliver(event("+sdown", "master " + old));
       channels.deliver(event("+switch-master", old + " " + String.join(" ", replies.address(to))),
-          client -> hasEnded(from) && isIoredis(client));
+          client -> hasEnded(from) && failsOnSwitch(client));
     }
   }
 
@@ -111,8 +115,8 @@ public final class NodeSentinel implements Masters.Effects {
    * ioredis asks for the master again after a lost connection. If it gets +switch-master while it asks, it ends and
    * never connects again.
    */
-  private static boolean isIoredis(ClientConnection client) {
-    return client.session().libraryName().text().startsWith("ioredis");
+  private static boolean failsOnSwitch(ClientConnection client) {
+    return client.session().isIoredis();
   }
 
   /** A node that stops ends its connections later, when load balancers have noticed it. */

@@ -68,14 +68,14 @@ public final class TopologyCommands {
       arrange(command, topology.get(), reply);
       return;
     }
-    var names = command.node().size() == 0 ? List.<String>of() : List.of(command.node().text().split(","));
+    var names = names(command);
     var unknown = names.stream().filter(name -> find(name).isEmpty()).findFirst();
     if (unknown.isPresent()) {
       reply.accept(ErrorCode.ERR.error("no node has the name '" + unknown.get() + "'; the nodes are "
           + String.join(", ", shared.current().ringMembers().stream().map(Member::name).toList())));
       return;
     }
-    var nodes = names.stream().map(name -> find(name).orElseThrow()).toList();
+    var nodes = names.stream().map(name -> find(name).orElseThrow()).distinct().toList();
     if (command.verb() == KvCommand.TopologyVerb.CANSTOP) {
       reply.accept(canStop(nodes, shared.current()));
     } else if (command.verb() == KvCommand.TopologyVerb.RECOVER) {
@@ -83,6 +83,21 @@ public final class TopologyCommands {
     } else {
       make(change(command, nodes.isEmpty() ? null : nodes.getFirst(), topology.get()), command.isForced(), reply);
     }
+  }
+
+  /** Each name once. */
+  private static List<String> names(KvCommand.Topology command) {
+    var text = command.node().text();
+    return switch (command.verb()) {
+      case PACE -> List.of();
+      case RECOVER -> text.isEmpty() ? List.of() : listed(text);
+      case CANSTOP -> listed(text);
+      default -> List.of(text);
+    };
+  }
+
+  private static List<String> listed(String names) {
+    return Stream.of(names.split(",", -1)).distinct().toList();
   }
 
   private RespValue canStop(List<NodeId> nodes, ClusterView view) {

@@ -43,6 +43,7 @@ public final class ClientSession {
   /** Follows from the port by which the client connected. It is set before the first command. */
   KeyspaceScope scope = KeyspaceScope.CLUSTER;
   String lastCommand = NO_COMMAND;
+  String commandBeforeLast = NO_COMMAND;
   private boolean wantsOnlySnapshot;
   /** As CLIENT LIST shows the client's channels, patterns and shard channels. */
   private String listens = NOWHERE;
@@ -90,8 +91,13 @@ public final class ClientSession {
     name = newName;
   }
 
-  public Bytes libraryName() {
-    return libraryName;
+  public boolean isIoredis() { return libraryName.text().startsWith("ioredis"); }
+
+  public boolean isNodeRedis() { return libraryName.text().startsWith("node-redis"); }
+
+  /** Whether an INFO is the one by which ioredis checks a new connection. It follows the name of the library. */
+  public boolean isReadyCheck() {
+    return isIoredis() && commandBeforeLast.equals("client|setinfo");
   }
 
   public void libraryName(Bytes newLibraryName) {

@@ -136,6 +136,7 @@ final class CommandDispatch {
     var words = once == null ? sent : once.words();
     spec = once == null ? spec : CommandTable.find(words);
     var calls = loop.meters().of(spec);
+    session.commandBeforeLast = session.lastCommand;
     session.lastCommand = spec == null ? ClientSession.NO_COMMAND : calls.name();
     var refusal = refusal(words, spec);
     var parsed = refusal == null ? parse(words, spec) : refusal;
@@ -157,7 +158,7 @@ final class CommandDispatch {
     }
     boolean wasOpen = transaction.isOpen();
     var command = transaction.next(spec == OnceRules.SPEC ? OnceRules.inner(words) : words, parsed,
-        refusal == null && spec != null && spec.accepts(words.size()));
+        refusal == null && isWellFormed(words, spec));
     var running = new Running(words, command, once, calls, startNanos);
     if (tracker.isOn()) {
       running.tracked = tracker.onCommand(command, transaction.isOpen() || calls.name().startsWith("client|"));
@@ -172,12 +173,21 @@ final class CommandDispatch {
     }
   }
 
+  /** Whether the table has a command with these words. The parser refuses all others, whatever the user and port. */
+  private static boolean isWellFormed(List<Bytes> words, CommandSpec spec) {
+    return spec != null && spec.accepts(words.size());
+  }
+
   private Command parse(List<Bytes> words, CommandSpec spec) {
-    if (connection.isStandalone() && spec != null && spec.name().startsWith("cluster|") && spec.accepts(words.size())) {
-      return new Command.Refused(Errors.NO_CLUSTER);
-    }
     try {
       var parsed = loop.parser().parse(words);
+      if (!isWellFormed(words, spec)) {
+        // No user was checked for it, so no rule of a port may replace the refusal.
+        return parsed;
+      }
+      if (connection.isStandalone() && spec.name().startsWith("cluster|")) {
+        return new Command.Refused(Errors.NO_CLUSTER);
+      }
       return connection.isSentinel() ? SentinelRules.atSentinelPort(words, parsed) : SentinelRules.atOtherPort(parsed);
     } catch (RuntimeException | StackOverflowError fault) {
       LOG.error("a command of {} could not be parsed", session.address, fault);
@@ -201,12 +211,11 @@ final class CommandDispatch {
 
   /** The answer to a command that the client may not run; null if it may. Other errors come first, as in Redis. */
   private Command denial(List<Bytes> words, CommandSpec spec) {
-    if (!session.identity().isKnown()) {
-      boolean isRefused = spec != null && spec.accepts(words.size()) && !spec.flags().contains("no_auth");
-      return isRefused ? new Command.Refused(Errors.NO_AUTH) : null;
-    }
-    if (spec == null || !spec.accepts(words.size())) {
+    if (!isWellFormed(words, spec)) {
       return null;
+    }
+    if (!session.identity().isKnown()) {
+      return spec.flags().contains("no_auth") ? null : new Command.Refused(Errors.NO_AUTH);
     }
     var moment = transaction.isOpen() ? AclLog.Moment.MULTI : AclLog.Moment.TOPLEVEL;
     return connection.denial(spec, words, moment).map(denial -> new Command.Refused(denial.error(spec))).orElse(null);

@@ -20,9 +20,10 @@ final class SentinelRules {
 
   private SentinelRules() {}
 
+  /** @param words of a command that the user may send */
   static Command atSentinelPort(List<Bytes> words, Command parsed) {
     var spec = CommandTable.find(words.getFirst());
-    if (spec == null || SHARED.contains(spec.name())) {
+    if (SHARED.contains(spec.name())) {
       return parsed;
     }
     return switch (spec.name()) {

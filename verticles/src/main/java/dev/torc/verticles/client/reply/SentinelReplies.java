@@ -16,8 +16,8 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The cluster as Sentinel clients expect it. A master has no replicas, because clients check their role. Clients that
- * prefer a replica then read from the master.
+ * The cluster as Sentinel clients expect it. The only replica of a master is that node itself, so its clients get the
+ * events of a failover. If it is not up, this node takes its place.
  */
 public record SentinelReplies(ClusterView view, LocalEnd end) {
   /** Some clients connect to each Sentinel that they learn. */
@@ -31,7 +31,7 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
       case MASTER -> master(name, masters.masterOf(name, now), isUp);
       case MASTERS ->
         RespValue.array(masters.names().stream().map(it -> master(it, masters.masterOf(it, now), isUp)).toList());
-      case REPLICAS -> RespValue.EMPTY_ARRAY;
+      case REPLICAS -> RespValue.array(replica(masters.masterOf(name, now).node(), isUp));
       case SENTINELS -> RespValue.array(others().stream().map(this::sentinel).toList());
       case QUORUM -> quorum();
       case FAILOVER -> masters.replace(masters.masterOf(name, now), now)
@@ -70,6 +70,13 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
         "num-slaves", 0, "num-other-sentinels", others().size(), "quorum", 1));
   }
 
+  private RespValue replica(NodeId master, Predicate<NodeId> isUp) {
+    var node = isUp.test(master) ? master : view.self().id();
+    var address = address(node);
+    return new RespValue.MapReply(bulks("name", String.join(":", address), "ip", address.getFirst(), "port",
+        address.getLast(), "runid", NodeNames.id(node), "flags", "slave", "master-link-status", "ok"));
+  }
+
   private RespValue sentinel(Member member) {
     var id = NodeNames.id(member.id());
     return new RespValue.MapReply(
@@ -92,7 +99,7 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
         "run_id:" + NodeNames.id(view.self().id()), "tcp_port:" + sentinelPort(view.self()), "", "# Sentinel",
         "sentinel_masters:" + names.size(), "sentinel_tilt:0"));
     for (int i = 0; i < names.size(); i++) {
-      lines.add("master" + i + ":name=" + names.get(i).text().replaceAll("[\\p{Cntrl},=]", "?") + ",status=ok,address="
+      lines.add("master" + i + ":name=" + names.get(i).text().replaceAll("[,=]", "?") + ",status=ok,address="
           + String.join(":", address(masters.masterOf(names.get(i), now).node())) + ",slaves=0,sentinels="
           + (others().size() + 1));
     }

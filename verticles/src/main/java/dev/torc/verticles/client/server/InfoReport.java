@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ToIntFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
  * section.
  */
 public final class InfoReport {
+  private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}\\p{Zl}\\p{Zp}]");
   /** A client gets these sections only if it asks for them or for all. */
   private static final List<String> ON_REQUEST = List.of("commandstats", "latencystats", "hotkeys");
   /** Figures of work that a node never does. Dashboards for Redis read them. */
@@ -76,6 +78,15 @@ public final class InfoReport {
    * @param isStandalone whether the port of the client looks like a Redis server without a cluster
    */
   public RespValue reply(List<String> wanted, boolean isStandalone) {
+    return new RespValue.Verbatim(text(wanted, isStandalone));
+  }
+
+  /** ioredis leaves a node whose role is not the one that it has asked a Sentinel for. Each node serves both roles. */
+  RespValue withoutRole(boolean isStandalone) {
+    return new RespValue.Verbatim(text(List.of(), isStandalone).replace("\r\nrole:master\r\n", "\r\n"));
+  }
+
+  private String text(List<String> wanted, boolean isStandalone) {
     boolean all = wanted.contains("all") || wanted.contains("everything");
     boolean usual = all || wanted.isEmpty() || wanted.contains("default");
     var text = new StringBuilder();
@@ -88,7 +99,7 @@ public final class InfoReport {
         ALWAYS_ZERO.getOrDefault(name, List.of()).forEach(figure -> line(text, figure, 0));
       }
     });
-    return new RespValue.Verbatim(text.toString());
+    return text.toString();
   }
 
   /** The lines by which clients decide whether they talk to a cluster. */
@@ -110,8 +121,9 @@ public final class InfoReport {
     line(text, name + "_human", MemoryUse.human(bytes));
   }
 
-  private static void line(StringBuilder text, String name, Object value) {
-    text.append(name).append(':').append(value).append("\r\n");
+  /** A value may quote a path or an error. It cannot begin another line. */
+  static void line(StringBuilder text, String name, Object value) {
+    text.append(name).append(':').append(CONTROL.matcher(String.valueOf(value)).replaceAll("?")).append("\r\n");
   }
 
   private long uptimeSeconds() {

@@ -58,7 +58,7 @@ public final class ServerCommands {
     switch (command) {
       case ServerCommand.ConfigSet set -> configure(set, reply);
       case ServerCommand.Save save -> save(save, reply);
-      case ServerCommand.Sentinel asked -> new SentinelCommands(vertx, node).run(asked, connection.localEnd(), reply);
+      case ServerCommand.Sentinel asked -> new SentinelCommands(vertx, node).run(asked, connection, by, reply);
       case ServerCommand.KvSlowLog log -> times.slowLogOfCluster(log.count(), by.identity().user(), vertx, reply);
       default -> reply.accept(reply(command, connection, by));
     }
@@ -141,6 +141,8 @@ public final class ServerCommands {
   private RespValue reply(ServerCommand command, ClientConnection connection, ConnectionTerms by) {
     var end = connection.localEnd();
     return switch (command) {
+      case ServerCommand.Info wanted when wanted.sections().isEmpty() && connection.session().isReadyCheck() ->
+        info.withoutRole(connection.isStandalone());
       case ServerCommand.Info wanted -> info.reply(wanted.sections(), connection.isStandalone());
       case ServerCommand.Time time -> ServerCommand.Time.reply(SystemClock.wallMicros());
       case ServerCommand.LastSave save -> RespValue.integer(info.savedAtSeconds());

@@ -18,6 +18,7 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.gossip.ClusterView;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -38,6 +39,19 @@ class SentinelRepliesTest implements Masters.Effects {
 
     assertThat(one.keysAndValues()).containsSequence(RespValue.bulk("flags"), RespValue.bulk(flags));
     assertThat(ask(Question.MASTERS, isUp)).isEqualTo(RespValue.array(one));
+  }
+
+  @Test
+  void aMasterThatIsNotUpIsNoReplica() {
+    var other = new NodeId(2);
+    masters.onTick(new Masters.Outlook(List.of(other), List.of(other), true), new Moment(0, 0));
+
+    assertThat(replica(true)).contains(RespValue.bulk(NodeNames.id(other)));
+    assertThat(replica(false)).contains(RespValue.bulk(NodeNames.id(SELF.id())));
+  }
+
+  private List<RespValue> replica(boolean isUp) {
+    return ((RespValue.MapReply) ((RespValue.Array) ask(Question.REPLICAS, isUp)).items().getFirst()).keysAndValues();
   }
 
   private RespValue ask(Question question, boolean isUp) {

@@ -81,4 +81,11 @@ class InfoReportTest {
     var report = ((RespValue.Verbatim) new InfoReport(node.state).reply(List.of("torc"), false)).text();
     return report.lines().filter(line -> line.startsWith(beginning)).findFirst().orElseThrow();
   }
+
+  @Test
+  void aValueCannotBeginAnotherLine() {
+    var text = new StringBuilder();
+    InfoReport.line(text, "warning0", "a\r\nrole:slave\u2028b");
+    assertThat(text).hasToString("warning0:a??role:slave?b\r\n");
+  }
 }

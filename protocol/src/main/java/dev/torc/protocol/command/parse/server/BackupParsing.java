@@ -5,11 +5,13 @@ import dev.torc.protocol.command.error.Errors;
 import dev.torc.protocol.command.parse.RefusedException;
 import java.util.List;
 
-/** The name in KV.BACKUP. */
+/** The name and the target in KV.BACKUP. */
 public final class BackupParsing {
   public static final String ALLOWED = "1 to 64 letters, digits, dots, dashes and underscores, beginning with a letter"
       + " or a digit";
   private static final int LONGEST = 64;
+  /** That of a path on Linux. */
+  private static final int MAX_TARGET_BYTES = 4_096;
 
   private BackupParsing() {}
 
@@ -19,6 +21,13 @@ public final class BackupParsing {
       throw new RefusedException(Errors.notAllowed("name", words.get(2), ALLOWED));
     }
     return name;
+  }
+
+  public static String target(Bytes word) {
+    if (word.size() > MAX_TARGET_BYTES) {
+      throw new RefusedException(Errors.notAllowed("target", word, "up to " + MAX_TARGET_BYTES + " bytes"));
+    }
+    return word.text();
   }
 
   /** The word after the name; empty if there is none. */
