@@ -89,13 +89,16 @@ final class CommandRules {
       return rule.charAt(0) == '+' ? ALL : NONE;
     }
     var next = new ArrayList<>(rules);
-    next.removeIf(earlier -> earlier.substring(1).equals(name) || earlier.startsWith(name + "|", 1));
+    next.removeIf(earlier -> earlier.startsWith(name, 1)
+        && (earlier.length() == rule.length() || earlier.charAt(rule.length()) == '|'));
     next.add(rule);
     var spec = name.startsWith("@") ? null : find(name);
     var concerned = spec == null ? CATEGORIES.getOrDefault(name, new BitSet()) : bits(spec);
     var bits = (BitSet) allowed.clone();
     var arguments = new ArrayList<>(firstArguments);
-    arguments.removeIf(argument -> concerned.get(PLACES.get(argument.substring(0, argument.indexOf('|')))));
+    if (!concerned.isEmpty()) {
+      arguments.removeIf(argument -> concerned.get(PLACES.get(argument.substring(0, argument.indexOf('|')))));
+    }
     if (rule.charAt(0) == '-') {
       bits.andNot(concerned);
     } else {

@@ -62,8 +62,13 @@ record Permissions(CommandRules commands, boolean hasAllKeys, List<KeyPattern> k
     }
     var pattern = KeyPattern.of(rule);
     var next = new ArrayList<>(keys);
-    next.replaceAll(known -> known.glob().equals(pattern.glob()) ? known.and(pattern) : known);
-    if (next.stream().noneMatch(known -> known.glob().equals(pattern.glob()))) {
+    int at = 0;
+    while (at < keys.size() && !keys.get(at).glob().equals(pattern.glob())) {
+      at++;
+    }
+    if (at < keys.size()) {
+      next.set(at, keys.get(at).and(pattern));
+    } else {
       next.add(pattern);
     }
     return new Permissions(commands, false, List.copyOf(next), hasAllChannels, channels);
