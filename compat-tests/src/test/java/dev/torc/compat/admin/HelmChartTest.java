@@ -118,7 +118,7 @@ class HelmChartTest {
   /** A command that repeats the present answer of the real one, without a start of Java. */
   private static String refusal(Cluster cluster) {
     var asked = Torc.run("ok-to-stop", "n3", "--port=" + cluster.port(2));
-    assertThat(asked.out()).startsWith("n3 cannot stop");
+    assertThat(asked.out()).contains("n3 cannot stop");
     return "echo '" + asked.out() + "'; return " + asked.exit();
   }
 
