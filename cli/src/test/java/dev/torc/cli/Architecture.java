@@ -38,7 +38,7 @@ record Architecture(String root) {
   private static final List<String> GROUND = List.of("upkeep", "effect", "commit.execution", "commit.batch", "table",
       "wire",
       "storage", "message", "migration", "copies", "disk",
-      "policy", "version",
+      "policy", "requirement", "version",
       "ring", "key", "time");
 
   /**

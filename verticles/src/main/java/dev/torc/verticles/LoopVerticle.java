@@ -280,7 +280,7 @@ final class LoopVerticle extends VerticleBase {
     coordinator.onSlots(node.engine().slots()::isCatchingUp);
     coordinator.onProof(node.engine().slots()::needsProof, node.upkeep()::proof);
     coordinator.executor().allowForScripts(node.config().scriptRequestMillis());
-    coordinator.executor().onPolicies(NodeTasks.replicasOf(node));
+    coordinator.onPolicies(node.requirements());
     return coordinator;
   }
 

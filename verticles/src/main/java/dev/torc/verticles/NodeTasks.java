@@ -138,7 +138,7 @@ final class NodeTasks {
   }
 
   static ToIntFunction<Key> replicasOf(NodeState node) {
-    return key -> node.view().policies().resolve(key.bytes()).replicas().orElse(0);
+    return node.requirements()::replicas;
   }
 
   private static LossWatch lossWatch(NodeState node, CatchUp catchUp, CatchUpReport report) {

@@ -27,6 +27,8 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.message.TopologyMessage;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SharedSlots;
@@ -42,6 +44,7 @@ import dev.torc.cluster.storage.TreeStep;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
+import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -89,6 +92,7 @@ public final class Coordinator {
   private SharedSlots shared;
   private boolean trustsClock = true;
   int format = Format.THIRD;
+  Requirements requirements;
   IntPredicate isCatchingUp = slot -> false;
   /** Null unless the times of requests are reported. */
   ObjLongConsumer<Spent> times;
@@ -101,6 +105,8 @@ public final class Coordinator {
     this.self = self;
     this.config = config;
     this.clock = clock;
+    this.requirements = new Requirements(Level.SLOPPY, Level.SLOPPY, config.maxTimeoutMillis(),
+        () -> PolicyTable.EMPTY);
     this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
     this.executor = new Executor(random);
     this.operations = new Operations(executor, writes, contended, gate);
@@ -155,6 +161,11 @@ public final class Coordinator {
   /** @param ofCluster the lowest format of all members; format 3 until this is called */
   public void onFormat(int ofCluster) {
     format = ofCluster;
+  }
+
+  /** Until this is called, no key has a policy. */
+  public void onPolicies(Requirements ofKeys) {
+    requirements = ofKeys;
   }
 
   /** @param lacking whether this node's store lacks records of a slot; called for each decision that depends on it */

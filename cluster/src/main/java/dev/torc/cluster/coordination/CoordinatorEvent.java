@@ -5,8 +5,11 @@ import dev.torc.cluster.coordination.operation.CoordinatorAffinity;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.HeldValues;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
+import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Fitness;
@@ -15,6 +18,7 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.EpochStep;
@@ -52,6 +56,15 @@ final class CoordinatorEvent implements EventContext {
   public void write(Request.Write write, ReplyTarget target) {
     if (!coordinator.borrowed.takes(write, target, this)) {
       open(write, target);
+    }
+  }
+
+  @Override
+  public void writeAt(NodeId replica, Request.Write write, ReplyTarget target) {
+    if (replica.equals(coordinator.self)) {
+      openHere(write, target);
+    } else {
+      open(new ForwardCoordination(write, new ReplicaOrder(List.of(replica), 1), Refusals.noHolder(), target));
     }
   }
 
@@ -273,6 +286,11 @@ final class CoordinatorEvent implements EventContext {
   @Override
   public CoordinatorConfig config() {
     return coordinator.config;
+  }
+
+  @Override
+  public Requirements requirements() {
+    return coordinator.requirements;
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.commit.ordered.ContendedWrites;
 import dev.torc.cluster.commit.ordered.Executor;
+import dev.torc.cluster.commit.ordered.GatherCoordination;
 import dev.torc.cluster.commit.ordered.OrderedCoordination;
 import dev.torc.cluster.commit.ordered.PublicationCoordination;
 import dev.torc.cluster.commit.ordered.Publications;
@@ -84,7 +85,8 @@ final class Operations {
         new LocalCoordination(new StoreStep.Count(count.database(), count.ranges()), target);
       case Request.ScanHere scan ->
         new LocalCoordination(new StoreStep.Scan(scan.database(), scan.ranges(), scan.from(), scan.limit()), target);
-      case Request.Flush flush -> new FlushCoordination(flush, Level.QUORUM, target);
+      case Request.Flush flush -> new FlushCoordination(flush, target);
+      case Request.Gather gather -> GatherCoordination.of(gather, executor, target);
       case Request.AcceptLoss accept -> new AcceptLossCoordination(accept, target);
     };
   }

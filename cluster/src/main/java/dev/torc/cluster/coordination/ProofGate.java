@@ -64,6 +64,7 @@ final class ProofGate {
       case Request.Read it -> IntStream.of(it.key().slot());
       case Request.Write it -> IntStream.of(it.key().slot());
       case Request.WriteElements it -> IntStream.of(it.key().slot());
+      case Request.Gather it -> IntStream.of(it.key().slot());
       case Request.Swap it -> IntStream.of(it.key().slot());
       case Request.Ordered it -> it.keys().stream().mapToInt(Key::slot);
       case Request.Once it -> slots(it.request());

@@ -193,6 +193,7 @@ public final class Bundles {
       case Outcome.Replaced replaced -> 0;
       case Outcome.Counted counted -> 0;
       case Outcome.Flushed flushed -> 0;
+      case Outcome.Gathered flushed -> 0;
       case Outcome.Explained explained -> 0;
       case Outcome.Confirmed confirmed -> 0;
       case Outcome.Refused refused -> 0;

@@ -83,7 +83,12 @@ public sealed interface Outcome {
       return new Executed(reply, versions, isWhole, replicas, atExecutor);
     }
 
-    public record Version(Key key, VersionVector version, boolean isWritten) {}
+    /** @param fingerprint of the key after the batch; 0 unless the request wants versions, and before format 5 */
+    public record Version(Key key, VersionVector version, boolean isWritten, long fingerprint) {
+      public Version(Key key, VersionVector version, boolean isWritten) {
+        this(key, version, isWritten, 0);
+      }
+    }
   }
 
   /**
@@ -105,6 +110,9 @@ public sealed interface Outcome {
    * @param context covers the key afterwards
    */
   record Swapped(boolean isDone, Optional<Bytes> held, Context context) implements Outcome {}
+
+  /** @param held names a replica that holds all that was gathered, and its fingerprint unless it was repaired */
+  record Gathered(ElementProof held) implements Outcome {}
 
   record Listed(List<Key> keys, ScanPoint next) implements Outcome {}
 

@@ -1,8 +1,10 @@
 package dev.torc.cluster.message;
 
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Outlines;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * What the answer of a read must contain, in addition to its level.
@@ -14,11 +16,11 @@ import java.util.Objects;
  * @param provesReaped if this many replicas lack {@code after}, it was deleted and reaped, and the answer is valid
  *   without it; 0 if no number proves that
  * @param outlineAboveBytes the answer may omit larger values ({@link Outlines})
+ * @param holder a replica that must answer, and that holds the answer before the client gets it ({@link ElementProof})
  */
 public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped,
-    int outlineAboveBytes) {
+    int outlineAboveBytes, Optional<NodeId> holder) {
   public static final long ANY_AGE = -1;
-  public static final ReadBound NONE = new ReadBound(Context.NOTHING, ANY_AGE, false);
 
   /** One command has up to so many reads open. */
   private static final int CONCURRENT_READS = 256;
@@ -35,12 +37,26 @@ public record ReadBound(Context after, long maxStaleMillis, boolean latestOnly, 
   }
 
   public ReadBound(Context after, long maxStaleMillis, boolean latestOnly, int provesReaped) {
-    this(after, maxStaleMillis, latestOnly, provesReaped, Outlines.WHOLE);
+    this(after, maxStaleMillis, latestOnly, provesReaped, Outlines.WHOLE, Optional.empty());
+  }
+
+  /** For a read that follows no client's writes. Only the conflict rule of the key holds for it. */
+  public static ReadBound of(boolean latestOnly) {
+    return new ReadBound(Context.NOTHING, ANY_AGE, latestOnly);
+  }
+
+  /** The same bound with another context. */
+  public ReadBound covering(Context context, int provenReapedBy) {
+    return new ReadBound(context, maxStaleMillis, latestOnly, provenReapedBy, outlineAboveBytes, holder);
+  }
+
+  public ReadBound heldBy(NodeId replica) {
+    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, outlineAboveBytes, Optional.of(replica));
   }
 
   /** The same bound with another threshold. */
   public ReadBound outlining(int aboveBytes) {
-    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, aboveBytes);
+    return new ReadBound(after, maxStaleMillis, latestOnly, provesReaped, aboveBytes, holder);
   }
 
   /** The same for a reader that needs no value, and reads so many records. Smaller values save a repair one read. */

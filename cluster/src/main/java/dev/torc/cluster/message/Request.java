@@ -14,6 +14,7 @@ import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import java.util.Comparator;
 import java.util.List;
@@ -25,10 +26,6 @@ public sealed interface Request {
   record Read(Key key, Terms terms, ReadBound bound, Selected selected) implements Request {
     public Read(Key key, Terms terms, ReadBound bound) {
       this(key, terms, bound, Selected.NONE);
-    }
-
-    public Read(Key key, Level level) {
-      this(key, Terms.of(level), ReadBound.NONE);
     }
 
     public Read with(ReadBound other) {
@@ -55,12 +52,25 @@ public sealed interface Request {
    *
    * @param keys those that it declares; it may touch others
    * @param program in the form of the interpreter
-   * @param terms a level above a majority waits for so many replicas. N is that of each key
+   * @param levels a level above a majority needs so many replicas of a key
+   * @param timeoutMillis 0: the configured one
    * @param onlyReads whether it writes nothing for certain, but for the removal of what has expired
    * @param wantsVersions whether the outcome also has the versions of keys that were only read
    */
-  record Ordered(List<Key> keys, Bytes program, Terms terms, boolean onlyReads,
-      boolean wantsVersions) implements Request {}
+  record Ordered(List<Key> keys, Bytes program, ChosenLevels levels, long timeoutMillis, boolean onlyReads,
+      boolean wantsVersions) implements Request {
+    public Ordered with(ChosenLevels other) {
+      return new Ordered(keys, program, other, timeoutMillis, onlyReads, wantsVersions);
+    }
+  }
+
+  /**
+   * Brings all that a session has seen of a collection to a majority, or to one replica. The outcome is
+   * {@link Outcome.Gathered}.
+   *
+   * @param terms QUORUM for a majority. Any other level asks for one of the replicas that it counts
+   */
+  record Gather(Key key, Terms terms, ElementProof seen) implements Request {}
 
   /**
    * An ordered request under an id of its client, which may send it through several nodes. It is applied once at most.
@@ -75,9 +85,10 @@ public sealed interface Request {
   /**
    * Compare-and-swap. The outcome is {@link Outcome.Swapped}.
    *
-   * @param expected must cover all siblings. {@link Context#NOTHING} stands for a key without a value
+   * @param expected must name exactly what the key holds. {@link Context#NOTHING} stands for a key without a value
    */
-  record Swap(Key key, Context expected, Content content, boolean keepsExpiry, Terms terms) implements Request {}
+  record Swap(Key key, Context expected, Content content, boolean keepsExpiry,
+      ChosenLevels levels) implements Request {}
 
   /**
    * Replaces a key by a collection that is too large for a batch. The outcome is {@link Outcome.Swapped}, or a refusal
@@ -85,7 +96,7 @@ public sealed interface Request {
    *
    * @param random a positive number that tells publications apart
    */
-  record Publish(Key to, Source source, boolean onlyIfAbsent, long random) implements Request {
+  record Publish(Key to, Source source, boolean onlyIfAbsent, long random, ChosenLevels levels) implements Request {
     /** The time is below that after which staged elements are removed. */
     public static final long MOST_MILLIS = 10 * 60_000;
 
@@ -135,13 +146,13 @@ public sealed interface Request {
    * @param anchor the slot whose executor it is sent to
    * @param leftMillis the time that the executor has
    * @param mayTakeLonger whether the executor may answer {@link Outcome.LacksTime}
-   * @param commitLevel from format 4 on
+   * @param levels format 4 has only a level of writes
    * @param mayBeGivenBack whether the client's node asks another executor after an early {@link Outcome.Uncertain}.
    *   From format 4 on
    * @param passing from format 4 on
    */
   record Execute(long id, long deadlineMillis, List<Key> keys, Work work, boolean onlyReads, boolean wantsVersions,
-      int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, CommitLevel commitLevel,
+      int anchor, Sending sending, long leftMillis, boolean mayTakeLonger, ChosenLevels levels,
       boolean mayBeGivenBack, Passing passing) implements ToReplica {
     public Execute {
       if (leftMillis < 1) {
@@ -152,7 +163,7 @@ public sealed interface Request {
     /** For the next node, which has so much time. The node that passes it on takes an early end as a failure. */
     public Execute passedOn(long millis) {
       return new Execute(id, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor, sending, Math.max(1, millis),
-          mayTakeLonger, commitLevel, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE);
+          mayTakeLonger, levels, true, passing == Passing.ALLOWED ? Passing.ONCE : Passing.TWICE);
     }
 
     /** Its replicas keep the reply. A request that declares no key has one that is made from its id. */
@@ -179,27 +190,33 @@ public sealed interface Request {
    *
    * @param writes no element twice. Without any, the request only looks whether the collection is empty
    * @param replaces whether they replace the key, whatever its type is. Readers see the old value or the new one
+   * @param bound of the read that comes first. Its holder also stamps the write
    * @param expiresAtMillis of the key, if the writes replace it
    * @param after the values of the elements that the writes supersede; if it is empty, they supersede all
    */
-  record WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces,
-      Terms terms, long expiresAtMillis, Optional<Context> after) implements Request {
+  record WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, Terms terms,
+      ReadBound bound, long expiresAtMillis, Optional<Context> after) implements Request {
     public WriteElements {
       writes = ElementWrite.checked(writes.stream().sorted(Comparator.comparing(ElementWrite::id)).toList());
     }
 
-    public WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, Terms terms) {
-      this(key, type, writes, replaces, terms, Content.NEVER, Optional.empty());
+    public WriteElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces, Terms terms,
+        ReadBound bound) {
+      this(key, type, writes, replaces, terms, bound, Content.NEVER, Optional.empty());
+    }
+
+    public WriteElements with(Terms otherTerms, ReadBound otherBound) {
+      return new WriteElements(key, type, writes, replaces, otherTerms, otherBound, expiresAtMillis, after);
     }
 
     /** The same with another expiry. */
     public WriteElements expiring(long atMillis) {
-      return new WriteElements(key, type, writes, replaces, terms, atMillis, after);
+      return new WriteElements(key, type, writes, replaces, terms, bound, atMillis, after);
     }
 
     /** The same by a client that has seen only what the context covers. */
     public WriteElements after(Context context) {
-      return new WriteElements(key, type, writes, replaces, terms, expiresAtMillis, Optional.of(context));
+      return new WriteElements(key, type, writes, replaces, terms, bound, expiresAtMillis, Optional.of(context));
     }
   }
 
@@ -239,9 +256,9 @@ public sealed interface Request {
       return new Write(key, content, keepsExpiry, causality, terms.within(millis), line, elements);
     }
 
-    /** A plain write, which supersedes what its coordinator holds. */
-    public static Write blind(Key key, Content content, Level level) {
-      return new Write(key, content, false, Causality.BLIND, Terms.of(level));
+    /** A read of the key that this write needs. */
+    public Read readAt(Level level) {
+      return new Read(key, terms.at(level), ReadBound.of(causality.latestOnly())).withoutValues();
     }
 
     /** An ordered write in the place of this plain one. */
@@ -263,12 +280,25 @@ public sealed interface Request {
   }
 
   /**
-   * About {@code limit} keys with a value in these ranges (ascending), from a point on. A quorum of each slot's
+   * About {@code limit} keys with a value in these ranges (ascending), from a point on. A majority of each key's
    * replicas lists them.
    *
    * @param database or {@link StoreStep#EVERY_DATABASE}
+   * @param pattern keys that do not match it may be missing, so their replicas are not needed
+   * @param level one above a majority asks so many replicas
    */
-  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) implements Request {}
+  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, Optional<Glob> pattern, Level level)
+      implements
+        Request {
+    /** Of all keys. */
+    public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) {
+      this(database, ranges, from, limit, Optional.empty(), Level.QUORUM);
+    }
+
+    public Scan from(ScanPoint next) {
+      return new Scan(database, ranges, next, limit, pattern, level);
+    }
+  }
 
   /** How many keys of a database this node holds in the ranges. */
   record CountHere(int database, List<SlotRange> ranges) implements Request {}
@@ -308,8 +338,8 @@ public sealed interface Request {
   }
 
   /**
-   * How many keys of a database the cluster holds in the ranges (ascending). The first live replica of each slot counts
-   * them.
+   * How many keys of a database the cluster holds in the ranges (ascending). A replica that holds keys of each N counts
+   * a slot.
    */
   record CountAll(int database, List<SlotRange> ranges) implements Request {}
 
@@ -318,7 +348,7 @@ public sealed interface Request {
    *
    * @param database or {@link StoreStep#EVERY_DATABASE}
    */
-  record Flush(int database) implements Request {}
+  record Flush(int database, ChosenLevels levels) implements Request {}
 
   /**
    * The operator accepts what these slots (ascending) have lost. The outcome is {@link Outcome.Counted}: how many nodes

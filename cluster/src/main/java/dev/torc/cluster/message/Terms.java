@@ -19,11 +19,6 @@ public record Terms(Level level, int replicas, long timeoutMillis) {
     }
   }
 
-  /** At the level, with the ring's N and the configured timeout. */
-  public static Terms of(Level level) {
-    return new Terms(level, 0, 0);
-  }
-
   /** The same within this time. */
   public Terms within(long millis) {
     return new Terms(level, replicas, millis);

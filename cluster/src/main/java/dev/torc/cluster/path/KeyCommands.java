@@ -95,8 +95,12 @@ public final class KeyCommands {
   private void order(CommandCall call, CommandPath.Ordered path) {
     var command = call.command();
     var by = call.by();
-    var work = work(new Program.Words(call.words()), keys(command, by.database()), Collections.emptyMap(),
-        command.onlyReads(), by);
+    var keys = keys(command, by.database());
+    var chosen = requests.requirements().mayExceedMajority(by.levels()) && Paths.isBlind(command, call.words())
+        ? by.levels().blind()
+        : by.levels();
+    var work = new ProgramWork(new Program.Words(call.words()), keys, Collections.emptyMap(), command.onlyReads(),
+        requests.orderedLevels(chosen, keys, command.onlyReads(), false));
     if (BlockingCommand.waits(command)) {
       waits.begin(call, work);
       return;
@@ -125,9 +129,11 @@ public final class KeyCommands {
     }
   }
 
+  /** A script, a transaction or WATCH. */
   public ProgramWork work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
       ConnectionTerms by) {
-    return new ProgramWork(program, keys, texts, onlyReads, paths.level(keys, onlyReads, by));
+    return new ProgramWork(program, keys, texts, onlyReads,
+        requests.orderedLevels(by.levels(), keys, onlyReads, !(program instanceof Program.Watch)));
   }
 
   /** The keys that a command names while this database is selected. */

@@ -58,9 +58,8 @@ public final class KvCommands {
   }
 
   private void getField(KvCommand.Get get, Bytes id, ConnectionTerms by, Consumer<RespValue> reply) {
-    var whole = read(get.key(), get.terms(), Context.NOTHING, by);
-    var read = new Request.Read(whole.key(), whole.terms(), ReadBound.NONE, new Selected.Ids(List.of(id)));
-    requests.send(read, by, reply, outcome -> KvReplies.field(read.key(), id, read.level(), (Outcome.Found) outcome,
+    var read = requests.read(by.key(get.key()), terms(get.key(), get.terms(), by), new Selected.Ids(List.of(id)), by);
+    requests.send(read, by, reply, outcome -> KvReplies.field(read, id, (Outcome.Found) outcome,
         requests.loop().wallMillis()));
   }
 
@@ -85,7 +84,7 @@ public final class KvCommands {
   private void setField(KvCommand.Set set, ElementWrite field, Terms terms, ConnectionTerms by,
       Consumer<RespValue> reply) {
     var key = by.key(set.key());
-    var all = new Request.WriteElements(key, ValueType.HASH, List.of(field), false, terms);
+    var all = requests.writeElements(key, ValueType.HASH, List.of(field), false, terms, by);
     write(key.element(field.id()), set.context(), terms, reply,
         after -> requests.send(after.map(all::after).orElse(all), by, reply, outcome -> {
           requests.events().send(new KeyEvent(KeyEvent.Kind.HSET, key));
@@ -114,23 +113,25 @@ public final class KvCommands {
         i -> KvReplies.written(by.key(keys.get(i)), terms(keys.get(i), set.terms(), by).level(), outcomes[i]))));
   }
 
-  /** KV.CAS. It is strong, whatever the levels are. */
+  /** KV.CAS. It is ordered, whatever the levels are. */
   public void swap(StrongCommand.KvCas cas, ConnectionTerms by, Consumer<RespValue> reply) {
     withContext(by.key(cas.key()), cas.context(), reply, context -> {
       var content = Content.of(cas.value(), requests.expiresAt(cas.expiry()));
-      var swap = new Request.Swap(by.key(cas.key()), context, content, cas.expiry() instanceof Expiry.KeepTtl,
-          requests.levels().strong(cas.key()));
+      var swap = requests.swap(cas.key(), context, content, cas.expiry() instanceof Expiry.KeepTtl, by);
       requests.send(swap, by, reply, outcome -> KvReplies.swapped(swap.key(), (Outcome.Swapped) outcome));
     });
   }
 
   private Request.Read read(Bytes key, KvCommand.ReadTerms asked, Context after, ConnectionTerms by) {
-    var terms = requests.levels().read(key, asked.level(), asked.timeoutMillis().orElse(0), by);
-    return requests.read(key, terms, after, asked.maxStaleMillis().orElse(ReadBound.ANY_AGE), by);
+    return requests.read(key, terms(key, asked, by), after, asked.maxStaleMillis().orElse(ReadBound.ANY_AGE), by);
+  }
+
+  private Terms terms(Bytes key, KvCommand.ReadTerms asked, ConnectionTerms by) {
+    return requests.terms(requests.requirement(key, by).read(), asked.level(), asked.timeoutMillis().orElse(0));
   }
 
   private Terms terms(Bytes key, KvCommand.WriteTerms asked, ConnectionTerms by) {
-    return requests.levels().write(key, asked.level(), asked.timeoutMillis().orElse(0), by);
+    return requests.terms(requests.requirement(key, by).write(), asked.level(), asked.timeoutMillis().orElse(0));
   }
 
   private RespValue found(Request.Read read, Outcome outcome) {

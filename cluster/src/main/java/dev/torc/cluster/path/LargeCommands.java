@@ -2,6 +2,7 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.commit.execution.MergedRun;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
@@ -107,7 +108,7 @@ final class LargeCommands {
   }
 
   private Terms atQuorum(Key key) {
-    return requests.levels().strong(key.bytes()).at(Level.QUORUM);
+    return requests.requirements().of(key.bytes(), ChosenLevels.NONE).at(Level.QUORUM);
   }
 
   // ---- in parts
@@ -193,7 +194,7 @@ final class LargeCommands {
   private void publish(Call call, Key to, Request.Publish.Source source, boolean onlyIfAbsent, RespValue ifPresent,
       Action onDone) {
     var request = new Request.Publish(to, source, onlyIfAbsent,
-        requests.loop().random().nextLong(1, Long.MAX_VALUE));
+        requests.loop().random().nextLong(1, Long.MAX_VALUE), call.work.levels());
     requests.ask(request, call.by, outcome -> {
       switch (outcome) {
         case Outcome.Swapped swapped when swapped.isDone() -> onDone.run();

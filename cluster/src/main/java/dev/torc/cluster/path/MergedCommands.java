@@ -11,6 +11,7 @@ import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.ValueReplies;
 import dev.torc.cluster.storage.AnswerSizes;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
@@ -55,12 +56,13 @@ final class MergedCommands {
     }
   }
 
-  /** A command that writes needs no more replicas for its reads than for its writes. */
+  /** A write of one key needs no more replicas for its reads than for its writes. */
   private Terms levelOfReads(Key key, Command command, ConnectionTerms by) {
-    if (command.access() == Access.READ) {
-      return requests.levels().read(key.bytes(), by);
+    var requirement = requests.requirement(key.bytes(), by);
+    if (command.access() == Access.READ || command.keys().size() > 1) {
+      return requirement.read();
     }
-    var terms = requests.levels().write(key.bytes(), by);
+    var terms = requirement.write();
     return terms.level() == Level.ANY ? terms.at(Level.ONE) : terms;
   }
 
@@ -76,10 +78,11 @@ final class MergedCommands {
 
   void write(MergedRun run, CommandInterpreter.Executed executed, ConnectionTerms by, Consumer<RespValue> reply) {
     requests.onSeen(run.greatestHlc());
-    write(run.writes().iterator(), executed, by, reply);
+    write(run.writes().iterator(), false, executed, by, reply);
   }
 
-  private void write(Iterator<MergedRun.Write> writes, CommandInterpreter.Executed executed, ConnectionTerms by,
+  private void write(Iterator<MergedRun.Write> writes, boolean hasWritten, CommandInterpreter.Executed executed,
+      ConnectionTerms by,
       Consumer<RespValue> reply) {
     if (!writes.hasNext()) {
       reply.accept(executed.reply());
@@ -88,13 +91,15 @@ final class MergedCommands {
     var write = writes.next();
     requests.ask(request(write, by), by, outcome -> {
       if (OutcomeReplies.isError(outcome)) {
-        reply.accept(OutcomeReplies.error(outcome));
+        reply.accept(OutcomeReplies.error(hasWritten && outcome instanceof Outcome.Refused refused
+            ? new Outcome.Uncertain("the command has written its first key only: " + refused.detail())
+            : outcome));
         return;
       }
       if (write instanceof MergedRun.OfElements) {
         sendEvents(write.key(), executed);
       }
-      write(writes, executed, by, reply);
+      write(writes, true, executed, by, reply);
     });
   }
 
@@ -104,7 +109,8 @@ final class MergedCommands {
       case MergedRun.OfKey it when it.content().isTombstone() -> requests.delete(name, by);
       case MergedRun.OfKey it -> requests.put(name, it.content(), false, by);
       case MergedRun.OfElements it ->
-        new Request.WriteElements(it.key(), it.type(), it.writes(), it.replaces(), requests.levels().write(name, by))
+        requests
+            .writeElements(it.key(), it.type(), it.writes(), it.replaces(), requests.requirement(name, by).write(), by)
             .expiring(it.expiresAtMillis());
     };
   }
@@ -145,10 +151,17 @@ final class MergedCommands {
     private void read(List<Need.Look> looks) {
       var thresholds = run.thresholds(looks);
       var reads = looks.stream().map(look -> {
-        var read = requests.read(look.key(), terms.apply(look.key()), look.selected(), by);
+        var read = requests.read(look.key(), termsOf(look), look.selected(), by);
         return read.with(read.bound().outlining(thresholds.applyAsInt(look)));
       }).toList();
       requests.gather(reads, by, outcomes -> onOutcomes(looks, outcomes));
+    }
+
+    /** A fallback cannot list elements. It has counted for the key's record, so one replica lists them then. */
+    private Terms termsOf(Need.Look look) {
+      var asked = terms.apply(look.key());
+      return asked.level().countsHints() && !(look.selected() instanceof Selected.Ids)
+          && !requests.reachesMajority(look.key()) ? asked.at(Level.ONE) : asked;
     }
 
     private void onOutcomes(List<Need.Look> looks, Outcome[] outcomes) {
@@ -165,7 +178,8 @@ final class MergedCommands {
         } else if (command.access() != Access.READ && look.isCount()) {
           run.onUncounted(look);
         } else {
-          reply.accept(OutcomeReplies.error(command.access() == Access.READ ? outcomes[i] : ofWrite(outcomes[i])));
+          reply.accept(OutcomeReplies
+              .error(command.access() == Access.READ ? outcomes[i] : OutcomeReplies.ofWrite(outcomes[i])));
           return;
         }
       }
@@ -176,10 +190,5 @@ final class MergedCommands {
       }
     }
 
-    private static Outcome ofWrite(Outcome error) {
-      return error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.READ_LEVEL
-          ? new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, refused.detail())
-          : error;
-    }
   }
 }

@@ -1,14 +1,13 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.path.CommandPath.Ordered;
 import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.cluster.path.request.RequestId;
-import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.requirement.Requirement;
+import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
@@ -20,8 +19,8 @@ import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.spec.CommandSpec;
+import dev.torc.protocol.command.table.CommandTable;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Chooses the path of each command, once. The choice follows from the command's row in the table, and from the levels
@@ -32,7 +31,6 @@ public final class Paths {
   private static final int MOST_JOINING_KEYS = 128;
 
   private final KeyRequests requests;
-  private final Levels levels;
 
   /** What the levels of all keys of a command demand together. */
   private final class Demands {
@@ -42,23 +40,23 @@ public final class Paths {
     /** Whether each key has a level without a majority, or the mode MERGE. A command that writes may also read. */
     private boolean prefersMerging = true;
 
-    private void add(Policy policy, boolean onlyReads, ConnectionTerms by) {
-      var read = levels.read(policy, by);
-      var terms = onlyReads ? read : levels.write(policy, by);
+    private void add(Requirement requirement, boolean onlyReads) {
+      var read = requirement.read();
+      var terms = onlyReads ? read : requirement.write();
       var level = terms.level();
       int replicas = requests.replicas(terms);
       boolean isMajority = !level.isLocal() && !Level.ANY.equals(level) && 2 * level.required(replicas) > replicas;
       isStrong |= Level.STRONG.equals(level);
       includesMajority &= isMajority;
       mayLackMajority &= level.countsHints() || !isMajority;
-      prefersMerging &= (!isMajority || policy.mode().orElse(Mode.NORMAL) == Mode.MERGE)
+      prefersMerging &= (!isMajority || requirement.mode() == Mode.MERGE)
           && !Level.STRONG.equals(read.level());
     }
   }
 
   public Paths(KeyRequests requests) {
     this.requests = requests;
-    this.levels = requests.levels();
+
   }
 
   /** The row is null for an unknown command. */
@@ -70,15 +68,15 @@ public final class Paths {
     if (!isOnKeys(command)) {
       return Unordered.OWN;
     }
-    boolean counts = command instanceof StrongCommand.Add add && levels.counts(add.key());
+    boolean counts = command instanceof StrongCommand.Add add && requests.requirement(add.key(), by).counts();
     if (!isPlain(command) && !counts && !row.merges(command)) {
       return Ordered.ONLY;
     }
     var keys = command.keys();
-    var policies = levels.policies();
+
     var demands = new Demands();
     for (int i = 0; i < keys.size(); i++) {
-      demands.add(policies.resolve(keys.get(i)), command.onlyReads(), by);
+      demands.add(requests.requirement(keys.get(i), by), command.onlyReads());
     }
     if (demands.isStrong) {
       return Ordered.ONLY;
@@ -90,7 +88,7 @@ public final class Paths {
     boolean mayJoin = !counts && demands.includesMajority && keys.size() <= MOST_JOINING_KEYS;
     // A plain write knows neither the expiry of its key, nor whether the key is new.
     boolean needsPast = (command instanceof DataCommand.Set set && set.expiry() instanceof Expiry.KeepTtl)
-        || (command.access() != Access.READ && policies.events().sends('n'));
+        || (command.access() != Access.READ && requests.requirements().policies().events().sends('n'));
     // A command with an id has a line of its own, so it joins no run.
     return mayJoin && needsPast
         ? Ordered.ELSE_PLAIN
@@ -117,27 +115,12 @@ public final class Paths {
         || command instanceof DataCommand.Exists;
   }
 
-  /** The level of an ordered request: QUORUM, unless a key needs further replicas. */
-  public Level level(List<Key> keys, boolean onlyReads, ConnectionTerms by) {
-    Level needed = Level.QUORUM;
-    for (int i = 0; i < keys.size(); i++) {
-      var key = keys.get(i).bytes();
-      var terms = onlyReads ? levels.read(key, by) : levels.write(key, by);
-      int replicas = requests.replicas(terms);
-      if (Level.EACH_QUORUM.equals(terms.level()) || (terms.level().isLocal() && !onlyReads)
-          || terms.level().required(replicas) > Level.QUORUM.required(replicas)) {
-        needed = stricter(needed, terms.level());
-      }
-    }
-    return needed;
-  }
-
-  private static Level stricter(Level one, Level other) {
-    if (Level.QUORUM.equals(one) || one.equals(other)) {
-      return other;
-    }
-    return Stream.of(one, other).allMatch(it -> it.isLocal() || Level.EACH_QUORUM.equals(it))
-        ? Level.EACH_QUORUM
-        : Level.ALL;
+  /**
+   * Whether the command's effect does not depend on what its keys hold, but for its reply and their types. It then
+   * needs no more replicas for its reads than for its writes.
+   */
+  static boolean isBlind(Command command, List<Bytes> words) {
+    return !command.onlyReads() && (isPlain(command) || command instanceof DataCommand.Del
+        || (command.keys().size() == 1 && CommandTable.find(words).merges(command)));
   }
 }

@@ -2,12 +2,10 @@ package dev.torc.cluster.path;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.storage.element.Selected;
-import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.commands.algorithm.StringSegments;
@@ -124,8 +122,7 @@ final class WholeStrings {
       if (attempt == null) {
         then.accept(failure);
       } else if (attempt == Attempt.ORDERED) {
-        var bound = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, read.bound().latestOnly());
-        requests.ask(new Request.Read(read.key(), read.terms().at(Level.STRONG), bound), by, this::onOrdered);
+        requests.ask(requests.read(read.key(), read.terms().at(Level.STRONG), Selected.NONE, by), by, this::onOrdered);
       } else {
         readPage(0, null, new LinkedHashMap<>());
       }

@@ -3,12 +3,14 @@ package dev.torc.cluster.policy;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.EventClasses;
+import dev.torc.protocol.command.option.Level;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The policies of all prefixes. For each attribute, the longest prefix of a key that sets it decides.
@@ -45,6 +47,7 @@ public final class PolicyTable {
   /** For each prefix, its policy over the policies of its own prefixes. */
   private final Policy[] effective;
   private final EventClasses events;
+  private final List<Level> levels;
 
   /** @param entries sorted by prefix, without duplicates */
   private PolicyTable(List<PolicyEntry> entries) {
@@ -60,6 +63,8 @@ public final class PolicyTable {
       effective[i] = said.get(i).policy().orElseThrow().over(shorter[i] < 0 ? Policy.NONE : effective[shorter[i]]);
     }
     events = at(Bytes.EMPTY).flatMap(Policy::events).orElse(EventClasses.NONE);
+    levels = Stream.of(effective).flatMap(it -> Stream.concat(it.read().stream(), it.write().stream())).distinct()
+        .toList();
   }
 
   public static PolicyTable of(Collection<PolicyEntry> entries) {
@@ -145,6 +150,11 @@ public final class PolicyTable {
 
   private static boolean begins(byte[] prefix, byte[] key) {
     return prefix.length <= key.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
+  }
+
+  /** The levels that any policy sets, each once. */
+  public List<Level> levels() {
+    return levels;
   }
 
   /** Which notifications about keys clients can get. */

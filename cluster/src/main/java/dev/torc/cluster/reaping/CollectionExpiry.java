@@ -1,14 +1,13 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.Expired;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.TaskContext;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.option.Level;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -63,7 +62,7 @@ public final class CollectionExpiry implements BackgroundTask {
       var key = next.get().key();
       if (isDueHere(next.get(), context) && open.add(key)) {
         var request = new Request.Ordered(List.of(key), programs.apply(key),
-            new Terms(Level.QUORUM, replicasOf.applyAsInt(key), TIMEOUT_MILLIS), false, false);
+            ChosenLevels.MAJORITY, TIMEOUT_MILLIS, false, false);
         context.begin(request, (outcome, later) -> onEnded(key, outcome, later));
       }
     }

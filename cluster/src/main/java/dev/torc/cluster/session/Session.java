@@ -1,6 +1,7 @@
 package dev.torc.cluster.session;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ElementProof;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.VersionVector;
 import dev.torc.protocol.command.option.Level;
@@ -32,6 +33,10 @@ import java.util.Map;
  * ({@link #isBeyondQuorum}). Then a quorum read with its context comes first, and repairs the majority.
  *
  * <p>
+ * <b>Elements.</b> The context of a collection does not show which elements a replica has. So each key also has an
+ * {@link ElementProof}.
+ *
+ * <p>
  * <b>Reaped deletions.</b> All replicas drop a deletion after some time. Then no replica covers what the client has
  * seen, and exactly that proves the deletion ({@link #provesReaped}).
  *
@@ -49,7 +54,17 @@ public final class Session {
    * @param isOnReplica whether a replica of the key has held each write of the context for certain, and not only a
    *   fallback
    */
-  record Seen(Context context, boolean isOnQuorum, boolean isWhole, boolean isOnReplica) {}
+  record Seen(Context context, boolean isOnQuorum, boolean isWhole, boolean isOnReplica, ElementProof elements) {
+    /** Whether a quorum holds the elements too. */
+    boolean isAllOnQuorum() {
+      return isOnQuorum && elements.isOnQuorum();
+    }
+
+    /** The same, if the client may have seen further writes, with this proof for their elements. */
+    private Seen with(boolean staysWhole, ElementProof further) {
+      return new Seen(context, isOnQuorum, isWhole && staysWhole, isOnReplica, elements.join(further));
+    }
+  }
 
   private final LinkedHashMap<KeyId, Seen> keys = new LinkedHashMap<>(16, 0.75f, true);
   /** Buckets with a dropped key, one bit each. */
@@ -89,6 +104,41 @@ public final class Session {
       return level == Level.STRONG ? level : Level.ALL;
     }
     return isQuorum(level, replicas) ? level : Level.QUORUM;
+  }
+
+  public ElementProof elements(Key key) {
+    return elements(KeyId.of(key));
+  }
+
+  private ElementProof elements(KeyId id) {
+    var seen = keys.get(id);
+    return seen == null ? ofBucket(id) : seen.elements;
+  }
+
+  private ElementProof ofBucket(KeyId id) {
+    return (quorumBuckets & id.bucket()) == 0
+        ? ElementProof.NOTHING_SEEN
+        : ElementProof.of((weakBuckets & id.bucket()) == 0);
+  }
+
+  /**
+   * A request has seen elements of the key, and has taught the session its context.
+   *
+   * @param before the proof when the request began
+   * @param after covers that one too
+   */
+  public void onElements(Key key, ElementProof before, ElementProof after) {
+    keys.computeIfPresent(KeyId.of(key), (id, seen) -> new Seen(seen.context, seen.isOnQuorum, seen.isWhole,
+        seen.isOnReplica, seen.elements.equals(before) ? after : seen.elements.join(after)));
+  }
+
+  /** The buckets in which less than a quorum may hold something that the client has seen. */
+  public long bucketsBeyondQuorum() {
+    long buckets = weakBuckets;
+    for (var entry : keys.entrySet()) {
+      buckets |= entry.getValue().isAllOnQuorum() ? 0 : entry.getKey().bucket();
+    }
+    return buckets;
   }
 
   /** Whether less than a quorum of the replicas may hold what the client has seen of the key. */
@@ -159,7 +209,7 @@ public final class Session {
 
   /** A quorum of any key's replicas may hold a write of the client, whose version is not known. */
   public void onUnknownWrites() {
-    keys.replaceAll((id, seen) -> new Seen(seen.context, seen.isOnQuorum, false, seen.isOnReplica));
+    keys.replaceAll((id, seen) -> seen.with(false, ElementProof.of(true)));
     quorumBuckets = -1;
   }
 
@@ -178,28 +228,35 @@ public final class Session {
 
   /** Adds all that another connection has seen. */
   public void join(Session other) {
-    keys.replaceAll((id, seen) -> new Seen(seen.context, seen.isOnQuorum,
-        seen.isWhole && (other.quorumBuckets & id.bucket()) == 0, seen.isOnReplica));
+    keys.replaceAll((id, seen) -> seen.with((other.quorumBuckets & id.bucket()) == 0,
+        other.keys.containsKey(id) ? ElementProof.NOTHING_SEEN : other.ofBucket(id)));
+    var proofs = new LinkedHashMap<KeyId, ElementProof>();
+    other.keys.forEach((id, seen) -> proofs.put(id, elements(id).join(seen.elements)));
     long fallenHere = quorumBuckets;
     quorumBuckets |= other.quorumBuckets;
     weakBuckets |= other.weakBuckets;
     greatestHlc = Math.max(greatestHlc, other.greatestHlc);
     other.keys.forEach((id, seen) -> {
       var mine = keys.get(id);
-      put(id, seen.context, seen.isOnQuorum && (mine == null || mine.isOnQuorum),
+      put(id, new Seen(seen.context, seen.isOnQuorum && (mine == null || mine.isOnQuorum),
           seen.isWhole && (mine == null ? (fallenHere & id.bucket()) == 0 : mine.isWhole),
-          seen.isOnReplica && (mine == null || mine.isOnReplica));
+          seen.isOnReplica && (mine == null || mine.isOnReplica), proofs.get(id)));
     });
   }
 
   private void put(KeyId id, Context context, boolean isOnQuorum, boolean isWhole, boolean isOnReplica) {
+    put(id, new Seen(context, isOnQuorum, isWhole, isOnReplica, elements(id)));
+  }
+
+  /** The context is added to the earlier one. */
+  void put(KeyId id, Seen seen) {
     var before = keys.get(id);
-    var all = before == null ? context : merged(before.context, context);
-    keys.put(id, new Seen(all, isOnQuorum, isWhole, isOnReplica));
-    greatestHlc = Math.max(greatestHlc, context.greatestHlc());
+    var all = before == null ? seen.context : merged(before.context, seen.context);
+    keys.put(id, new Seen(all, seen.isOnQuorum, seen.isWhole, seen.isOnReplica, seen.elements));
+    greatestHlc = Math.max(greatestHlc, seen.context.greatestHlc());
     if (keys.size() > maxKeys) {
       var eldest = keys.pollFirstEntry();
-      forget(eldest.getKey(), eldest.getValue().isOnQuorum);
+      forget(eldest.getKey(), eldest.getValue().isAllOnQuorum());
     }
   }
 
@@ -223,7 +280,7 @@ public final class Session {
   }
 
   /** Whether any two answers of this level share a replica. */
-  static boolean isQuorum(Level level, int replicas) {
+  public static boolean isQuorum(Level level, int replicas) {
     return !level.isLocal() && !level.countsHints()
         && level.required(replicas) >= Level.QUORUM.required(replicas);
   }
@@ -259,7 +316,4 @@ public final class Session {
     return session;
   }
 
-  void restore(KeyId id, Seen seen) {
-    put(id, seen.context, seen.isOnQuorum, seen.isWhole, seen.isOnReplica);
-  }
 }

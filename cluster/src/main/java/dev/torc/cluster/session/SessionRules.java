@@ -1,10 +1,11 @@
 package dev.torc.cluster.session;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ElementProof;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Context;
 import dev.torc.protocol.command.option.Level;
 import java.util.List;
@@ -22,8 +23,7 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
   /** The read with a level and a bound, so that its answer is not older than what the client has seen. */
   public Request.Read read(Request.Read read) {
     int proves = read.bound().after().isNothing() ? provesReaped(read.key(), read.terms()) : 0;
-    var bound = new ReadBound(Session.bound(read.bound().after(), session.seen(read.key())),
-        read.bound().maxStaleMillis(), read.bound().latestOnly(), proves, read.bound().outlineAboveBytes());
+    var bound = read.bound().covering(Session.bound(read.bound().after(), session.seen(read.key())), proves);
     var level = session.atLeast(read.level(), read.key(), replicasOf(read.terms()));
     return new Request.Read(read.key(), read.terms().at(level), bound, read.selected());
   }
@@ -33,13 +33,14 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
    * majority and takes no context. So it could miss what the client has seen. This read first brings that to a
    * majority.
    */
-  public Optional<Request.Read> before(Key key, Terms terms) {
+  public Optional<Request.Read> before(Request.Read read) {
+    var key = read.key();
     if (!session.isBeyondQuorum(key)) {
       return Optional.empty();
     }
-    var bound = new ReadBound(Session.bound(Context.NOTHING, session.seen(key)), ReadBound.ANY_AGE, false,
-        provesReaped(key, terms));
-    return Optional.of(new Request.Read(key, terms.at(session.beforeStrong(key)), bound).withoutValues());
+    var bound = read.bound().covering(Session.bound(Context.NOTHING, session.seen(key)),
+        provesReaped(key, read.terms()));
+    return Optional.of(new Request.Read(key, read.terms().at(session.beforeStrong(key)), bound));
   }
 
   /** The keys that an ordered request names; empty for other requests. */
@@ -47,7 +48,9 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
     return switch (request) {
       case Request.Ordered ordered -> ordered.keys();
       case Request.Swap swap -> List.of(swap.key());
-      case Request.Read read when read.level() == Level.STRONG -> List.of(read.key());
+      case Request.Publish publish -> List.of(publish.to());
+      case Request.Read read when read.level() == Level.STRONG && read.selected().equals(Selected.NONE) ->
+        List.of(read.key());
       case Request.Write write when write.level() == Level.STRONG -> List.of(write.key());
       default -> List.of();
     };
@@ -58,25 +61,31 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
   }
 
   public void learn(Request request, Outcome outcome) {
-    int holders = replicasOf(termsOf(request));
     if (outcome instanceof Outcome.Found found && request instanceof Request.Read read) {
+      int holders = replicasOf(read.terms());
       if (read.bound().provesReaped() > 0 && !read.bound().after().isCoveredBy(found.record().version())) {
         session.onReaped(read.key(), read.bound().after());
       }
       session.onRead(read.key(), found.record().version(), reached(read.level(), found.replicas(), holders), holders);
     } else if (outcome instanceof Outcome.Written written && request instanceof Request.Write write) {
-      session.onWritten(write.key(), written.context(), reached(write.level(), written.replicas(), holders), holders);
+      onWritten(write.key(), written.context(), write.terms(), written.replicas());
     } else if (outcome instanceof Outcome.Replaced replaced && request instanceof Request.WriteElements write) {
-      replaced.written().ifPresent(written -> session.onWritten(write.key(), written.context(),
-          reached(write.terms().level(), written.replicas(), holders), holders));
+      replaced.written()
+          .ifPresent(written -> onWritten(write.key(), written.context(), write.terms(), written.replicas()));
     } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write write) {
-      session.onWritten(write.key(), Context.of(changed.version()), reached(write.level(), changed.replicas(), holders),
-          holders);
+      onWritten(write.key(), Context.of(changed.version()), write.terms(), changed.replicas());
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap) {
-      session.onChanged(swap.key(), swapped.context().version(), holders);
+      session.onChanged(swap.key(), swapped.context().version(), Terms.MAX_REPLICAS);
     } else if (outcome instanceof Outcome.Executed executed) {
       learn(executed);
+    } else if (outcome instanceof Outcome.Flushed || outcome instanceof Outcome.Swapped) {
+      session.onUnknownWrites();
     }
+  }
+
+  private void onWritten(Key key, Context context, Terms terms, int acknowledged) {
+    int holders = replicasOf(terms);
+    session.onWritten(key, context, reached(terms.level(), acknowledged, holders), holders);
   }
 
   /** The keys may differ in their N, so a majority never counts as all replicas. */
@@ -85,7 +94,11 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       session.onUnknownWrites();
     }
     executed.versions().stream().filter(it -> it.version().size() > 0)
-        .forEach(it -> session.onChanged(it.key(), it.version(), Terms.MAX_REPLICAS));
+        .forEach(it -> {
+          session.onChanged(it.key(), it.version(), Terms.MAX_REPLICAS);
+          session.onElements(it.key(), session.elements(it.key()),
+              ElementProof.of(true).withFingerprint(it.fingerprint()));
+        });
   }
 
   /**
@@ -97,17 +110,6 @@ public record SessionRules(Session session, int nodes, int replicas, long reapab
       return level;
     }
     return replicas >= Level.QUORUM.required(holders) ? Level.QUORUM : replicas > 0 ? Level.ONE : Level.SLOPPY;
-  }
-
-  private static Terms termsOf(Request request) {
-    return switch (request) {
-      case Request.Read read -> read.terms();
-      case Request.Write write -> write.terms();
-      case Request.WriteElements write -> write.terms();
-      case Request.Ordered ordered -> ordered.terms();
-      case Request.Swap swap -> swap.terms();
-      default -> throw new IllegalArgumentException("not a request of a session: " + request);
-    };
   }
 
   private int replicasOf(Terms terms) {

@@ -1,5 +1,8 @@
 package dev.torc.cluster.session;
 
+import dev.torc.cluster.message.ElementProof;
+import dev.torc.cluster.message.Format;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.wire.bytes.SealedText;
 import dev.torc.cluster.wire.record.CausalityCodec;
@@ -8,22 +11,32 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
+import java.util.Optional;
 
 /**
  * A session as text. A client takes it to another connection, possibly on another node. It is a {@link SealedText} of
  * at most {@link #MAX_CHARS} bytes. It expires, because the session's guarantees depend on data that may be reaped.
  *
  * <pre>
- * made (8, wall ms) greatest hlc (8) buckets (8) weak buckets (8) count key …
+ * made (8, wall ms) greatest hlc (8) buckets (8) weak buckets (8) count key … proof …
  * key = place (8) check (4) on quorum (1) whole (1) on replica (1) context
+ * proof = flags (1) [holder (8)] [fingerprint (8)]
  * </pre>
  *
- * The most recently used keys come first. The keys that do not fit are represented by their buckets.
+ * The most recently used keys come first. The keys that do not fit are represented by their buckets. From format 5 on,
+ * each key has a proof for its elements.
  */
 public final class SessionToken {
   public static final int MAX_CHARS = 8 * 1024;
   private static final int MAX_BODY_BYTES = MAX_CHARS / 4 * 3 - 64;
   private static final int KEY_BYTES = 16;
+  private static final int MAX_PROOF_BYTES = 17;
+
+  /** The flags of a proof. */
+  private static final int NEEDED = 1;
+  private static final int ON_QUORUM = 2;
+  private static final int WITH_HOLDER = 4;
+  private static final int WITH_FINGERPRINT = 8;
 
   private SessionToken() {}
 
@@ -35,26 +48,48 @@ public final class SessionToken {
   /** @param error what is wrong with the token */
   public record Bad(String error) implements Reading {}
 
-  public static Bytes write(Session session, long wallMillis) {
+  /** @param format of the cluster. Each of its nodes must be able to read the token */
+  public static Bytes write(Session session, long wallMillis, int format) {
+    boolean hasProofs = format > Format.FOURTH;
+    var proofs = new ByteWriter(Session.MAX_KEYS);
     var told = Session.of(session.quorumBuckets(), session.weakBuckets(), session.greatestHlc());
     var entries = new ByteWriter(1024);
     int count = 0;
     for (var entry : new ArrayList<>(session.keys().entrySet()).reversed()) {
       var id = entry.getKey();
       var seen = entry.getValue();
-      var bytes = new ByteWriter(64).i64(id.place()).i32(id.check()).bool(seen.isOnQuorum()).bool(seen.isWhole())
+      var bytes = new ByteWriter(64).i64(id.place()).i32(id.check())
+          .bool(hasProofs ? seen.isOnQuorum() : seen.isAllOnQuorum()).bool(seen.isWhole())
           .bool(seen.isOnReplica());
       CausalityCodec.writeContext(seen.context(), bytes);
-      if (entries.size() + bytes.size() <= MAX_BODY_BYTES) {
+      if (entries.size() + bytes.size() + proofs.size() + MAX_PROOF_BYTES <= MAX_BODY_BYTES) {
+        write(seen.elements(), proofs);
         entries.raw(bytes.buffer(), 0, bytes.size());
         count++;
       } else {
-        told.forget(id, seen.isOnQuorum());
+        told.forget(id, seen.isAllOnQuorum());
       }
     }
     var body = new ByteWriter(64 + entries.size()).i64(wallMillis).i64(told.greatestHlc()).i64(told.quorumBuckets())
-        .i64(told.weakBuckets()).varint(count).raw(entries.buffer(), 0, entries.size());
+        .i64(told.weakBuckets()).varint(count).raw(entries.buffer(), 0, entries.size())
+        .raw(proofs.buffer(), 0, hasProofs ? proofs.size() : 0);
     return SealedText.write(SealedText.Kind.SESSION, body, Bytes.EMPTY);
+  }
+
+  private static void write(ElementProof proof, ByteWriter out) {
+    out.u8((proof.isNeeded() ? NEEDED : 0) | (proof.isOnQuorum() ? ON_QUORUM : 0)
+        | (proof.holder().isPresent() ? WITH_HOLDER : 0) | (proof.fingerprint() != 0 ? WITH_FINGERPRINT : 0));
+    proof.holder().ifPresent(holder -> out.i64(holder.value()));
+    if (proof.fingerprint() != 0) {
+      out.i64(proof.fingerprint());
+    }
+  }
+
+  private static ElementProof readProof(ByteReader in) {
+    int flags = in.below(2 * WITH_FINGERPRINT);
+    var holder = (flags & WITH_HOLDER) == 0 ? Optional.<NodeId>empty() : Optional.of(new NodeId(in.i64()));
+    return new ElementProof((flags & NEEDED) != 0, holder, (flags & WITH_FINGERPRINT) == 0 ? 0 : in.i64(),
+        (flags & ON_QUORUM) != 0);
   }
 
   /**
@@ -94,11 +129,16 @@ public final class SessionToken {
       boolean isOnQuorum = in.bool();
       boolean isWhole = in.bool();
       boolean isOnReplica = in.bool();
-      seen.add(new Session.Seen(CausalityCodec.readContext(in), isOnQuorum, isWhole, isOnReplica));
+      seen.add(new Session.Seen(CausalityCodec.readContext(in), isOnQuorum, isWhole, isOnReplica,
+          ElementProof.of(isOnQuorum)));
+    }
+    if (in.remaining() > 0) {
+      seen.replaceAll(
+          it -> new Session.Seen(it.context(), it.isOnQuorum(), it.isWhole(), it.isOnReplica(), readProof(in)));
     }
     in.end();
     for (int i = count - 1; i >= 0; i--) {
-      session.restore(ids.get(i), seen.get(i));
+      session.put(ids.get(i), seen.get(i));
     }
     return session;
   }

@@ -693,8 +693,13 @@ public sealed interface StoreStep
    * Keys with the same position are always on one page.
    *
    * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, {@link #ELEMENTS} or {@link #SIBLINGS}
+   * @param withHidden whether it also lists keys whose values lie behind a later deletion. From format 5 on
    */
-  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) implements StoreStep {
+  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden) implements StoreStep {
+    public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) {
+      this(database, ranges, from, limit, false);
+    }
+
     /** Whether it lists the keys of this database. */
     public boolean includes(int keysDatabase) {
       return keysDatabase == database || database == EVERY_DATABASE && keysDatabase < Key.DATABASES
@@ -707,7 +712,7 @@ public sealed interface StoreStep
       if (database == SIBLINGS) {
         return record.siblings().size() > 1 && record.hasValue();
       }
-      return database == ELEMENTS ? !ReapStep.isDeleted(record) : record.isLive(wallMillis);
+      return database == ELEMENTS || withHidden ? record.hasValue() : record.isLive(wallMillis);
     }
   }
 

@@ -2,7 +2,8 @@ package dev.torc.cluster.wire;
 
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.CommitLevel;
+import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
@@ -14,7 +15,6 @@ import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Level;
-import java.util.Optional;
 
 /** The binary form of a request on its way to an executor, and of its outcome. From format 3 on. */
 final class OrderedCodec {
@@ -24,6 +24,9 @@ final class OrderedCodec {
   /** The flags of an outcome. */
   private static final int WHOLE = 1;
   private static final int TIMED = 2;
+
+  /** From format 5 on. */
+  private static final int WITH_FINGERPRINTS = 4;
 
   private OrderedCodec() {}
 
@@ -41,10 +44,20 @@ final class OrderedCodec {
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
     if (out.format() >= 4) {
-      out.optional(Optional.of(request.commitLevel()).filter(it -> !it.isMajority()),
-          (it, to) -> to.text(it.level().toString()).text(it.dataCenter())).bool(request.mayBeGivenBack())
-          .u8(request.passing().ordinal());
+      writeLevels(request.levels(), out).bool(request.mayBeGivenBack()).u8(request.passing().ordinal());
     }
+  }
+
+  private static ByteWriter writeLevels(ChosenLevels levels, ByteWriter out) {
+    if (out.format() == Format.FOURTH) {
+      return out.optional(levels.write().filter(it -> !Level.QUORUM.equals(it)),
+          (it, to) -> to.text(it.toString()).text(levels.dataCenter()));
+    }
+    return levels.isMajority()
+        ? out.bool(false)
+        : out.bool(true).optional(levels.read(), (it, to) -> to.text(it.toString()))
+            .optional(levels.write(), (it, to) -> to.text(it.toString())).bool(levels.isBlind())
+            .i64(levels.weakBuckets()).text(levels.dataCenter());
   }
 
   private static void writeCopy(Work.Publish.Copy copy, ByteWriter out) {
@@ -55,12 +68,18 @@ final class OrderedCodec {
 
   static Request.Execute readRequest(ByteReader in) {
     return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
-        BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevel(in),
+        BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevels(in),
         in.format() >= 4 && in.bool(), in.format() >= 4 ? in.oneOf(Request.Passing.values()) : Request.Passing.NEVER);
   }
 
-  private static CommitLevel readLevel(ByteReader in) {
-    return in.format() >= 4 && in.bool() ? new CommitLevel(Level.parse(in.text()), in.text()) : CommitLevel.MAJORITY;
+  private static ChosenLevels readLevels(ByteReader in) {
+    if (in.format() < Format.FOURTH || !in.bool()) {
+      return ChosenLevels.MAJORITY;
+    }
+    return in.format() == Format.FOURTH
+        ? ChosenLevels.MAJORITY.withWrite(Level.parse(in.text())).in(in.text())
+        : new ChosenLevels(in.optional(from -> Level.parse(from.text())), in.optional(from -> Level.parse(from.text())),
+            in.bool(), in.i64(), in.text());
   }
 
   private static Work readWork(ByteReader in) {
@@ -79,10 +98,19 @@ final class OrderedCodec {
   }
 
   static void write(Outcome.Executed executed, ByteWriter out) {
+    boolean hasFingerprints = false;
+    for (int i = 0; i < executed.versions().size() && out.format() > Format.FOURTH; i++) {
+      hasFingerprints |= executed.versions().get(i).fingerprint() != 0;
+    }
     out.bytes(executed.reply())
         .all(executed.versions(),
             (it, to) -> RecordCodec.writeVersion(it.version(), to.put(it.key()).bool(it.isWritten())))
-        .u8((executed.isWhole() ? WHOLE : 0) | (executed.spent().isNothing() ? 0 : TIMED)).u8(executed.replicas());
+        .u8((executed.isWhole() ? WHOLE : 0) | (executed.spent().isNothing() ? 0 : TIMED)
+            | (hasFingerprints ? WITH_FINGERPRINTS : 0))
+        .u8(executed.replicas());
+    if (hasFingerprints) {
+      executed.versions().forEach(it -> out.i64(it.fingerprint()));
+    }
     var spent = executed.spent();
     if (!spent.isNothing()) {
       out.varint(spent.queueMillis()).varint(spent.executionMillis()).varint(spent.diskMillis())
@@ -98,10 +126,15 @@ final class OrderedCodec {
       return new Outcome.Executed.Version(key, RecordCodec.readVersion(from), isWritten);
     });
     int flags = in.u8();
-    if (flags > (WHOLE | TIMED)) {
+    if (flags > (WHOLE | TIMED | (in.format() > Format.FOURTH ? WITH_FINGERPRINTS : 0))) {
       throw new MalformedException("an outcome with the flags " + flags);
     }
-    return new Outcome.Executed(reply, versions, (flags & WHOLE) != 0, in.u8(), (flags & TIMED) == 0
+    int replicas = in.u8();
+    var known = (flags & WITH_FINGERPRINTS) == 0
+        ? versions
+        : versions.stream().map(it -> new Outcome.Executed.Version(it.key(), it.version(), it.isWritten(), in.i64()))
+            .toList();
+    return new Outcome.Executed(reply, known, (flags & WHOLE) != 0, replicas, (flags & TIMED) == 0
         ? Spent.NOTHING
         : new Spent(in.varint(), in.varint(), in.varint(), in.varint(), in.varint()));
   }

@@ -88,6 +88,9 @@ final class StepCodec {
   /** From format 5 on: the threshold of the {@link ReadStep} that follows. */
   private static final int OUTLINING = 72;
 
+  /** From format 5 on. */
+  private static final int SCAN_WITH_HIDDEN = 75;
+
   private static final int HELD = 1;
   private static final int HELD_VERSION = 2;
   private static final int MERGED = 3;
@@ -140,7 +143,7 @@ final class StepCodec {
       case LoanStep.Return it -> out.u8(RETURNED_ACTOR).put(it.key()).i64(it.loan());
       case StoreStep.Merge merge -> RecordCodec.write(merge.incoming(), out.u8(MERGE).put(merge.key()));
       case StoreStep.Scan scan -> {
-        writeRanges(scan.ranges(), writeKind(SCAN, SCAN_IN, scan.database(), out));
+        writeRanges(scan.ranges(), scan.withHidden() ? out.u8(SCAN_WITH_HIDDEN).u8(scan.database() + 1) : writeKind(SCAN, SCAN_IN, scan.database(), out));
         writePoint(scan.from(), out).varint(scan.limit());
       }
       case StoreStep.Count count -> writeRanges(count.ranges(), writeKind(COUNT, COUNT_IN, count.database(), out));
@@ -182,8 +185,9 @@ final class StepCodec {
       case LENT_ACTOR -> new LoanStep.Take(Key.read(in), in.i64(), readIds(in));
       case RETURNED_ACTOR -> new LoanStep.Return(Key.read(in), in.i64());
       case MERGE -> new StoreStep.Merge(Key.read(in), RecordCodec.read(in));
-      case SCAN -> readScan(0, in);
-      case SCAN_IN -> readScan(readDatabase(in), in);
+      case SCAN -> readScan(0, false, in);
+      case SCAN_IN -> readScan(readDatabase(in), false, in);
+      case SCAN_WITH_HIDDEN -> readScan(readDatabase(in), true, in);
       case COUNT -> new StoreStep.Count(0, readRanges(in));
       case COUNT_IN -> new StoreStep.Count(readDatabase(in), readRanges(in));
       case REAP -> ReapCodec.readStep(in);
@@ -227,8 +231,8 @@ final class StepCodec {
     return new Selected.Page(in.oneOf(ValueType.values()), in.intVarint(), in.intVarint());
   }
 
-  private static StoreStep readScan(int database, ByteReader in) {
-    return new StoreStep.Scan(database, readRanges(in), readPoint(in), in.intVarint());
+  private static StoreStep readScan(int database, boolean withHidden, ByteReader in) {
+    return new StoreStep.Scan(database, readRanges(in), readPoint(in), in.intVarint(), withHidden);
   }
 
   private static StoreStep readOutlining(ByteReader in) {

@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -122,7 +123,7 @@ class AfterTranscriptTest extends Transcript {
   @Test
   void whereOnlyTheLatestIsKeptBothReplicasDropTheOthersBeforeTheAnswer() {
     var other = record("other", 8, 5);
-    ask(new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true)));
+    ask(new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true)));
     var both = OLD.merge(other);
     stores(1, held(both));
     says(answers(2, held(both)), announce(Event.LATEST_KEPT), announce(Event.REPAIRED_BEFORE_ANSWER),
@@ -136,7 +137,7 @@ class AfterTranscriptTest extends Transcript {
   @Test
   void siblingsOfTheSameRankStayAtTheReplicasAndTheAnswerHasOne() {
     var both = record("one", 7, 5).merge(record("other", 8, 5));
-    ask(new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true)));
+    ask(new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true)));
     stores(1, held(both));
     says(answers(2, held(both)), announce(Event.LATEST_KEPT), reply(found(both.latestOnly())));
     nothingIsOpen();
@@ -206,7 +207,7 @@ class AfterTranscriptTest extends Transcript {
   }
 
   private static Request.Write afterTheSingle(Dot dot) {
-    return new Request.Write(KEY, Content.of(Bytes.of("v")), false, causality(dot), Terms.of(Level.QUORUM));
+    return new Request.Write(KEY, Content.of(Bytes.of("v")), false, causality(dot), Asked.terms(Level.QUORUM));
   }
 
   private static StoreStep afterTheSinglePut(Dot dot) {
@@ -218,11 +219,11 @@ class AfterTranscriptTest extends Transcript {
   }
 
   private static Request.Read after(StoredRecord record, Level level) {
-    return new Request.Read(KEY, Terms.of(level), bound(record));
+    return new Request.Read(KEY, Asked.terms(level), bound(record));
   }
 
   private static Request.Read unlessReaped(StoredRecord record, int replicas) {
-    return new Request.Read(KEY, Terms.of(Level.ONE),
+    return new Request.Read(KEY, Asked.terms(Level.ONE),
         new ReadBound(Context.of(record.version()), ReadBound.ANY_AGE, false, replicas));
   }
 

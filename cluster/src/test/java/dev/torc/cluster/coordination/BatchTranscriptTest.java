@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.PeerMessage;
@@ -162,11 +163,11 @@ class BatchTranscriptTest extends Transcript {
   }
 
   private static List<Request> reads() {
-    return ALL.stream().<Request>map(key -> new Request.Read(key, Level.QUORUM)).toList();
+    return ALL.stream().<Request>map(key -> Asked.read(key, Level.QUORUM)).toList();
   }
 
   private static List<Request> writes() {
-    return ALL.stream().<Request>map(key -> Request.Write.blind(key, Content.of(Bytes.of("value")), Level.QUORUM))
+    return ALL.stream().<Request>map(key -> Asked.write(key, Content.of(Bytes.of("value")), Level.QUORUM))
         .toList();
   }
 

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.StoredRecord;
@@ -115,6 +115,6 @@ class BoundTranscriptTest extends Transcript {
   }
 
   private static Request.Read bounded(Level level, long maxStaleMillis) {
-    return new Request.Read(KEY, Terms.of(level), new ReadBound(Context.NOTHING, maxStaleMillis, false));
+    return new Request.Read(KEY, Asked.terms(level), new ReadBound(Context.NOTHING, maxStaleMillis, false));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -52,14 +53,14 @@ class CoalescedReadTranscriptTest extends Transcript {
   void onlyEqualRequestsShareARead() {
     ask(1, read(Level.QUORUM));
     assertThat(ask(2, read(Level.ONE))).isNotEmpty();
-    assertThat(ask(3, new Request.Read(KEY, new Terms(Level.QUORUM, 1, 0), ReadBound.NONE))).isNotEmpty();
-    assertThat(ask(4, new Request.Read(KEY, new Terms(Level.QUORUM, 0, TIMEOUT), ReadBound.NONE))).isNotEmpty();
+    assertThat(ask(3, new Request.Read(KEY, new Terms(Level.QUORUM, 1, 0), Asked.ANY_ANSWER))).isNotEmpty();
+    assertThat(ask(4, new Request.Read(KEY, new Terms(Level.QUORUM, 0, TIMEOUT), Asked.ANY_ANSWER))).isNotEmpty();
     assertThat(ask(5, readLatest())).isNotEmpty();
-    assertThat(ask(6, new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, 5, false))))
+    assertThat(ask(6, new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(Context.NOTHING, 5, false))))
         .isNotEmpty();
     assertThat(ask(7, element("a"))).isNotEmpty();
     assertThat(ask(8, element("b"))).isNotEmpty();
-    assertThat(ask(9, new Request.Read(Key.of(1, KEY.bytes()), Level.QUORUM))).isNotEmpty();
+    assertThat(ask(9, Asked.read(Key.of(1, KEY.bytes()), Level.QUORUM))).isNotEmpty();
     assertThat(ask(10, element("b"))).isEmpty();
   }
 
@@ -114,11 +115,11 @@ class CoalescedReadTranscriptTest extends Transcript {
   }
 
   private static Request.Read element(String id) {
-    return new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, new Selected.Ids(List.of(Bytes.of(id))));
+    return new Request.Read(KEY, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER, new Selected.Ids(List.of(Bytes.of(id))));
   }
 
   private static Request.Read after(Context context) {
-    return new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(context, ReadBound.ANY_AGE, false));
+    return new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(context, ReadBound.ANY_AGE, false));
   }
 
   private List<Effect> ask(long request, Request asked) {

@@ -2,10 +2,10 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.read.ExplainCoordination;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Explained.Copy;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
@@ -119,7 +119,7 @@ class ConfirmTranscriptTest extends Transcript {
   }
 
   private static Request explain() {
-    return new Request.Explain(KEY, Terms.of(Level.ONE));
+    return new Request.Explain(KEY, Asked.terms(Level.ONE));
   }
 
   private static Request confirm(int others) {

@@ -1,10 +1,10 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
@@ -51,7 +51,7 @@ class LevelTranscriptTest extends Transcript {
         reply(new Outcome.Refused(Reason.BAD_LEVEL, "R 9 is more than the key's 3 replicas")));
     says(ask(write("v", new Level.Count(4))),
         reply(new Outcome.Refused(Reason.BAD_LEVEL, "W 4 is more than the key's 3 replicas")));
-    says(ask(new Request.Read(KEY, new Terms(new Level.Count(2), 1, 0), ReadBound.NONE)),
+    says(ask(new Request.Read(KEY, new Terms(new Level.Count(2), 1, 0), Asked.ANY_ANSWER)),
         reply(new Outcome.Refused(Reason.BAD_LEVEL, "R 2 is more than the key's 1 replicas")));
     coordinator = coordinator(ring(1, B, C), 100, B, C);
     says(ask(write("v", new Level.Count(2))),
@@ -134,7 +134,7 @@ class LevelTranscriptTest extends Transcript {
   }
 
   private static Request.Read readWithin(Level level, long millis) {
-    return new Request.Read(KEY, new Terms(level, 0, millis), ReadBound.NONE);
+    return new Request.Read(KEY, new Terms(level, 0, millis), Asked.ANY_ANSWER);
   }
 
   private Effect within(NodeId to, long id, long millis) {

@@ -3,8 +3,8 @@ package dev.torc.cluster.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.StoreStep;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** A page of elements crosses the network only if the replicas differ. */
 class PageSumTest {
   private static final Key HASH = Key.of(Bytes.of("hash"));
-  private static final Terms QUORUM = Terms.of(Level.QUORUM);
+  private static final Terms QUORUM = Asked.terms(Level.QUORUM);
   private static final int FIELDS = 10;
   private final ThreeNodes nodes = new ThreeNodes();
   private final List<StoreStep> steps = new ArrayList<>();
@@ -55,14 +55,14 @@ class PageSumTest {
     var writes = IntStream.range(0, fields)
         .mapToObj(i -> new ElementWrite(Element.id(ValueType.HASH, Bytes.of("f" + i)), Content.of(Bytes.of(value))))
         .toList();
-    assertThat(nodes.ask(0, new Request.WriteElements(HASH, ValueType.HASH, writes, false, QUORUM)))
+    assertThat(nodes.ask(0, new Request.WriteElements(HASH, ValueType.HASH, writes, false, QUORUM, Asked.ANY_ANSWER)))
         .isInstanceOf(Outcome.Replaced.class);
   }
 
   private List<String> read() {
     nodes.dropEach(step -> !steps.add(step));
     var page = new Selected.Page(ValueType.HASH, 0, 100);
-    var record = ((Outcome.Found) nodes.ask(0, new Request.Read(HASH, QUORUM, ReadBound.NONE, page))).record();
+    var record = ((Outcome.Found) nodes.ask(0, new Request.Read(HASH, QUORUM, Asked.ANY_ANSWER, page))).record();
     return record.elements().stream()
         .map(element -> element.live(record.deleted(0), 0).orElseThrow().content().value().text()).toList();
   }

@@ -1,11 +1,10 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer.Cause;
@@ -216,7 +215,7 @@ class ReadTranscriptTest extends Transcript {
 
   @Test
   void aReplicaThatRefusesRepairsMakesAReadOfElementsBeginAgainOnlyOnce() {
-    ask(new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, new Selected.Ids(List.of(ELEMENT))));
+    ask(new Request.Read(KEY, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER, new Selected.Ids(List.of(ELEMENT))));
     answersWhileThisDiskIsFull(1);
     says(answers(4, held(NEW)), store(6, fetchElement()), send(SECOND, 7, fetchElement()));
     answersWhileThisDiskIsFull(6);

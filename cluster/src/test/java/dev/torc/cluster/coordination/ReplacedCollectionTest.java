@@ -3,8 +3,8 @@ package dev.torc.cluster.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.element.Selected;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A hash was replaced, and only one of three replicas has got that write. */
 class ReplacedCollectionTest {
   private static final Key HASH = Key.of(Bytes.of("hash"));
-  private static final Terms QUORUM = Terms.of(Level.QUORUM);
+  private static final Terms QUORUM = Asked.terms(Level.QUORUM);
   private static final int HOLDER = 0;
   private final ThreeNodes nodes = new ThreeNodes();
 
@@ -63,13 +63,14 @@ class ReplacedCollectionTest {
 
   private void replace(String value, String... names) {
     var writes = Stream.of(names).map(name -> new ElementWrite(id(name), Content.of(Bytes.of(value)))).toList();
-    assertThat(nodes.ask(HOLDER, new Request.WriteElements(HASH, ValueType.HASH, writes, true, QUORUM)))
+    assertThat(
+        nodes.ask(HOLDER, new Request.WriteElements(HASH, ValueType.HASH, writes, true, QUORUM, Asked.ANY_ANSWER)))
         .isInstanceOf(Outcome.Replaced.class);
   }
 
   private void theHolderDies() {
     nodes.dieAt(step -> true);
-    nodes.start(HOLDER, new Request.Read(HASH, Level.ONE));
+    nodes.start(HOLDER, Asked.read(HASH, Level.ONE));
     nodes.run();
     assertThat(nodes.isDead(HOLDER)).isTrue();
   }
@@ -82,7 +83,7 @@ class ReplacedCollectionTest {
   }
 
   private Outcome.Found read(int node, Selected selected) {
-    var outcome = nodes.ask(node, new Request.Read(HASH, QUORUM, ReadBound.NONE, selected));
+    var outcome = nodes.ask(node, new Request.Read(HASH, QUORUM, Asked.ANY_ANSWER, selected));
     assertThat(outcome).isInstanceOf(Outcome.Found.class);
     return (Outcome.Found) outcome;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
@@ -186,7 +187,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushDeletesWhatAScanFinds() {
-    ask(new Request.Flush(0));
+    ask(new Request.Flush(0, ChosenLevels.NONE));
     stores(2, page(ScanPoint.END, 0, 1));
     says(answers(3, page(ScanPoint.END, 1)), store(5, delete(0)), store(7, delete(1)));
     var gone = record("", 9, 1);
@@ -201,7 +202,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushThatLeavesAKeyIsUncertain() {
-    ask(new Request.Flush(0));
+    ask(new Request.Flush(0, ChosenLevels.NONE));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
     stores(5, stored(record("", 9, 1)));
@@ -214,7 +215,7 @@ class ScanTranscriptTest extends Transcript {
 
   @Test
   void aFlushThatDeletesNothingIsRefused() {
-    ask(new Request.Flush(0));
+    ask(new Request.Flush(0, ChosenLevels.NONE));
     stores(2, page(ScanPoint.END, 0, 1));
     answers(3, page(ScanPoint.END, 1));
     stores(5, failed(StoreAnswer.Cause.DISK, "full"));

@@ -3,8 +3,8 @@ package dev.torc.cluster.coordination;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.StoreStep;
@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
  */
 class SilentSourceTest {
   private static final Key KEY = Key.of(Bytes.of("key"));
-  private static final Terms QUORUM = Terms.of(Level.QUORUM);
-  private static final Request.Read PAGE = new Request.Read(KEY, QUORUM, ReadBound.NONE,
+  private static final Terms QUORUM = Asked.terms(Level.QUORUM);
+  private static final Request.Read PAGE = new Request.Read(KEY, QUORUM, Asked.ANY_ANSWER,
       new Selected.Page(ValueType.HASH, 0, 100));
   private static final int FIELDS = 10;
   private final ThreeNodes nodes = new ThreeNodes();
@@ -40,7 +40,7 @@ class SilentSourceTest {
     set("old");
     onlyAtTheSecondSource(() -> set("new"));
     nodes.dropEach(this::isSecondWholeRead);
-    var outcome = nodes.ask(0, new Request.Read(KEY, QUORUM, ReadBound.NONE));
+    var outcome = nodes.ask(0, new Request.Read(KEY, QUORUM, Asked.ANY_ANSWER));
     assertThat(outcome).isInstanceOfSatisfying(Outcome.Found.class,
         found -> assertThat(found.record().latest().orElseThrow().content()).isEqualTo(large("old")));
     assertThat(wholeReads).isEqualTo(2);
@@ -101,7 +101,7 @@ class SilentSourceTest {
   private void replace(String value) {
     var writes = IntStream.range(0, FIELDS).mapToObj(
         i -> new ElementWrite(Element.id(ValueType.HASH, Bytes.of(value + i)), Content.of(Bytes.of(value)))).toList();
-    assertThat(nodes.ask(0, new Request.WriteElements(KEY, ValueType.HASH, writes, true, QUORUM)))
+    assertThat(nodes.ask(0, new Request.WriteElements(KEY, ValueType.HASH, writes, true, QUORUM, Asked.ANY_ANSWER)))
         .isInstanceOf(Outcome.Replaced.class);
   }
 

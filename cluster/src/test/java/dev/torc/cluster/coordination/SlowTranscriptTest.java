@@ -2,9 +2,9 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.version.Causality;
@@ -114,7 +114,7 @@ class SlowTranscriptTest extends Transcript {
 
   /** A write on one line of a client. */
   private static Request.Write write(String value, long line) {
-    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Terms.of(Level.QUORUM), line);
+    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Asked.terms(Level.QUORUM), line);
   }
 
   @Test

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -101,7 +101,7 @@ public abstract class Transcript {
   }
 
   public static Request.Read read(Level level) {
-    return new Request.Read(KEY, level);
+    return Asked.read(KEY, level);
   }
 
   /** As many replicas as a quorum of three. Reads at the two levels share nothing. */
@@ -111,11 +111,11 @@ public abstract class Transcript {
 
   /** Shares nothing with {@link #readTwo} and a read at QUORUM. */
   static Request.Read readLatest() {
-    return new Request.Read(KEY, Terms.of(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true));
+    return new Request.Read(KEY, Asked.terms(Level.QUORUM), new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true));
   }
 
   public static Request.Write write(String value, Level level) {
-    return Request.Write.blind(KEY, Content.of(Bytes.of(value)), level);
+    return Asked.write(KEY, Content.of(Bytes.of(value)), level);
   }
 
   public static StoreStep put(String value) {

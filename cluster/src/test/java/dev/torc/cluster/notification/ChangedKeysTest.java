@@ -3,9 +3,10 @@ package dev.torc.cluster.notification;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ChangedKeysTest {
   private static final Key A = Key.of(Bytes.of("a"));
   private static final Key B = Key.of(3, Bytes.of("b"));
-  private static final Request SET = Request.Write.blind(A, Content.of(Bytes.of("1")), Level.ONE);
+  private static final Request SET = Asked.write(A, Content.of(Bytes.of("1")), Level.ONE);
   private static final Outcome UNCERTAIN = new Outcome.Uncertain("timeout");
 
   private static ChangedKeys of(Request request, Outcome outcome, boolean usesAnyKey) {
@@ -26,7 +27,7 @@ class ChangedKeysTest {
   }
 
   private static Request ordered(boolean onlyReads) {
-    return new Request.Ordered(List.of(A), Bytes.EMPTY, Terms.of(Level.QUORUM), onlyReads, false);
+    return new Request.Ordered(List.of(A), Bytes.EMPTY, ChosenLevels.MAJORITY, 0, onlyReads, false);
   }
 
   private static ChangedKeys only(Key key, boolean isSettled) {

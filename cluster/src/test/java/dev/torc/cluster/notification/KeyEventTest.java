@@ -3,9 +3,10 @@ package dev.torc.cluster.notification;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.KeyEvent.Kind;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -33,7 +34,7 @@ class KeyEventTest {
 
   @Test
   void aSwapIsAnEventOnlyIfItWasDone() {
-    var swap = new Request.Swap(A, Context.NOTHING, VALUE, false, Terms.of(Level.STRONG));
+    var swap = new Request.Swap(A, Context.NOTHING, VALUE, false, ChosenLevels.MAJORITY);
 
     assertThat(KeyEvent.of(swap, new Outcome.Swapped(true, Optional.empty(), Context.NOTHING)))
         .containsExactly(new KeyEvent(Kind.SET, A));
@@ -42,7 +43,7 @@ class KeyEventTest {
 
   @Test
   void aRefusedWriteIsNoEvent() {
-    var write = Request.Write.blind(A, VALUE, Level.QUORUM);
+    var write = Asked.write(A, VALUE, Level.QUORUM);
     assertThat(KeyEvent.of(write, new Outcome.Uncertain("no answer"))).isEmpty();
   }
 
@@ -57,6 +58,6 @@ class KeyEventTest {
 
   private static List<Kind> written(Content content, boolean existed) {
     var outcome = new Outcome.Written(new Dot(1, 1), existed, Context.NOTHING, 2);
-    return KeyEvent.of(Request.Write.blind(A, content, Level.QUORUM), outcome).stream().map(KeyEvent::kind).toList();
+    return KeyEvent.of(Asked.write(A, content, Level.QUORUM), outcome).stream().map(KeyEvent::kind).toList();
   }
 }

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
 import dev.torc.cluster.path.order.KeyOrderTest;
@@ -18,9 +18,9 @@ import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -47,6 +47,7 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -63,7 +64,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
   private final Loop loop = new KernelLoop(new SimKernel(1, false), () -> new Moment(0, 1_700_000_000_000L),
       new SplittableRandom(1), Runnable::run);
   private final KeyRequests requests = new KeyRequests(loop, this, this,
-      new Levels(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
+      new Requirements(Level.SLOPPY, Level.SLOPPY, 60_000, () -> policies), () -> RING, 3_600_000, this);
   private final Paths paths = new Paths(requests);
   private final ConnectionTerms by = ConnectionTerms.fresh(1);
   private final Dot dot = new Dot(7, Hlc.atMillis(loop.wallMillis()));
@@ -86,7 +87,7 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
     var terms = by.withLevels(Optional.empty(), Optional.of(Level.parse(level)));
 
     assertThat(choose("SADD " + key + " m", terms)).hasToString(path);
-    assertThat(paths.level(List.of(Key.of(Bytes.of(key))), false, terms)).hasToString(ofOrdered);
+    assertThat(requests.requirement(Bytes.of(key), terms).orderedWrite(3)).hasToString(ofOrdered);
   }
 
   @ParameterizedTest
@@ -169,12 +170,21 @@ class PathsTest implements Requests, KeyEvents, ReadSizes {
     assertThat(by.writes().latest()).containsOnly(Map.entry(Key.of(A), dot));
   }
 
+  /** Other time limits rely on the longest time that a request may take. */
+  @Test
+  void noRequestLastsLongerThanTheLongestThatIsAllowed() {
+    var usual = requests.requirement(A, by).read();
+    assertThat(
+        LongStream.of(600_000, 60_001, 5, 0).map(it -> requests.terms(usual, Optional.empty(), it).timeoutMillis()))
+        .containsExactly(60_000L, 60_000L, 5L, 0L);
+  }
+
   private void write() {
     requests.ask(requests.put(A, Content.of(A), false, by), by, outcomes::add);
   }
 
   private static Request ordered(String key) {
-    return new Request.Ordered(List.of(Key.of(Bytes.of(key))), Bytes.EMPTY, Terms.of(Level.QUORUM), false, false);
+    return new Request.Ordered(List.of(Key.of(Bytes.of(key))), Bytes.EMPTY, ChosenLevels.MAJORITY, 0, false, false);
   }
 
   private void order(String key, boolean usesAnyKey) {

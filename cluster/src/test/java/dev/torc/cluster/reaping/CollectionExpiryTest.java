@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
@@ -15,7 +15,6 @@ import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +37,8 @@ class CollectionExpiryTest {
     var node = node(0);
     var begun = begun(node, 0, 1);
     assertThat(begun).extracting(Effect.Begin::request).containsExactly(
-        new Request.Ordered(List.of(key(0)), key(0).bytes(),
-            new Terms(Level.QUORUM, 0, CollectionExpiry.TIMEOUT_MILLIS), false, false));
+        new Request.Ordered(List.of(key(0)), key(0).bytes(), ChosenLevels.MAJORITY, CollectionExpiry.TIMEOUT_MILLIS,
+            false, false));
     assertThat(begun(node, 0, 1)).as("a key has one open request").isEmpty();
     node.onOutcome(begun.getFirst().ticket(), executed(), NOW);
     assertThat(results).containsExactly(Bytes.of("events"));

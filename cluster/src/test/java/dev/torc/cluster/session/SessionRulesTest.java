@@ -3,10 +3,11 @@ package dev.torc.cluster.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -24,53 +25,53 @@ class SessionRulesTest {
   private static final Dot DOT = new Dot(1, 7);
   private static final Context SEEN = Context.of(VersionVector.of(DOT));
   private static final Request.Write SLOPPY = new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND,
-      Terms.of(Level.SLOPPY));
+      Asked.terms(Level.SLOPPY));
 
   private final Session session = new Session();
   private final SessionRules rules = new SessionRules(session, 5, 3, 100);
 
   @Test
   void aReadOfAReapedWriteIsAnswered() {
-    rules.learn(new Request.Read(KEY, Level.QUORUM), found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT,
+    rules.learn(Asked.read(KEY, Level.QUORUM), found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT,
         Content.of(Bytes.of("v"))), 2));
-    var read = rules.read(new Request.Read(KEY, Level.ONE));
+    var read = rules.read(Asked.read(KEY, Level.ONE));
     assertThat(read.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 2));
     assertThat(read.level()).isEqualTo(Level.ONE);
     rules.learn(read, found(StoredRecord.EMPTY, 2));
-    assertThat(rules.read(new Request.Read(KEY, Level.ONE)).bound()).isEqualTo(ReadBound.NONE);
+    assertThat(rules.read(Asked.read(KEY, Level.ONE)).bound()).isEqualTo(Asked.ANY_ANSWER);
   }
 
   @Test
   void aContextFromTheClientIsNeverTakenForReaped() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
     var after = new ReadBound(SEEN, ReadBound.ANY_AGE, false);
-    assertThat(rules.read(new Request.Read(KEY, Terms.of(Level.ONE), after)).bound().provesReaped()).isZero();
+    assertThat(rules.read(new Request.Read(KEY, Asked.terms(Level.ONE), after)).bound().provesReaped()).isZero();
   }
 
   @Test
   void aSloppyWriteIsOneOfAQuorumIfTheReplicasThemselvesAreOne() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
-    assertThat(rules.before(KEY, Terms.of(Level.STRONG))).isEmpty();
+    assertThat(rules.before(Asked.read(KEY, Level.QUORUM).withoutValues())).isEmpty();
   }
 
   @Test
   void aWriteAtFallbacksIsReadAtAQuorumBeforeAStrongOperation() {
     rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 1));
-    var before = rules.before(KEY, Terms.of(Level.STRONG)).orElseThrow();
+    var before = rules.before(Asked.read(KEY, Level.QUORUM).withoutValues()).orElseThrow();
     assertThat(before.level()).isEqualTo(Level.QUORUM);
     assertThat(before.bound()).isEqualTo(new ReadBound(SEEN, ReadBound.ANY_AGE, false, 3).withoutValues(1));
     rules.learn(before, found(StoredRecord.EMPTY.update(VersionVector.EMPTY, DOT, Content.of(Bytes.of("v"))), 2));
-    assertThat(rules.before(KEY, Terms.of(Level.STRONG))).isEmpty();
+    assertThat(rules.before(Asked.read(KEY, Level.QUORUM).withoutValues())).isEmpty();
   }
 
   /** The outcome does not contain the versions of all keys, so a later read asks a quorum. */
   @Test
   void keysThatATransactionHasWrittenAreReadAtAQuorum() {
-    rules.learn(new Request.Read(KEY, Level.QUORUM), found(StoredRecord.EMPTY, 2));
-    rules.learn(new Request.Ordered(List.of(KEY), Bytes.EMPTY, Terms.of(Level.QUORUM), false, true),
+    rules.learn(Asked.read(KEY, Level.QUORUM), found(StoredRecord.EMPTY, 2));
+    rules.learn(new Request.Ordered(List.of(KEY), Bytes.EMPTY, ChosenLevels.MAJORITY, 0, false, true),
         new Outcome.Executed(Bytes.EMPTY, List.of(), false, 2));
     for (var key : List.of(KEY, OTHER)) {
-      assertThat(rules.read(new Request.Read(key, Level.ONE)).level()).isEqualTo(Level.QUORUM);
+      assertThat(rules.read(Asked.read(key, Level.ONE)).level()).isEqualTo(Level.QUORUM);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim;
 
 import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
@@ -116,14 +117,14 @@ public final class QuietEnd {
 
   /** Uses the key at each kind of level. */
   private void useAll(SimNode node, Key key) {
-    ask(node, new Request.Read(key, Level.QUORUM), -1, Outcome.Found.class);
+    ask(node, Asked.read(key, Level.QUORUM), -1, Outcome.Found.class);
     write(node, key, Level.ANY);
     write(node, key, Level.ALL);
-    ask(node, new Request.Read(key, Level.STRONG), -1, Outcome.Found.class);
+    ask(node, Asked.read(key, Level.STRONG), -1, Outcome.Found.class);
     write(node, key, Level.STRONG);
     write(node, key, Level.SLOPPY);
-    ask(node, new Request.Read(key, Level.ONE), -1, Outcome.Found.class);
-    ask(node, new Request.Read(key, Level.SLOPPY), -1, Outcome.Found.class);
+    ask(node, Asked.read(key, Level.ONE), -1, Outcome.Found.class);
+    ask(node, Asked.read(key, Level.SLOPPY), -1, Outcome.Found.class);
   }
 
   /** Sends ordered commands on several keys, a scan and a count. */
@@ -134,13 +135,13 @@ public final class QuietEnd {
   }
 
   private void readAll(SimNode node, Key key) {
-    ask(node, new Request.Read(key, Level.ALL), -1, Outcome.Found.class);
+    ask(node, Asked.read(key, Level.ALL), -1, Outcome.Found.class);
   }
 
   private void write(SimNode node, Key key, Level level) {
     long number = cluster.clients().nextWrite();
     var content = Content.of(WriteNumbers.value(number, 0));
-    ask(node, Request.Write.blind(key, content, level), number, Outcome.Written.class);
+    ask(node, Asked.write(key, content, level), number, Outcome.Written.class);
   }
 
   private void ask(SimNode node, Request request, long write, Class<? extends Outcome> expected) {

@@ -1,6 +1,7 @@
 package dev.torc.commands.keyspace;
 
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Glob;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -157,8 +158,8 @@ public final class CachingKeyspace implements Keyspace {
   }
 
   @Override
-  public Page<Bytes> keys(int database, long cursor, int count, long nowMillis) {
-    return inner.keys(database, cursor, count, nowMillis);
+  public Page<Bytes> keys(int database, long cursor, int count, Optional<Glob> pattern, long nowMillis) {
+    return inner.keys(database, cursor, count, pattern, nowMillis);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.torc.commands.keyspace;
 
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.StreamEntry;
+import dev.torc.protocol.command.option.Glob;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,8 +49,9 @@ public interface Keyspace {
    * Lists the keys that have not expired at this time. They do not count as read.
    *
    * @param count about how many names to return
+   * @param pattern names that do not match it may be missing
    */
-  Page<Bytes> keys(int database, long cursor, int count, long nowMillis);
+  Page<Bytes> keys(int database, long cursor, int count, Optional<Glob> pattern, long nowMillis);
 
   long size(int database);
 

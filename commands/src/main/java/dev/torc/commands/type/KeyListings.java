@@ -61,7 +61,7 @@ public record KeyListings(CommandRun run) {
 
   /** The keys of a page that match and have not expired. */
   private Keyspace.Page<Bytes> page(long cursor, int count, Optional<Glob> pattern, Optional<String> type) {
-    var page = run.keyspace().keys(run.input().database(), cursor, count, run.input().nowMillis());
+    var page = run.keyspace().keys(run.input().database(), cursor, count, pattern, run.input().nowMillis());
     var matcher = new GlobMatcher();
     var names = matcher.filter(pattern, page.items(), name -> name);
     if (matcher.isExhausted() && GlobMatcher.error() instanceof RespValue.Error error) {

@@ -3,6 +3,7 @@ package dev.torc.commands.keyspace;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
+import dev.torc.protocol.command.option.Glob;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -157,7 +158,7 @@ public final class MemoryKeyspace implements Keyspace {
   }
 
   @Override
-  public Page<Bytes> keys(int database, long cursor, int count, long nowMillis) {
+  public Page<Bytes> keys(int database, long cursor, int count, Optional<Glob> pattern, long nowMillis) {
     var page = database(database).page(cursor, count, (name, stored) -> new KeyName(database, name));
     return new Page<>(page.items().stream().filter(key -> isLive(key, nowMillis)).map(KeyName::name).toList(),
         page.next());

@@ -47,7 +47,7 @@ public sealed interface KeyspaceCommand extends Command {
   /**
    * FLUSHALL and FLUSHDB: deletes the keys of the cluster, in all databases or in the selected one.
    *
-   * @param async whether the reply comes before the keys are deleted
+   * @param async whether the client has asked for ASYNC, which Torc performs as SYNC
    */
   record Flush(boolean isEveryDatabase, boolean async) implements KeyspaceCommand {}
 

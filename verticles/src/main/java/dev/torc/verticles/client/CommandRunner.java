@@ -2,6 +2,7 @@ package dev.torc.verticles.client;
 
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
+import dev.torc.cluster.path.KeyspaceCommands;
 import dev.torc.cluster.path.KvCommands;
 import dev.torc.cluster.path.Paths;
 import dev.torc.cluster.path.order.PopReceipts;
@@ -31,7 +32,6 @@ import dev.torc.verticles.client.command.BackupCommands;
 import dev.torc.verticles.client.command.ConnectionCommands;
 import dev.torc.verticles.client.command.ExplainCommand;
 import dev.torc.verticles.client.command.Invalidations;
-import dev.torc.verticles.client.command.KeyspaceCommands;
 import dev.torc.verticles.client.command.LossCommand;
 import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.PolicyCommands;
@@ -46,11 +46,13 @@ import dev.torc.verticles.client.reply.RingReplies;
 import dev.torc.verticles.client.script.NodeInterpreter;
 import dev.torc.verticles.client.script.ScriptCommands;
 import dev.torc.verticles.client.server.ServerCommands;
+import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.CoordinatorShell;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Passes each command to the class that answers its family. There is one for each event loop. */
 public final class CommandRunner implements CommandHandler {
@@ -59,6 +61,8 @@ public final class CommandRunner implements CommandHandler {
   private final ExplainCommand explains;
   private final SessionCommands sessions;
   private final KeyspaceCommands keyspace;
+  private final WaitCommands waits;
+  private final Supplier<ClusterView> view;
   private final PolicyCommands policies;
   private final TopologyCommands topology;
   private final BackupCommands backups;
@@ -85,14 +89,14 @@ public final class CommandRunner implements CommandHandler {
     this.invalidations = node.notifications().invalidations();
     var requests = node.requests(shell);
     this.keys = new KeyCommands(requests, node.clients().blocked(), node.commandLimits(), config.cluster().crossSlot());
-    var levels = requests.levels();
-    var waits = new WaitCommands(shell, levels, config.engine().fsync() == WriteSync.ALWAYS);
+    this.view = node::view;
+    this.waits = new WaitCommands(shell, requests.requirements(), config.engine().fsync() == WriteSync.ALWAYS);
     this.ring = new RingReplies(node::view);
     this.kv = new KvCommands(requests);
-    this.explains = new ExplainCommand(shell, levels, node::view);
+    this.explains = new ExplainCommand(shell, requests.requirements(), node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
-    this.keyspace = new KeyspaceCommands(shell, node::view, waits, invalidations, config.client().outputLimitBytes());
-    this.policies = new PolicyCommands(shell, node.shared(), config.cluster(), context);
+    this.keyspace = new KeyspaceCommands(requests, config.client().outputLimitBytes());
+    this.policies = new PolicyCommands(requests, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
         new LossCommand(vertx, node, shell));
     this.backups = new BackupCommands(vertx, node.backups(), () -> Warnings.unproven(node));
@@ -138,8 +142,9 @@ public final class CommandRunner implements CommandHandler {
       case StrongCommand request -> throw new IllegalArgumentException("it needs a path");
       case CollectionCommand request -> throw new IllegalArgumentException("it needs a path");
       case KvCommand request -> run(request, connection, by, reply);
-      case KeyspaceCommand request ->
-        keyspace.run(request, connection.session().scope(), by, connection::isLeaving, reply);
+      case KeyspaceCommand.Wait request -> waits.run(request, by.writes(), connection::isLeaving, reply);
+      case KeyspaceCommand.WaitAof request -> waits.run(request, by.writes(), connection::isLeaving, reply);
+      case KeyspaceCommand request -> keyspace.run(request, connection.session().scope().slots(view.get()), by, reply);
       case ServerCommand request -> server.run(request, connection, by, reply);
       case AclCommand request -> users.run(request, by, reply);
       case PubSubCommand request -> messages.run(request, connection, reply);
@@ -165,7 +170,7 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand.Levels request -> reply.accept(connections.levels(request, connection.session()));
       case KvCommand.Explain request -> explains.run(request, by, connection.localEnd(), reply);
       case KvCommand.SessionBegin request -> reply.accept(sessions.begin(connection.session()));
-      case KvCommand.SessionToken request -> reply.accept(sessions.token(by));
+      case KvCommand.SessionToken request -> reply.accept(sessions.token(by, view.get().format()));
       case KvCommand.SessionResume request -> reply.accept(sessions.resume(request, connection.session()));
       case KvCommand.SessionEnd request -> reply.accept(sessions.end(connection.session()));
       case KvCommand.Once request -> throw new IllegalArgumentException("the connection takes its command out");

@@ -1,6 +1,7 @@
 package dev.torc.verticles.console;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Requests;
@@ -27,7 +28,7 @@ public record KeyLookup(NodeState node, Context loop, Requests requests) {
   /** From any thread. It fails with the error that a client would get. */
   Future<JsonObject> of(Key key) {
     var found = Promise.<JsonObject>promise();
-    var request = new Request.Explain(key, node.levels().strong(key.bytes()));
+    var request = new Request.Explain(key, node.requirements().of(key.bytes(), ChosenLevels.NONE).read());
     loop.runOnContext(nothing -> requests.request(request, outcome -> {
       if (outcome instanceof Outcome.Explained explained) {
         found.complete(JsonObject.of("slot", key.slot(), "replicas",

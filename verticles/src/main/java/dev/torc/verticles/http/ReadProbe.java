@@ -3,7 +3,9 @@ package dev.torc.verticles.http;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.option.Level;
@@ -27,7 +29,10 @@ import java.util.TreeMap;
 public final class ReadProbe {
   private static final int KEYS = 32;
   private static final int TOLERATED = KEYS / 8;
-  /** A replica catches up in the order of the slots. So the last key is in one of the last slots. */
+  /**
+   * The keys have the ring's N, whatever a policy says. A replica catches up in the order of the slots. So the last key
+   * is in one of the last slots.
+   */
   private static final int LAST_SLOTS = 8;
   /** The time for the reads, and for which their result stands. */
   private static final long MILLIS = 250;
@@ -94,7 +99,7 @@ public final class ReadProbe {
       var name = Bytes.of("torc:health:" + number);
       int slot = Slot.of(name);
       if (slot % stretch >= stretch - LAST_SLOTS) {
-        found.putIfAbsent(slot / stretch, new Request.Read(Key.of(name), level));
+        found.putIfAbsent(slot / stretch, new Request.Read(Key.of(name), new Terms(level, 0, 0), ReadBound.of(false)));
       }
     }
     return List.copyOf(found.values());

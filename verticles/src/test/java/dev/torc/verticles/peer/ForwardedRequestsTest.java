@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.CommitLevel;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -20,9 +21,9 @@ import org.junit.jupiter.api.Test;
 class ForwardedRequestsTest {
   private static final PeerMessage ORDERED = new PeerMessage.Forward(1, 1, 1,
       new Request.Execute(1, 1, List.of(), new Work.Program(Bytes.EMPTY), false, false, 0, Request.Sending.FIRST, 1,
-          false, CommitLevel.MAJORITY, false, Request.Passing.NEVER));
+          false, ChosenLevels.MAJORITY, false, Request.Passing.NEVER));
   private static final PeerMessage PLAIN = new PeerMessage.Forward(1, 1, 1,
-      Request.Write.blind(Key.of(Bytes.of("a")), Content.TOMBSTONE, Level.QUORUM));
+      Asked.write(Key.of(Bytes.of("a")), Content.TOMBSTONE, Level.QUORUM));
   private static final PeerMessage.Single ANSWER = new PeerMessage.Forwarded(1, 1,
       new Outcome.Executed(Bytes.EMPTY, List.of(), true, 3));
 

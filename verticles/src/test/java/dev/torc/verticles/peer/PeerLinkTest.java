@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.Outcome;
@@ -307,10 +308,10 @@ class PeerLinkTest {
   }
 
   private static Request read(String key) {
-    return new Request.Read(Key.of(Bytes.of(key)), Level.QUORUM);
+    return Asked.read(Key.of(Bytes.of(key)), Level.QUORUM);
   }
 
   private static Request.Write write(int sizeBytes) {
-    return Request.Write.blind(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.QUORUM);
+    return Asked.write(Key.of(Bytes.of("k")), Content.of(Bytes.of(new byte[sizeBytes])), Level.QUORUM);
   }
 }

@@ -27,8 +27,8 @@ public sealed interface Work {
   /**
    * Reads the record of the request's key, and may replace its value. The reply contains versions.
    *
-   * @param expected if present, the write needs a context that covers all siblings. {@link Context#NOTHING} stands for
-   *   a key without a value
+   * @param expected if present, the key must hold exactly what this context names. {@link Context#NOTHING} stands for a
+   *   key without a value
    * @param content empty for a read
    * @param keepsExpiry whether the expiry of the old value replaces that of the content
    */

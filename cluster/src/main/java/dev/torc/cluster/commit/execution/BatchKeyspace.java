@@ -22,6 +22,7 @@ import dev.torc.commands.keyspace.Unavailable;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.ListCommand.Side;
+import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -245,10 +246,10 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
    * A page of the cluster's keys, with the keys that these requests have created, and without those they have deleted.
    */
   @Override
-  public Page<Bytes> keys(int database, long cursor, int count, long atMillis) {
+  public Page<Bytes> keys(int database, long cursor, int count, Optional<Glob> pattern, long atMillis) {
     var fetched = reads.fetched();
-    var page = fetched.page(database, cursor)
-        .orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, fetched.pages())));
+    var page = fetched.page(database, cursor, pattern)
+        .orElseThrow(() -> reads.lack(new Need.Keys(database, cursor, pattern, fetched.pages())));
     var keys = new TreeSet<>(page.keys());
     var from = ScanPoint.ofCursor(cursor);
     for (var state : states.values()) {
@@ -280,7 +281,7 @@ final class BatchKeyspace implements Keyspace, KeyState.Log {
   public void flush(int database) {
     long cursor = 0;
     do {
-      var page = keys(database, cursor, LEAST_PAGE, nowMillis);
+      var page = keys(database, cursor, LEAST_PAGE, Optional.empty(), nowMillis);
       page.items().forEach(name -> remove(new KeyName(database, name)));
       cursor = page.next();
     } while (cursor != 0);

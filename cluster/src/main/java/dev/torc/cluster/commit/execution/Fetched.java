@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.execution;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,7 +19,7 @@ import java.util.function.Function;
  * All that was fetched for a request. It stays until the request ends, so each run gets further than the one before.
  */
 public final class Fetched {
-  private record Cursor(int database, long cursor) {}
+  private record Cursor(int database, long cursor, Optional<Glob> pattern) {}
 
   /** A part of a key as a replica has sent it. */
   private record Part(Need.Look look, StoreAnswer.Seen seen) {}
@@ -44,8 +45,8 @@ public final class Fetched {
     return loaded.contains(key);
   }
 
-  public void onListed(int database, long cursor, Outcome.Listed page) {
-    pages.put(new Cursor(database, cursor), page);
+  public void onListed(Need.Keys keys, Outcome.Listed page) {
+    pages.put(new Cursor(keys.database(), keys.cursor(), keys.pattern()), page);
     bytes += page.keys().stream().mapToLong(key -> KeyCopy.EACH_BYTES + key.bytes().size()).sum();
   }
 
@@ -85,8 +86,8 @@ public final class Fetched {
     return copies;
   }
 
-  Optional<Outcome.Listed> page(int database, long cursor) {
-    return Optional.ofNullable(pages.get(new Cursor(database, cursor)));
+  Optional<Outcome.Listed> page(int database, long cursor, Optional<Glob> pattern) {
+    return Optional.ofNullable(pages.get(new Cursor(database, cursor, pattern)));
   }
 
   int pages() {

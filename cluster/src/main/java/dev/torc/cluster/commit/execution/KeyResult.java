@@ -38,6 +38,14 @@ public final class KeyResult {
     return copy.fingerprint;
   }
 
+  /** Of the state after the batch; 0 if that is not known. */
+  public long fingerprintAfter() {
+    if (elements == Elements.UNKNOWN) {
+      return 0;
+    }
+    return writes.isEmpty() ? copy.fingerprint : summary.fingerprint(copy.key, writes);
+  }
+
   /** The new record with the changed elements; {@link StoredRecord#EMPTY} if the key was only read. */
   public StoredRecord writes() {
     return writes;

@@ -5,6 +5,7 @@ import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Outlines;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.option.Glob;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -62,7 +63,7 @@ public sealed interface Need {
   record Load(Key key) implements Need {}
 
   /** Pages of the keys of a database, from a cursor on. */
-  record Keys(int database, long cursor, int pagesAhead) implements Need {}
+  record Keys(int database, long cursor, Optional<Glob> pattern, int pagesAhead) implements Need {}
 
   /** The number of keys in a database. */
   record Size(int database) implements Need {}

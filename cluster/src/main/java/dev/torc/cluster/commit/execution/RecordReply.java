@@ -3,6 +3,7 @@ package dev.torc.cluster.commit.execution;
 import dev.torc.cluster.commit.batch.Work;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.cluster.version.StoredRecord;
@@ -35,10 +36,8 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
     var state = keyspace.state(key);
     var held = state.record().latestLive(nowMillis).map(Sibling::content);
     boolean isExpected = work.expected().isEmpty()
-        || held.filter(it -> it.isCollection() && !it.hasSegments()).isEmpty()
-            && state.record().siblings().stream().allMatch(sibling -> work.expected().get().isNothing()
-                ? !sibling.content().isLive(nowMillis)
-                : work.expected().get().covers(sibling.dot()));
+        || (held.filter(it -> it.isCollection() && !it.hasSegments()).isEmpty()
+            && holdsExactly(SegmentedValues.unmarked(work.expected().get()), state.record(), nowMillis));
     if (work.content().isEmpty() || !isExpected) {
       return new RecordReply(false, held.isPresent(), whole(key, state.wholeRecord(), keyspace, nowMillis))
           .encoded();
@@ -48,6 +47,17 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
         ? Content.of(content.value(), held.map(Content::expiresAtMillis).orElse(Content.NEVER))
         : content);
     return new RecordReply(true, held.isPresent(), new StoredRecord(state.record().version(), List.of())).encoded();
+  }
+
+  /**
+   * A record that lacks a write of the context is behind, or was reaped since. A swap would rank below that write, or
+   * revive a deleted key.
+   */
+  private static boolean holdsExactly(Context expected, StoredRecord record, long nowMillis) {
+    return expected.isNothing()
+        ? record.siblings().stream().noneMatch(sibling -> sibling.content().isLive(nowMillis))
+        : expected.isCoveredBy(record.version())
+            && record.siblings().stream().allMatch(sibling -> expected.covers(sibling.dot()));
   }
 
   private static StoredRecord whole(Key key, StoredRecord record, BatchKeyspace keyspace, long nowMillis) {

@@ -34,7 +34,8 @@ import java.util.Optional;
  * <li><b>Slow path.</b> Otherwise the executor proposes the outcome at ballot 0: to commit if a majority of each key
  * has voted yes, and else to abort. After it has proposed to abort, it never takes the fast path.
  * <li><b>End.</b> All voters get the outcome. A replica that has not voted yes gets the writes with it, and one that is
- * no voter, is silent or refuses them gets hints. A request with a level above a majority waits for these answers.
+ * no voter, is silent or refuses them gets hints. A request with a level above a majority waits until so many replicas
+ * have merged the writes.
  * </ol>
  *
  * <p>
@@ -69,7 +70,7 @@ final class CommitCoordination extends Coordination {
   private boolean isDecided;
   private long hintsAtMillis;
 
-  /** The replicas that have got the writes with the outcome, and have not confirmed them. */
+  /** The replicas that have got the outcome with a question, and have not confirmed the writes. */
   private final List<NodeId> unconfirmed = new ArrayList<>(0);
 
   /** @param refusals of the voters that have not taken the pieces */
@@ -118,6 +119,9 @@ final class CommitCoordination extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isDecided) {
+      if (answer instanceof BatchAnswer.Conflicting) {
+        votes.onAnswer(replica, answer);
+      }
       if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && draft.awaitsLevel()) {
         votes.onConfirmed(replica);
         draft.answer(votes, context);
@@ -259,22 +263,7 @@ final class CommitCoordination extends Coordination {
 
   private void end(Verdict verdict, EventContext context) {
     isDecided = true;
-    for (var replica : draft.replicas) {
-      boolean isVoter = header.voters().contains(replica) && context.isLive(replica);
-      if (votes.isYes(replica) && isVoter) {
-        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
-      } else if (verdict == Verdict.ABORTED && isVoter) {
-        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
-      } else if (verdict == Verdict.COMMITTED && !draft.pieces.isEmpty()) {
-        // It must not record the outcome, or a repeated request would count it as a holder of the writes.
-        context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
-      } else if (verdict == Verdict.COMMITTED && isVoter) {
-        unconfirmed.add(replica);
-        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
-      } else if (verdict == Verdict.COMMITTED) {
-        keepHints(replica, context);
-      }
-    }
+    sendOutcome(verdict, context);
     if (unconfirmed.isEmpty()) {
       context.end(this);
     } else {
@@ -295,13 +284,37 @@ final class CommitCoordination extends Coordination {
     }
   }
 
+  private void sendOutcome(Verdict verdict, EventContext context) {
+    boolean needsMerges = verdict == Verdict.COMMITTED && draft.hasLevel() && draft.pieces.isEmpty();
+    for (var replica : draft.replicas) {
+      boolean isVoter = header.voters().contains(replica) && context.isLive(replica);
+      if (votes.isYes(replica) && isVoter && needsMerges) {
+        unconfirmed.add(replica);
+        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
+      } else if (votes.isYes(replica) && isVoter) {
+        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.empty()));
+      } else if (verdict == Verdict.ABORTED && isVoter) {
+        context.tell(replica, new BatchStep.End(header.id(), verdict, Optional.of(Batch.of(header))));
+      } else if (verdict == Verdict.COMMITTED && !draft.pieces.isEmpty()) {
+        // It must not record the outcome, or a repeated request would count it as a holder of the writes.
+        context.open(new PieceHints(replica, draft.piecesOf(replica), context.config().maxTimeoutMillis()));
+      } else if (verdict == Verdict.COMMITTED && isVoter) {
+        unconfirmed.add(replica);
+        context.ask(this, replica, new BatchStep.End(header.id(), verdict, Optional.of(batchOf(replica))));
+      } else if (verdict == Verdict.COMMITTED) {
+        keepHints(replica, context);
+      }
+    }
+  }
+
   private void onCommitted(EventContext context) {
     if (draft.pieces.isEmpty()) {
       executor.onCommitted(draft, votes, context);
     } else {
       context.open(
           new MergeWait(header.id(), header.voters().stream().filter(votes::isYes).filter(context::isLive).toList(),
-              Math.ceilDiv(draft.leftMillis(context), 2), later -> executor.onCommitted(draft, votes, later)));
+              Math.ceilDiv(draft.leftMillis(context), 2), votes::onConfirmed,
+              later -> executor.onCommitted(draft, votes, later)));
     }
   }
 
@@ -341,7 +354,7 @@ final class CommitCoordination extends Coordination {
     if (!isDecided) {
       executor.onUndecided(draft, votes, context);
     } else {
-      draft.jobs.forEach(job -> job.id().missLevel(context));
+      draft.jobs.stream().filter(job -> job.id().awaitsBatch()).forEach(job -> job.id().missLevel(context));
     }
   }
 }

@@ -6,7 +6,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.time.Moment;
@@ -83,7 +82,7 @@ public final class ContendedWrites {
 
     @Override
     public void start(EventContext context) {
-      context.open(new Request.Read(key, terms.at(Level.QUORUM), ReadBound.NONE).withoutValues(),
+      context.open(waiting.getFirst().write.readAt(Level.QUORUM),
           new ReplyTarget.Part(this));
     }
 

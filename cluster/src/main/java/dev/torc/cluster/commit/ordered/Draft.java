@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -94,7 +95,7 @@ final class Draft {
 
   /** Whether a request needs more than any majority. */
   boolean hasLevel() {
-    return jobs.stream().anyMatch(job -> !job.id().request.commitLevel().isMajority());
+    return jobs.stream().anyMatch(job -> job.id().hasLevel());
   }
 
   boolean hasMajorities(Predicate<NodeId> among) {
@@ -103,7 +104,7 @@ final class Draft {
 
   /** Whether a request of a committed batch waits for further replicas. */
   boolean awaitsLevel() {
-    return pieces.isEmpty() && jobs.stream().anyMatch(job -> job.id().stage != Execution.Stage.ANSWERED);
+    return pieces.isEmpty() && jobs.stream().anyMatch(job -> job.id().awaitsBatch());
   }
 
   /** The most failures of its requests. */
@@ -150,7 +151,10 @@ final class Draft {
     var byKey = new LinkedHashMap<Key, KeyResult>();
     keys.forEach(key -> byKey.put(key.key(), key));
     for (var job : jobs) {
-      if (job.hasWritten() && !hasReached(job, votes, context)) {
+      if (!job.id().awaitsBatch()) {
+        continue;
+      }
+      if (job.id().hasLevel() && !isMerged(job.id(), votes, context)) {
         job.id().onApplied();
         continue;
       }
@@ -162,23 +166,45 @@ final class Draft {
         boolean isWanted = isWritten || job.id().request.wantsVersions();
         isWhole &= !isWanted || versions.size() < MOST_VERSIONS;
         if (isWanted && isWhole) {
-          versions.add(new Outcome.Executed.Version(key, result.version(), isWritten));
+          versions.add(new Outcome.Executed.Version(key, result.version(), isWritten,
+              job.id().request.wantsVersions() ? result.fingerprintAfter() : 0));
         }
       }
-      job.id().answer(new Outcome.Executed(job.reply(), versions, isWhole, holders), context);
+      job.id().answerAfter(job.id().hasLevel() ? unequal(job.id(), votes, context) : Collections.emptyMap(),
+          new Outcome.Executed(job.reply(), versions, isWhole, holders), job.hasWritten(), context);
     }
   }
 
-  private boolean hasReached(Round.Done<Execution> job, Votes votes, EventContext context) {
-    var level = job.id().request.commitLevel();
-    if (level.isMajority()) {
-      return true;
-    }
+  /** Whether the replicas of its levels have merged the writes. */
+  private boolean isMerged(Execution execution, Votes votes, EventContext context) {
     if (!pieces.isEmpty()) {
-      return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::isYes, context.ring()));
+      var level = execution.strictestLevel();
+      return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::hasMerged, context.ring()));
     }
-    var own = new LinkedHashSet<>(job.keys());
-    return IntStream.range(0, parts.size()).filter(i -> parts.get(i).isWritten() && own.contains(parts.get(i).key()))
-        .allMatch(i -> LevelCheck.isReached(level, placeOf.get(i), votes::isYes, context.ring()));
+    return IntStream.range(0, parts.size())
+        .filter(i -> parts.get(i).isWritten() && execution.writeLevels.containsKey(parts.get(i).key()))
+        .allMatch(i -> LevelCheck.isReached(execution.writeLevels.get(parts.get(i).key()), placeOf.get(i),
+            votes::hasMerged, context.ring()));
+  }
+
+  /**
+   * The keys at which a replica of the level may lack earlier writes. A command may change nothing because a majority
+   * has its effect already. Its reply promises that effect at the level all the same.
+   */
+  private Map<Key, CommitLevel> unequal(Execution execution, Votes votes, EventContext context) {
+    var declared = new LinkedHashSet<>(execution.request.keys());
+    var unequal = new LinkedHashMap<Key, CommitLevel>(0);
+    for (int i = 0; i < parts.size(); i++) {
+      var part = parts.get(i);
+      var level = execution.writeLevels.get(part.key());
+      Predicate<NodeId> isEqual = part.isWritten()
+          ? node -> votes.hasMerged(node) && !votes.differing.contains(node)
+          : votes::isYes;
+      if (level != null && (part.isWritten() || declared.contains(part.key()))
+          && !LevelCheck.isReached(level, placeOf.get(i), isEqual, context.ring())) {
+        unequal.put(part.key(), level);
+      }
+    }
+    return unequal;
   }
 }

@@ -11,7 +11,11 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
 import dev.torc.cluster.storage.BatchStep;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +34,8 @@ final class Execution extends CompositeCoordination {
     /** In the executor's queue, a round or a fetch. */
     UNDER_WAY,
     PAUSED,
+    /** It waits for the replicas of a level above a majority, before a run or after its batch. */
+    GATHERING,
     /** In a batch that may commit it. */
     IN_BATCH,
     ANSWERED
@@ -77,6 +83,18 @@ final class Execution extends CompositeCoordination {
 
   /** The keys at which its runs aside were overtaken, the latest first. */
   List<Key> contested = List.of();
+
+  /** The keys of its last run whose level of writes is above a majority. */
+  Map<Key, CommitLevel> writeLevels = Collections.emptyMap();
+
+  /** Includes the levels of all keys that a long script has packed. Only a round of this request writes it. */
+  CommitLevel packedLevel = CommitLevel.MAJORITY;
+
+  /** The keys that it has gathered at their levels of reads. */
+  private Set<Key> gathered = Collections.emptySet();
+
+  /** Its outcome while it gathers keys after its batch; null before. */
+  private Outcome.Executed result;
 
   /** Why its last batch has failed. */
   Outcome.Refused trouble;
@@ -172,6 +190,74 @@ final class Execution extends CompositeCoordination {
     }
   }
 
+  // ---- Levels above a majority.
+
+  boolean hasLevel() {
+    return !writeLevels.isEmpty() || !packedLevel.isMajority();
+  }
+
+  CommitLevel strictestLevel() {
+    return writeLevels.values().stream().reduce(packedLevel, CommitLevel::and);
+  }
+
+  /** Whether only the answers to its batch or check can end it. */
+  boolean awaitsBatch() {
+    return stage != Stage.ANSWERED && stage != Stage.GATHERING;
+  }
+
+  /**
+   * Takes the levels of its present keys. Returns whether it has left the queue, because a majority may lack writes
+   * that a read at these levels must see. It runs again when a majority has them.
+   */
+  boolean gathers(EventContext context) {
+    if (request.levels().isMajority()) {
+      return false;
+    }
+    var levels = KeyLevels.of(request, context);
+    writeLevels = KeyLevels.aboveMajority(keys, levels::write);
+    var unread = KeyLevels.aboveMajority(keys.stream().filter(key -> !gathered.contains(key)).toList(), levels::read);
+    if (unread.isEmpty()) {
+      return false;
+    }
+    gathered = new LinkedHashSet<>(gathered);
+    gathered.addAll(unread.keySet());
+    forgetFetched(context);
+    gather(unread, "read", context);
+    return true;
+  }
+
+  /** Answers when the replicas of these levels are equal. */
+  void answerAfter(Map<Key, CommitLevel> unequal, Outcome.Executed outcome, boolean hasWritten, EventContext context) {
+    if (unequal.isEmpty()) {
+      answer(outcome, context);
+      return;
+    }
+    if (hasWritten) {
+      onApplied();
+    }
+    result = outcome;
+    gather(unequal, "write", context);
+  }
+
+  private void gather(Map<Key, CommitLevel> levels, String side, EventContext context) {
+    stage = Stage.GATHERING;
+    trouble = new Outcome.Refused(request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
+        side + " level " + levels.values().iterator().next().level() + " was not reached");
+    context.open(new LevelWait(levels, leftMillis(context), executor, new ReplyTarget.Part(this)));
+  }
+
+  @Override
+  public void onPart(Outcome outcome, EventContext context) {
+    if (!(outcome instanceof Outcome.Gathered)) {
+      refuse(trouble, context);
+    } else if (result != null) {
+      answer(result, context);
+    } else {
+      trouble = null;
+      executor.repeat(List.of(this));
+    }
+  }
+
   void onApplied() {
     isApplied = true;
     mayBeApplied = true;
@@ -180,7 +266,8 @@ final class Execution extends CompositeCoordination {
   /** Whether half of its time has passed in waits that another executor may not have. */
   boolean isOverdue(EventContext context) {
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
-    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && !isApplied && !isAside && !hasMetLongScript;
+    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
+        && !isAside && !hasMetLongScript;
   }
 
   long ageMillis(EventContext context) {
@@ -242,7 +329,7 @@ final class Execution extends CompositeCoordination {
     if (stage != Stage.ANSWERED) {
       answer(
           new Outcome.Uncertain(
-              "the command is applied on a majority, but level " + request.commitLevel().level() + " was not reached"),
+              "the command is applied on a majority, but level " + strictestLevel().level() + " was not reached"),
           context);
     }
   }

@@ -12,7 +12,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.CommitLevel;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -35,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -80,7 +78,7 @@ public final class Executor {
   private final Routes routes = new Routes();
   final AbsenceGuess absence = new AbsenceGuess();
   private final CopyCache cache = new CopyCache();
-  private ToIntFunction<Key> replicasOf = key -> 0;
+
   private int number;
   private int count = 1;
   private long mostFetchedBytes = 64 << 20;
@@ -122,11 +120,6 @@ public final class Executor {
     this.nextId = random.nextLong();
   }
 
-  /** @param replicas N of a key; 0 for the ring's. Any thread may call it */
-  public void onPolicies(ToIntFunction<Key> replicas) {
-    replicasOf = replicas;
-  }
-
   /**
    * This is one of several executors of its node. It gets the anchors with this remainder.
    *
@@ -166,7 +159,7 @@ public final class Executor {
   }
 
   public Place place(Key key, EventContext context) {
-    return place(key, replicasOf.applyAsInt(key), context.ring());
+    return place(key, context.requirements().replicas(key), context.ring());
   }
 
   private static Place place(Key key, int replicas, Ring ring) {
@@ -207,6 +200,9 @@ public final class Executor {
     byId.put(execution.request.id(), execution);
     context.announce(Effect.Event.STRONG);
     routes.onArrived(execution.request);
+    if (execution.gathers(context)) {
+      return;
+    }
     waiting.add(execution);
     hasNews = true;
     hasNewReads |= execution.request.onlyReads();
@@ -286,11 +282,13 @@ public final class Executor {
   }
 
   private Round<Execution> roundAside(Execution script, EventContext context) {
-    var ring = context.ring();
-    var replicas = replicasOf;
-    var pieces = Optional
-        .of(new PieceWriter(key -> place(key, replicas.applyAsInt(key), ring), script.request.anchor()))
-        .filter(any -> context.format() > Format.THIRD);
+    var levels = KeyLevels.of(script.request, context);
+    var declared = new LinkedHashSet<>(script.keys);
+    var pieces = Optional.of(new PieceWriter(key -> {
+      script.packedLevel = script.packedLevel.and(levels.write(key))
+          .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
+      return place(key, levels.requirements().replicas(key), levels.ring());
+    }, script.request.anchor())).filter(any -> context.format() > Format.THIRD);
     return new Round<>(List.of(script.job()), setting(context), new CopyCache(),
         new Lane(true, script.mayTakeLonger() ? LongScripts.TRIAL_MILLIS : script.leftMillis(context), pieces));
   }
@@ -348,12 +346,12 @@ public final class Executor {
   private Round.Setting setting(EventContext context) {
     var ring = context.ring();
     var self = context.self();
-    var replicas = replicasOf;
+    var requirements = context.requirements();
     var stale = retries.behind();
     var now = context.now();
     return new Round.Setting(context.now().wallMillis(), context.seenHlc(),
         context.config().timeoutMillis() + context.config().maxSkewMillis(),
-        key -> ring.preferenceList(key.slot(), replicas.applyAsInt(key)).isOwner(self) && !stale.contains(key, now));
+        key -> ring.preferenceList(key.slot(), requirements.replicas(key)).isOwner(self) && !stale.contains(key, now));
   }
 
   private static boolean hasAny(Set<Key> set, List<Key> keys) {
@@ -427,6 +425,8 @@ public final class Executor {
       onTorn(group, executions, context);
     } else if (!group.needs().isEmpty()) {
       fetch(group, executions, context);
+    } else if (gathersAny(executions, context)) {
+      repeat(executions.stream().filter(Execution::awaitsBatch).toList());
     } else {
       var draft = draft(group, context);
       if (lacksTime(draft, context)) {
@@ -435,6 +435,15 @@ public final class Executor {
         combine(draft, drafts);
       }
     }
+  }
+
+  /** The others have seen the writes of such a request, and run again without it. */
+  private static boolean gathersAny(List<Execution> executions, EventContext context) {
+    boolean any = false;
+    for (var execution : executions) {
+      any |= execution.gathers(context);
+    }
+    return any;
   }
 
   /** Returns whether the run is worth a vote. */
@@ -480,14 +489,19 @@ public final class Executor {
     return new Draft(group, key -> place(key, context), context.self());
   }
 
-  /** Refuses the requests with a key that has no majority. The others have seen their writes, and run again. */
+  /** Refuses the requests with a key that cannot reach its levels. The others have seen their writes, and run again. */
   private boolean refusesAny(Round.Group<Execution> group, EventContext context) {
     boolean any = false;
     for (var job : group.jobs()) {
       Optional<Outcome.Refused> refusal = Optional.empty();
+      var levels = KeyLevels.of(job.id().request, context);
+      var written = levels.chosen().isMajority() || !job.hasWritten() || !group.counts()
+          ? Collections.<Key>emptySet()
+          : new LinkedHashSet<>(
+              group.keys().stream().filter(it -> !it.writes().isEmpty()).map(KeyResult::key).toList());
       for (int i = 0; i < job.keys().size() && refusal.isEmpty(); i++) {
-        refusal = LevelCheck.unreachable(place(job.keys().get(i), context), CommitLevel.MAJORITY,
-            job.id().request.onlyReads(), context);
+        var key = job.keys().get(i);
+        refusal = levels.refusal(key, place(key, context), written.contains(key), context);
       }
       for (var place : group.packed().quorums()) {
         refusal = refusal

@@ -19,6 +19,7 @@ import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Summary;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Outlines;
+import dev.torc.protocol.command.option.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -103,7 +104,8 @@ final class FetchCoordination extends CompositeCoordination {
         }
         case Need.Load load -> context.open(new Load(load.key()));
         case Need.Keys keys -> context.open(
-            new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE),
+            new Request.Scan(keys.database(), SlotRange.ALL, ScanPoint.ofCursor(keys.cursor()), KEYS_OF_A_PAGE,
+                keys.pattern(), owner.request.levels().read().orElse(Level.QUORUM)),
             target);
         case Need.Size size -> context.open(new Request.CountAll(size.database(), SlotRange.ALL), target);
       }
@@ -131,11 +133,11 @@ final class FetchCoordination extends CompositeCoordination {
   public void onPart(int number, Outcome outcome, EventContext context) {
     open--;
     if (outcome instanceof Outcome.Listed page && asked.get(number) instanceof Need.Keys keys) {
-      into.onListed(keys.database(), keys.cursor(), page);
+      into.onListed(keys, page);
       // A page of a sparse database is short, so the next one is cheap.
       int ahead = keys.pagesAhead() - (page.keys().size() < KEYS_OF_A_PAGE / 2 ? 0 : 1);
       if (ahead >= 0 && !page.next().isEnd()) {
-        waiting.add(new Need.Keys(keys.database(), page.next().cursor(), ahead));
+        waiting.add(new Need.Keys(keys.database(), page.next().cursor(), keys.pattern(), ahead));
       }
       start(context);
     } else if (outcome instanceof Outcome.Counted counted && asked.get(number) instanceof Need.Size size) {

@@ -5,7 +5,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Quorum;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplicaOrder;
-import dev.torc.cluster.message.CommitLevel;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;

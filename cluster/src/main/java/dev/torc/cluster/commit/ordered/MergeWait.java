@@ -18,12 +18,15 @@ final class MergeWait extends Coordination {
 
   private final BatchStep.Await question;
   private final List<NodeId> voters;
+  private final Consumer<NodeId> merged;
   private final Consumer<EventContext> ended;
 
-  MergeWait(long batch, List<NodeId> voters, long timeoutMillis, Consumer<EventContext> ended) {
+  MergeWait(long batch, List<NodeId> voters, long timeoutMillis, Consumer<NodeId> merged,
+      Consumer<EventContext> ended) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.question = new BatchStep.Await(List.of(batch), timeoutMillis);
     this.voters = voters;
+    this.merged = merged;
     this.ended = ended;
   }
 
@@ -37,6 +40,8 @@ final class MergeWait extends Coordination {
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (answer instanceof BatchAnswer.Conflicting && context.isLive(replica)) {
       context.ask(this, replica, question);
+    } else if (answer instanceof StoreAnswer.Confirmed) {
+      merged.accept(replica);
     }
     endIfAnswered(context);
   }

@@ -9,7 +9,7 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
-import dev.torc.cluster.message.CommitLevel;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -53,6 +54,7 @@ public final class OrderedCoordination extends Coordination {
   private final List<Key> keys;
   private final Work work;
   private final Terms terms;
+  private ChosenLevels chosen;
   private final boolean onlyReads;
   private final boolean wantsVersions;
   private final UnaryOperator<Outcome> shaped;
@@ -74,7 +76,10 @@ public final class OrderedCoordination extends Coordination {
    * only a cold node allows for that.
    */
   private long reserveMillis;
-  private CommitLevel level;
+  private KeyLevels levels;
+
+  /** Whether a majority is enough for the declared keys. */
+  private boolean isAtMajority;
   private int anchor;
   private boolean hasBegun;
   private boolean isNearby;
@@ -95,12 +100,14 @@ public final class OrderedCoordination extends Coordination {
   private boolean isProbing;
   private boolean mayBeGivenBack;
 
-  private OrderedCoordination(List<Key> keys, Work work, Terms terms, boolean onlyReads, boolean wantsVersions,
+  private OrderedCoordination(List<Key> keys, Work work, ChosenLevels chosen, long timeoutMillis, boolean onlyReads,
+      boolean wantsVersions,
       UnaryOperator<Outcome> shaped, Executor own, ReplyTarget target) {
-    super(target, terms.timeoutMillis());
+    super(target, timeoutMillis);
     this.keys = keys;
     this.work = work;
-    this.terms = terms;
+    this.terms = new Terms(Level.STRONG, 0, timeoutMillis);
+    this.chosen = chosen;
     this.onlyReads = onlyReads;
     this.wantsVersions = wantsVersions;
     this.shaped = shaped;
@@ -109,35 +116,39 @@ public final class OrderedCoordination extends Coordination {
   }
 
   public static OrderedCoordination of(Request.Ordered asked, Executor own, ReplyTarget target) {
-    return new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.terms(), asked.onlyReads(),
+    return new OrderedCoordination(asked.keys(), new Work.Program(asked.program()), asked.levels(),
+        asked.timeoutMillis(), asked.onlyReads(),
         asked.wantsVersions(), outcome -> outcome, own, target);
   }
 
   public static Coordination of(Request.Read read, Executor own, ReplyTarget target) {
-    return onRecord(read.key(), Work.OnRecord.READ, read.terms(), own, target, (reply, replicas) -> new Outcome.Found(
-        read.bound().latestOnly() ? reply.record().latestOnly() : reply.record(), replicas, 0));
+    return onRecord(read.key(), Work.OnRecord.READ, ChosenLevels.MAJORITY, read.terms().timeoutMillis(), own, target,
+        (reply, replicas) -> new Outcome.Found(
+            read.bound().latestOnly() ? reply.record().latestOnly() : reply.record(), replicas, 0));
   }
 
   public static OrderedCoordination of(Request.Write write, Executor own, ReplyTarget target) {
     return of(write, Optional.empty(), own, target);
   }
 
-  /** @param expected if present, the write is refused unless it covers all siblings */
+  /** @param expected if present, the write is refused unless the key holds exactly that */
   static OrderedCoordination of(Request.Write write, Optional<Context> expected, Executor own, ReplyTarget target) {
     var work = new Work.OnRecord(expected, Optional.of(write.content()), write.keepsExpiry());
-    var coordination = onRecord(write.key(), work, write.terms(), own, target, (reply, replicas) -> {
-      var version = reply.record().version();
-      return reply.isWritten()
-          ? new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas)
-          : new Outcome.Refused(Outcome.Reason.CONTENTION, "the key has changed");
-    });
+    var chosen = ChosenLevels.MAJORITY.withWrite(Level.STRONG.equals(write.level()) ? Level.QUORUM : write.level());
+    var coordination = onRecord(write.key(), work, chosen, write.terms().timeoutMillis(), own, target,
+        (reply, replicas) -> {
+          var version = reply.record().version();
+          return reply.isWritten()
+              ? new Outcome.Written(version.greatest(), reply.existed(), Context.of(version), replicas)
+              : new Outcome.Refused(Outcome.Reason.CONTENTION, "the key has changed");
+        });
     coordination.untilMillis = write.causality().untilMillis();
     return coordination;
   }
 
   public static OrderedCoordination of(Request.Swap swap, Executor own, ReplyTarget target, long nowMillis) {
     var work = new Work.OnRecord(Optional.of(swap.expected()), Optional.of(swap.content()), swap.keepsExpiry());
-    return onRecord(swap.key(), work, swap.terms(), own, target, (reply, replicas) -> {
+    return onRecord(swap.key(), work, swap.levels(), 0, own, target, (reply, replicas) -> {
       var held = reply.record().latestLive(nowMillis).map(Sibling::content);
       return held.filter(Content::isCollection).isPresent()
           ? Refusals.wrongType()
@@ -158,11 +169,11 @@ public final class OrderedCoordination extends Coordination {
   }
 
   /** @param changed the outcome if a source has changed */
-  static Coordination of(Key to, Work.Publish work, Executor own, ReplyTarget target, Outcome changed,
+  static Coordination of(Key to, Work.Publish work, ChosenLevels chosen, Executor own, ReplyTarget target,
+      Outcome changed,
       EventContext context) {
     var keys = Stream.concat(Stream.of(to), work.sources().stream().map(Work.Publish.Source::key)).distinct().toList();
-    var terms = new Terms(Level.STRONG, 0, context.config().maxTimeoutMillis());
-    return new OrderedCoordination(keys, work, terms, false, false, outcome -> {
+    return new OrderedCoordination(keys, work, chosen, context.config().maxTimeoutMillis(), false, false, outcome -> {
       if (!(outcome instanceof Outcome.Executed executed)) {
         return outcome;
       }
@@ -173,10 +184,11 @@ public final class OrderedCoordination extends Coordination {
     }, own, target);
   }
 
-  private static OrderedCoordination onRecord(Key key, Work.OnRecord work, Terms terms, Executor own,
+  private static OrderedCoordination onRecord(Key key, Work.OnRecord work, ChosenLevels chosen, long timeoutMillis,
+      Executor own,
       ReplyTarget target,
       BiFunction<RecordReply, Integer, Outcome> shaped) {
-    return new OrderedCoordination(List.of(key), work, terms, work.content().isEmpty(), false,
+    return new OrderedCoordination(List.of(key), work, chosen, timeoutMillis, work.content().isEmpty(), false,
         outcome -> outcome instanceof Outcome.Executed it
             ? shaped.apply(RecordReply.decode(it.reply()), it.replicas())
             : outcome,
@@ -185,7 +197,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    level = CommitLevel.of(terms.level(), context.ring(), context.self());
+    takeLevels(context);
     var refusal = refusal(context);
     if (refusal.isPresent()) {
       refuse(refusal.get(), context);
@@ -205,6 +217,18 @@ public final class OrderedCoordination extends Coordination {
     isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
         && own.place(mainKey(), context).nodes().isOwner(context.self()) && !Routes.hasFitter(anchor, context));
     send(context);
+  }
+
+  /** An executor of format 4 has one level for all writes of a request. */
+  private void takeLevels(EventContext context) {
+    chosen = chosen.isMajority() ? chosen : chosen.in(context.ring().dataCenter(context.self()));
+    levels = new KeyLevels(chosen, onlyReads, keys, context.requirements(), context.ring());
+    isAtMajority = chosen.isMajority()
+        || keys.stream().allMatch(key -> levels.read(key).isMajority() && levels.write(key).isMajority());
+    if (context.format() <= Format.FOURTH && !chosen.isMajority()) {
+      var strictest = keys.stream().map(levels::write).reduce(CommitLevel.MAJORITY, CommitLevel::and);
+      chosen = chosen.withWrite(strictest.isMajority() ? Level.QUORUM : strictest.level());
+    }
   }
 
   private static long crowdMillis(EventContext context) {
@@ -247,11 +271,9 @@ public final class OrderedCoordination extends Coordination {
       return Optional.of(new Outcome.Refused(Outcome.Reason.BUSY, "the deadline has passed by this node's clock"));
     }
     for (var key : keys) {
-      var place = own.place(key, context);
-      var refusal = Refusals.badLevel(new Terms(terms.level(), place.replicas(), 0), false, context)
-          .or(() -> LevelCheck.unreachable(place, level, onlyReads, context));
+      var refusal = levels.refusal(key, own.place(key, context), true, context);
       if (refusal.isPresent()) {
-        return refusal;
+        return Optional.of(refusal.get());
       }
     }
     return Optional.empty();
@@ -259,23 +281,23 @@ public final class OrderedCoordination extends Coordination {
 
   private void send(EventContext context) {
     // An executor of format 3 would ignore the level.
-    boolean staysHere = isNearby || (!level.isMajority() && context.format() <= Format.THIRD);
+    boolean staysHere = isNearby || (!isAtMajority && context.format() <= Format.THIRD);
     sendTo(staysHere ? context.self() : routes.choose(anchor, passedOver, context), context);
   }
 
-  private void sendTo(NodeId chosen, EventContext context) {
+  private void sendTo(NodeId next, EventContext context) {
     if (once == null && context.now().wallMillis() > untilMillis) {
       refuse(Refusals.of(StoreStep.Put.OVERDUE), context);
       return;
     }
     context.dropCalls(this);
-    executor = chosen;
+    executor = next;
     long left = Math.min(leftMillis(context),
         (once == null ? untilMillis : deadlineMillis) - context.now().wallMillis());
-    mayBeGivenBack = !isLong && passedOver.isEmpty() && level.isMajority() && !executor.equals(context.self());
+    mayBeGivenBack = !isLong && passedOver.isEmpty() && isAtMajority && !executor.equals(context.self());
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
-        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, level, mayBeGivenBack, passing(context));
+        !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, chosen, mayBeGivenBack, passing(context));
     askedMillis = context.now().steadyMillis();
     sentMillis = askedMillis;
     if (sends++ == 0) {
@@ -294,7 +316,7 @@ public final class OrderedCoordination extends Coordination {
 
   /** A node that passes a request on has little patience, and cannot tell long work from silence. */
   private Request.Passing passing(EventContext context) {
-    return isNearby || isProlonged || wasGivenBack || !level.isMajority() || context.format() <= Format.THIRD
+    return isNearby || isProlonged || wasGivenBack || !isAtMajority || context.format() <= Format.THIRD
         ? Request.Passing.NEVER
         : Request.Passing.ALLOWED;
   }
@@ -369,7 +391,15 @@ public final class OrderedCoordination extends Coordination {
    */
   private boolean isOnlyDelayed(EventContext context) {
     return spareMillis + reserveMillis > 0 && !hasTimeLeft(context) && (routes.open() >= CROWD || keys.stream()
-        .allMatch(key -> own.place(key, context).hasMajority(node -> answers(node, context))));
+        .allMatch(key -> isAnswered(key, context)));
+  }
+
+  private boolean isAnswered(Key key, EventContext context) {
+    var place = own.place(key, context);
+    Predicate<NodeId> answering = node -> answers(node, context);
+    return place.hasMajority(answering)
+        && (isAtMajority
+            || LevelCheck.isReached(levels.read(key).and(levels.write(key)), place, answering, context.ring()));
   }
 
   private static boolean answers(NodeId node, EventContext context) {

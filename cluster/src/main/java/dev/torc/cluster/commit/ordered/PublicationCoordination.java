@@ -6,7 +6,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.element.Selected;
@@ -36,6 +35,7 @@ import java.util.Optional;
  * <li><b>Stage</b> the elements on a majority, one page after the other. Readers do not see them yet.
  * <li><b>Publish</b> them by one ordered request, which also checks that no source has changed. For a copy, it writes
  * what has changed instead. Each page is on a majority, so replicas with equal fingerprints have all of them.
+ * <li><b>Gather</b> the key at a level above a majority, because its further replicas may lack pages.
  * </ol>
  *
  * <p>
@@ -46,9 +46,10 @@ public final class PublicationCoordination extends CompositeCoordination {
   private static final int DESTINATION = 1;
   private static final int PAGE = 2;
   private static final int PUBLISH = 3;
+  private static final int LEVEL = 4;
 
   /** The first of {@link #MOST_WRITES} parts. */
-  private static final int STAGE = 4;
+  private static final int STAGE = 5;
   private static final int MOST_WRITES = 4;
 
   /** A store performs no other request while it reads or writes a page. */
@@ -72,6 +73,7 @@ public final class PublicationCoordination extends CompositeCoordination {
 
   /** Where the next page of the source begins; above {@link Key#LAST_PLACE} if there is none. */
   private int nextPlace = Key.LAST_PLACE + 1;
+  private Outcome published;
   private boolean isReading;
   private boolean writesAlone;
   /** The elements of one write. They are fewer if the destination has large values of the same names. */
@@ -102,7 +104,7 @@ public final class PublicationCoordination extends CompositeCoordination {
   }
 
   private void read(Key key, Selected selected, int part, EventContext context) {
-    var read = new Request.Read(key, terms(key, context), ReadBound.NONE, selected);
+    var read = context.requirements().read(key, Level.QUORUM, selected);
     context.open(part == PAGE ? read : read.withoutValues(), new ReplyTarget.Part(this, part));
   }
 
@@ -114,6 +116,10 @@ public final class PublicationCoordination extends CompositeCoordination {
   public void onPart(int part, Outcome outcome, EventContext context) {
     if (part >= STAGE) {
       onStaged(part - STAGE, outcome, context);
+    } else if (part == LEVEL) {
+      finish(outcome instanceof Outcome.Refused missed
+          ? new Outcome.Uncertain("the command is applied on a majority, but " + missed.detail().replace("read ", ""))
+          : published, context);
     } else if (!(outcome instanceof Outcome.Found found)) {
       onPublished(outcome, context);
     } else if (part == SOURCE) {
@@ -193,7 +199,8 @@ public final class PublicationCoordination extends CompositeCoordination {
       var work = new Work.Publish(publication, elements.type(), elements.expiresAtMillis(), asked.onlyIfAbsent(),
           elements.sources(), copy);
       context
-          .open(OrderedCoordination.of(asked.to(), work, own, new ReplyTarget.Part(this, PUBLISH), CHANGED, context));
+          .open(OrderedCoordination.of(asked.to(), work, asked.levels(), own, new ReplyTarget.Part(this, PUBLISH),
+              CHANGED, context));
     }
   }
 
@@ -265,6 +272,14 @@ public final class PublicationCoordination extends CompositeCoordination {
   private void onPublished(Outcome outcome, EventContext context) {
     if (outcome instanceof Outcome.Swapped swapped && swapped.isDone()) {
       publications.onShown(publication);
+      var level = new KeyLevels(asked.levels().in(context.ring().dataCenter(context.self())), false, List.of(),
+          context.requirements(), context.ring()).write(asked.to());
+      if (!level.isMajority()) {
+        published = outcome;
+        context.open(GatherCoordination.of(asked.to(), level, context.config().maxTimeoutMillis(), own,
+            new ReplyTarget.Part(this, LEVEL)));
+        return;
+      }
     }
     finish(outcome, context);
   }

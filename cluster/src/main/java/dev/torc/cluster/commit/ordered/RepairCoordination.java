@@ -1,5 +1,6 @@
 package dev.torc.cluster.commit.ordered;
 
+import dev.torc.cluster.commit.batch.Place;
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
@@ -15,19 +16,21 @@ import dev.torc.cluster.version.Outlines;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.protocol.collection.ValueType;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * Makes the live replicas of a key equal, after a vote has found them different. They compare their fingerprints, and
- * merge the records of the key. If their elements differ too, each range of places gets a {@link RangeRepair}. Many of
- * these run at once, because requests wait for the end.
+ * Makes replicas of a key equal, after a vote or a {@link GatherCoordination} has found them different. They compare
+ * their fingerprints, and merge the records of the key. If their elements differ too, each range of places gets a
+ * {@link RangeRepair}. Many of these run at once, because requests wait for the end.
  */
 final class RepairCoordination extends Coordination {
 
@@ -41,8 +44,8 @@ final class RepairCoordination extends Coordination {
 
   /** The replicas that take part, with the time of their last answer. */
   private final Map<NodeId, Long> heard = new LinkedHashMap<>();
-  private final Executor executor;
-  private final boolean withUnfit;
+  private final List<NodeId> chosen;
+  private final BiConsumer<Set<NodeId>, EventContext> ended;
   private final Map<NodeId, StoreAnswer.Seen> seen = new LinkedHashMap<>();
   private final Set<NodeId> awaited = new LinkedHashSet<>();
   private final Deque<RangeRepair> waiting = new ArrayDeque<>();
@@ -56,13 +59,26 @@ final class RepairCoordination extends Coordination {
   /** Of the records that are being fetched or merged. */
   private long valueBytes;
 
-  /** @param withUnfit whether the fit replicas alone have proved to be too few */
-  RepairCoordination(Key key, boolean withUnfit, Executor executor, long timeoutMillis) {
+  /** @param ended gets the replicas that now hold what each of them held; none if the repair has failed */
+  RepairCoordination(Key key, List<NodeId> replicas, long timeoutMillis, BiConsumer<Set<NodeId>, EventContext> ended) {
     super(new ReplyTarget.None(), timeoutMillis);
     this.key = key;
-    this.withUnfit = withUnfit;
+    this.chosen = replicas;
     this.mostMillis = timeoutMillis;
-    this.executor = executor;
+    this.ended = ended;
+  }
+
+  /**
+   * The replicas for a repair after a vote. An unfit replica may be far behind. It takes part only if no majority is
+   * left without it.
+   *
+   * @param withUnfit whether the fit replicas alone have proved to be too few
+   */
+  static List<NodeId> participants(Place place, boolean withUnfit, Routes routes, EventContext context) {
+    Predicate<NodeId> answers = node -> context.isLive(node)
+        && routes.silentMillis(node, context.now()) < SILENT_MILLIS;
+    var preferred = answers.and(node -> withUnfit || node.equals(context.self()) || context.fitness(node).keepsUp());
+    return place.nodes().nodes().stream().filter(place.hasMajority(preferred) ? preferred : context::isLive).toList();
   }
 
   /** Records contain only what is committed, so a repair does not wait for locks. */
@@ -71,15 +87,9 @@ final class RepairCoordination extends Coordination {
     return 0;
   }
 
-  /** An unfit replica may be far behind. It takes part only if no majority is left without it. */
   @Override
   public void start(EventContext context) {
-    var place = executor.place(key, context);
-    Predicate<NodeId> answers = node -> context.isLive(node)
-        && executor.routes().silentMillis(node, context.now()) < SILENT_MILLIS;
-    var preferred = answers.and(node -> withUnfit || node.equals(context.self()) || context.fitness(node).keepsUp());
-    place.nodes().nodes().stream().filter(place.hasMajority(preferred) ? preferred : context::isLive)
-        .forEach(node -> heard.put(node, context.now().steadyMillis()));
+    chosen.forEach(node -> heard.put(node, context.now().steadyMillis()));
     askAll(look(), context);
     context.lateAfter(this, SILENT_MILLIS);
     goOn(context);
@@ -182,7 +192,7 @@ final class RepairCoordination extends Coordination {
       long most = seen.values().stream().mapToLong(it -> it.summary().count()).max().orElseThrow();
       begin(List.of(RangeRepair.ofAll(this, Summary.typeOf(merged), most, context)), context);
     } else {
-      onTimeout(context);
+      end(heard.keySet(), context);
     }
   }
 
@@ -208,14 +218,18 @@ final class RepairCoordination extends Coordination {
       context.open(range);
     }
     if (running.isEmpty()) {
-      onTimeout(context);
+      end(heard.keySet(), context);
     }
   }
 
   @Override
   public void onTimeout(EventContext context) {
+    end(Collections.emptySet(), context);
+  }
+
+  private void end(Set<NodeId> equal, EventContext context) {
     running.forEach(context::end);
     context.end(this);
-    executor.retries.onRepaired(key);
+    ended.accept(equal, context);
   }
 }

@@ -63,7 +63,10 @@ final class Retries {
     for (var conflict : votes.conflicts) {
       if (conflict.differs() && !repairs.containsKey(conflict.key()) && repairs.size() < MOST_REPAIRS) {
         repairs.put(conflict.key(), new Repair(context.now().steadyMillis(), new LinkedHashSet<>()));
-        context.open(new RepairCoordination(conflict.key(), withUnfit, executor, context.config().maxTimeoutMillis()));
+        var place = executor.place(conflict.key(), context);
+        context.open(new RepairCoordination(conflict.key(),
+            RepairCoordination.participants(place, withUnfit, executor.routes(), context),
+            context.config().maxTimeoutMillis(), (equal, later) -> onRepaired(conflict.key())));
       }
     }
   }
@@ -99,7 +102,7 @@ final class Retries {
     var holders = votes.done.keySet().stream().filter(node -> votes.done.get(node).replyOf(id).isPresent()).toList();
     if (!holders.isEmpty()) {
       var done = votes.done.get(holders.getFirst());
-      var level = execution.request.commitLevel();
+      var level = execution.strictestLevel();
       if (level.isMajority() || (done.places().isEmpty() ? draft.places : done.places()).stream()
           .allMatch(place -> LevelCheck.isReached(level, place, holders::contains, context.ring()))) {
         answerAgain(execution, done.replyOf(id).orElseThrow(), context);
@@ -200,7 +203,7 @@ final class Retries {
     }
   }
 
-  void onRepaired(Key key) {
+  private void onRepaired(Key key) {
     if (behind.keys().contains(key)) {
       behind = behind.afterRepair(key);
       cache.drop(key);

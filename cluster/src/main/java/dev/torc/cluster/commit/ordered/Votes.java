@@ -19,6 +19,7 @@ final class Votes {
   private final List<NodeId> awaited = new ArrayList<>();
   private final List<NodeId> yes = new ArrayList<>();
   private final List<NodeId> no = new ArrayList<>(0);
+  private final List<NodeId> confirmed = new ArrayList<>(0);
   private final List<NodeId> fullDisks = new ArrayList<>(0);
   final List<Conflict> conflicts = new ArrayList<>(0);
   final Map<NodeId, BatchAnswer.Done> done = new TreeMap<>();
@@ -60,9 +61,13 @@ final class Votes {
     }
   }
 
-  /** The replica has got the writes with the outcome. */
+  /** The replica has merged the writes. */
   void onConfirmed(NodeId node) {
-    yes.add(node);
+    confirmed.add(node);
+  }
+
+  boolean hasMerged(NodeId node) {
+    return confirmed.contains(node);
   }
 
   /** Why a batch with these votes was aborted. */
@@ -125,13 +130,14 @@ final class Votes {
     return true;
   }
 
-  /** The fewest owners of any key that have said yes. */
+  /** The fewest owners of any key that have said yes, or have merged the writes. */
   int holders() {
     int fewest = Integer.MAX_VALUE;
     for (var place : places) {
       int count = 0;
       for (int i = 0; i < place.nodes().owners(); i++) {
-        count += yes.contains(place.nodes().nodes().get(i)) ? 1 : 0;
+        var owner = place.nodes().nodes().get(i);
+        count += yes.contains(owner) || confirmed.contains(owner) ? 1 : 0;
       }
       fewest = Math.min(fewest, count);
     }

@@ -5,7 +5,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Causality;
@@ -48,7 +47,7 @@ public final class ElementsCoordination extends CompositeCoordination {
       return;
     }
     var ids = new Selected.Ids(asked.writes().stream().map(ElementWrite::id).toList());
-    context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), ReadBound.NONE, ids).withoutValues(),
+    context.open(new Request.Read(asked.key(), asked.terms().at(readLevel()), asked.bound(), ids).withoutValues(),
         new ReplyTarget.Part(this, READ));
   }
 
@@ -62,8 +61,14 @@ public final class ElementsCoordination extends CompositeCoordination {
     switch (part) {
       case READ -> onRead(outcome, context);
       case WRITE -> onWritten(outcome, context);
-      default -> finish(replaced, context);
+      default -> finish(outcome instanceof Outcome.Written hidden ? withHiding(hidden) : replaced, context);
     }
+  }
+
+  /** The client has also seen the write that has hidden the empty key. */
+  private Outcome withHiding(Outcome.Written hidden) {
+    return new Outcome.Replaced(replaced.before(), replaced.written().map(it -> new Outcome.Written(it.dot(),
+        it.existed(), Context.of(it.context().version().with(hidden.dot())), it.replicas())));
   }
 
   private void onRead(Outcome outcome, EventContext context) {
@@ -90,10 +95,12 @@ public final class ElementsCoordination extends CompositeCoordination {
         : Content.of(state.deleting(deleted));
     var seen = seen(found.record(), deleted);
     var causality = asked.after().isPresent()
-        ? Causality.after(asked.after().get())
+        ? new Causality(asked.after(), Context.NOTHING, asked.bound().latestOnly())
         : new Causality(Optional.empty(), Context.of(seen), false);
-    context.write(new Request.Write(asked.key(), content, false, causality,
-        asked.terms(), Request.Write.NO_LINE, writes), new ReplyTarget.Part(this, WRITE));
+    var write = new Request.Write(asked.key(), content, false, causality, asked.terms(), Request.Write.NO_LINE, writes);
+    var part = new ReplyTarget.Part(this, WRITE);
+    asked.bound().holder().ifPresentOrElse(holder -> context.writeAt(holder, write, part),
+        () -> context.write(write, part));
   }
 
   private static VersionVector seen(StoredRecord record, VersionVector deleted) {

@@ -5,9 +5,9 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.requirement.Requirement;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.element.Survey;
 import dev.torc.cluster.version.Causality;
@@ -34,6 +34,9 @@ final class EmptinessCoordination extends CompositeCoordination {
   private final Key key;
   private final ValueType type;
   private final Terms terms;
+
+  /** Of the deletion. The key is hidden at a majority, or at this level if it is higher. */
+  private final Level level;
   /** The version of the key at the first read. An element that is added later keeps the key. */
   private VersionVector seen;
 
@@ -42,6 +45,7 @@ final class EmptinessCoordination extends CompositeCoordination {
     this.key = key;
     this.type = type;
     this.terms = terms.at(Level.QUORUM);
+    this.level = terms.level();
   }
 
   /** A list that is used as a queue has many deleted items. So the first item is found by its order. */
@@ -55,7 +59,9 @@ final class EmptinessCoordination extends CompositeCoordination {
   }
 
   private void read(Selected selected, int part, EventContext context) {
-    context.open(new Request.Read(key, terms, ReadBound.NONE, selected).withoutValues(),
+    context.open(
+        new Request.Read(key, terms, context.requirements().read(key, Level.QUORUM, selected).bound(), selected)
+            .withoutValues(),
         new ReplyTarget.Part(this, part));
   }
 
@@ -95,9 +101,10 @@ final class EmptinessCoordination extends CompositeCoordination {
   }
 
   private void empty(Outcome.Found found, EventContext context) {
+    int owners = context.ring().preferenceList(key.slot(), terms.replicas()).owners();
     context.write(new Request.Write(key,
         found.record().superseding(Content.emptied(type, context.now().wallMillis())), false,
-        Causality.after(Context.of(seen)), terms),
+        Causality.after(Context.of(seen)), terms.at(Requirement.atLeastMajority(level, owners))),
         new ReplyTarget.Part(this, EMPTIED));
   }
 }

@@ -8,18 +8,22 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Counts the keys of a database in some slots. The first live replica of each slot counts its keys, so each key counts
- * once. The result is approximate, because a replica may be behind.
+ * Counts the keys of a database in some slots. One live replica of each slot counts its keys, so each key counts once.
+ * It is a replica for the least N in use, because only such a one holds keys of each N. The result is approximate,
+ * because a replica may be behind.
  */
 public final class CountCoordination extends Coordination {
   private final int database;
@@ -37,8 +41,11 @@ public final class CountCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     var shares = new TreeMap<NodeId, List<SlotRange>>();
+    var counts = context.requirements().replicaCounts(Optional.empty());
     for (var range : SlotRange.common(ranges, context.ring().ranges())) {
-      var order = ReplicaOrder.of(context.ring().preferenceList(range.from()).owned(), context);
+      var holders = counts.stream().map(count -> context.ring().preferenceList(range.from(), count).owned())
+          .min(Comparator.comparingInt(PreferenceList::size)).orElseThrow();
+      var order = ReplicaOrder.of(holders, context);
       if (order.live() == 0) {
         finish(Refusals.readLevel(Level.ONE, 1, 0, order.size()), context);
         return;

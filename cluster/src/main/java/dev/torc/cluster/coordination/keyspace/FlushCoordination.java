@@ -3,22 +3,26 @@ package dev.torc.cluster.coordination.keyspace;
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.requirement.Requirement;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
+import java.util.Optional;
 
 /**
- * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a quorum write of a
- * tombstone. Dropping the files would be faster, but a replica that is down would bring all keys back when it returns.
+ * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a tombstone, at a
+ * majority or at its higher level. Dropping the files would be faster, but a replica that is down would bring all keys
+ * back when it returns.
  */
 public final class FlushCoordination extends CompositeCoordination {
   private static final int PAGE = 256;
 
   private final Request.Flush flush;
-  private final Level level;
+
   private ScanPoint next = ScanPoint.START;
   private int deleting;
   /** The last failure; null if there was none. */
@@ -26,15 +30,17 @@ public final class FlushCoordination extends CompositeCoordination {
   /** Whether a key is, or may be, deleted. */
   private boolean hasDeleted;
 
-  public FlushCoordination(Request.Flush flush, Level level, ReplyTarget target) {
+  public FlushCoordination(Request.Flush flush, ReplyTarget target) {
     super(target);
     this.flush = flush;
-    this.level = level;
+
   }
 
   @Override
   public void start(EventContext context) {
-    context.open(new Request.Scan(flush.database(), SlotRange.ALL, next, PAGE), new ReplyTarget.Part(this));
+    var level = flush.levels().weakBuckets() != 0 ? Level.ALL : flush.levels().write().orElse(Level.QUORUM);
+    var page = new Request.Scan(flush.database(), SlotRange.ALL, next, PAGE, Optional.empty(), level);
+    context.open(new ScanCoordination(page, context.format() > Format.FOURTH, new ReplyTarget.Part(this)));
   }
 
   @Override
@@ -52,8 +58,10 @@ public final class FlushCoordination extends CompositeCoordination {
     next = listed.next();
     deleting = listed.keys().size();
     for (var key : listed.keys()) {
-      var delete = Request.Write.blind(key, Content.TOMBSTONE, level);
-      context.write(delete, new ReplyTarget.Part(this));
+      var terms = context.requirements().of(key.bytes(), flush.levels()).write();
+      var level = Requirement.atLeastMajority(terms.level(),
+          context.ring().preferenceList(key.slot(), terms.replicas()).owners());
+      context.write(context.requirements().write(key, Content.TOMBSTONE, level), new ReplyTarget.Part(this));
     }
     if (listed.keys().isEmpty()) {
       goOn(context);

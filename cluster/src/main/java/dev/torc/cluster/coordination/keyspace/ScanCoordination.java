@@ -2,28 +2,24 @@ package dev.torc.cluster.coordination.keyspace;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
-import dev.torc.cluster.coordination.operation.Quorum;
-import dev.torc.cluster.coordination.operation.Quorum.Verdict;
-import dev.torc.cluster.coordination.operation.Refusals;
-import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
-import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
 /**
  * One page of a scan. A single replica may lack a write that the others acknowledged, so its keys are not enough. A
- * quorum of replicas lists its keys. The page is their union, up to the point that all of them have reached.
+ * quorum of each key's replicas lists them ({@link ScanQuorums}). The page is their union, up to the point that all of
+ * them have reached.
  *
  * <p>
  * Slots with the same replicas form a group and are listed together, in slot order. If the page is still short, the
@@ -38,45 +34,50 @@ public final class ScanCoordination extends Coordination {
   private static final int MOST_GROUPS = 16;
 
   private final Request.Scan scan;
+  private final boolean withHidden;
   private final TreeSet<Key> found = new TreeSet<>();
   private ScanPoint from;
   private ScanPoint groupEnd = ScanPoint.END;
   private ScanPoint reached;
-  private ReplicaOrder order;
-  private Quorum answers;
+  private List<Integer> counts;
+  private ScanQuorums answers;
   private List<SlotRange> group = List.of();
   private List<Key> page = new ArrayList<>();
-  private int asked;
+
   private int groups;
   private long lateAtMillis;
 
   public ScanCoordination(Request.Scan scan, ReplyTarget target) {
+    this(scan, false, target);
+  }
+
+  /** @param withHidden as in {@link StoreStep.Scan} */
+  ScanCoordination(Request.Scan scan, boolean withHidden, ReplyTarget target) {
     super(target);
+    this.withHidden = withHidden;
     this.scan = scan;
     this.from = scan.from();
   }
 
   @Override
   public void start(EventContext context) {
-    group = nextGroup(context);
+    counts = counts == null ? context.requirements().replicaCounts(scan.pattern()) : counts;
+    group = nextGroup(context.ring());
     if (group.isEmpty()) {
       from = ScanPoint.END;
       conclude(context);
       return;
     }
     groups++;
-    order = ReplicaOrder.of(context.ring().preferenceList(group.getFirst().from()).owned(), context);
-    answers = new Quorum(Level.QUORUM.required(order.size()), order.size());
+    answers = new ScanQuorums(group.getFirst().from(), counts, scan.level(), context);
     page = new ArrayList<>();
     reached = groupEnd;
-    asked = 0;
-    if (order.live() < answers.required()) {
-      finish(Refusals.readLevel(Level.QUORUM, answers.required(), order.live(), order.size()), context);
+    var refusal = answers.unreachable();
+    if (refusal.isPresent()) {
+      finish(refusal.get(), context);
       return;
     }
-    while (asked < answers.required()) {
-      askNext(context);
-    }
+    askNext(false, context);
     long lateAfter = context.config().speculateAfterMillis();
     lateAtMillis = context.now().steadyMillis() + lateAfter;
     context.wakeAfter(this, lateAfter);
@@ -88,22 +89,28 @@ public final class ScanCoordination extends Coordination {
       onFailure(replica, Failure.LOST, context);
       return;
     }
-    answers.onSuccess(order.indexOf(replica));
+    answers.onAnswer(replica);
     var next = listed.next().isEnd() ? groupEnd : listed.next();
     reached = next.compareTo(reached) < 0 ? next : reached;
-    page.addAll(listed.keys());
-    if (answers.verdict() == Verdict.REACHED) {
+    page.addAll(
+        counts.size() == 1 ? listed.keys() : listed.keys().stream().filter(it -> holds(replica, it, context)).toList());
+    if (answers.isReached()) {
       onPage(context);
     }
   }
 
+  /** A replica for a greater N may have a copy that a move has left behind. */
+  private static boolean holds(NodeId replica, Key key, EventContext context) {
+    return context.ring().preferenceList(key.slot(), context.requirements().replicas(key)).contains(replica);
+  }
+
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    answers.onFailure(order.indexOf(replica));
-    if (answers.verdict() == Verdict.IMPOSSIBLE) {
-      finish(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), ""), context);
-    } else if (answers.verdict() == Verdict.PENDING) {
-      askNext(context);
+    answers.onFailure(replica);
+    if (answers.isPossible()) {
+      askNext(false, context);
+    } else {
+      finish(answers.tooFewAnswers(""), context);
     }
   }
 
@@ -112,7 +119,7 @@ public final class ScanCoordination extends Coordination {
   public void onWake(EventContext context) {
     if (context.now().steadyMillis() >= lateAtMillis) {
       lateAtMillis = Long.MAX_VALUE;
-      askNext(context);
+      askNext(true, context);
     }
   }
 
@@ -122,7 +129,7 @@ public final class ScanCoordination extends Coordination {
       conclude(context);
       return;
     }
-    finish(Refusals.readAnswers(Level.QUORUM, answers.required(), answers.successes(), within(context)), context);
+    finish(answers.tooFewAnswers(within(context)), context);
   }
 
   private void onPage(EventContext context) {
@@ -145,22 +152,19 @@ public final class ScanCoordination extends Coordination {
     return from.atCursor().compareTo(scan.from()) > 0;
   }
 
-  /** The next ranges whose slots have the same replicas, in slot order. */
-  @SuppressWarnings("ReferenceEquality")
-  private List<SlotRange> nextGroup(EventContext context) {
+  /** The next ranges whose slots have the same replicas for each N, in slot order. */
+  private List<SlotRange> nextGroup(Ring ring) {
     var ranges = new ArrayList<SlotRange>();
-    PreferenceList last = null;
+    int leader = -1;
     for (var range : scan.ranges()) {
       int first = Math.max(range.from(), from.slot());
-      for (int slot = first; slot <= range.to(); slot++) {
-        var list = context.ring().preferenceList(slot);
-        // Neighbours with the same nodes in the same order share their list.
-        if (list != last && last != null && !areSame(list.owned().nodes(), last.owned().nodes())) {
+      for (int slot = first; slot <= range.to(); slot = ring.endOfRun(slot)) {
+        leader = leader < 0 ? slot : leader;
+        if (!haveSameReplicas(leader, slot, ring)) {
           extend(ranges, first, slot - 1);
           groupEnd = new ScanPoint(slot, 0);
           return ranges;
         }
-        last = list;
       }
       extend(ranges, first, range.to());
     }
@@ -168,8 +172,15 @@ public final class ScanCoordination extends Coordination {
     return ranges;
   }
 
-  private static boolean areSame(List<NodeId> some, List<NodeId> others) {
-    return some.size() == others.size() && some.containsAll(others);
+  private boolean haveSameReplicas(int slot, int other, Ring ring) {
+    for (int i = 0; i < counts.size(); i++) {
+      var some = ring.preferenceList(slot, counts.get(i)).owned().nodes();
+      var others = ring.preferenceList(other, counts.get(i)).owned().nodes();
+      if (some.size() != others.size() || !some.containsAll(others)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static void extend(List<SlotRange> ranges, int first, int last) {
@@ -179,10 +190,9 @@ public final class ScanCoordination extends Coordination {
     }
   }
 
-  private void askNext(EventContext context) {
-    if (asked < order.live()) {
-      context.ask(this, order.at(asked++), new StoreStep.Scan(scan.database(), group, from, scan.limit()));
-    }
+  private void askNext(boolean isLate, EventContext context) {
+    answers.next(isLate)
+        .forEach(node -> context.ask(this, node, new StoreStep.Scan(scan.database(), group, from, scan.limit(), withHidden)));
   }
 
   private void conclude(EventContext context) {

@@ -5,6 +5,7 @@ import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -27,6 +28,8 @@ public interface EventContext {
   int format();
 
   CoordinatorConfig config();
+
+  Requirements requirements();
 
   /** Whether the node is up, as far as this coordinator knows. This node always is. */
   boolean isLive(NodeId node);
@@ -101,6 +104,9 @@ public interface EventContext {
 
   /** Starts a write so that it depends on no single other replica, if that is possible. */
   void write(Request.Write write, ReplyTarget target);
+
+  /** Starts a write that only this replica may stamp. So the replica holds it if it is acknowledged. */
+  void writeAt(NodeId replica, Request.Write write, ReplyTarget target);
 
   /** Starts the operation for the request with this node as its coordinator. */
   void openHere(Request.ToReplica request, ReplyTarget target);

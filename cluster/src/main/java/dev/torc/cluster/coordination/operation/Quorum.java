@@ -36,6 +36,9 @@ public final class Quorum {
   /** The replicas that count towards the level, but not towards the majority that it promises. */
   private long lostSynced;
 
+  /** The replicas that must be among the successes. */
+  private long needed;
+
   /** @param places of the replicas of which so many must succeed */
   private record Part(long places, int required) {}
 
@@ -102,7 +105,14 @@ public final class Quorum {
 
   /** The same requirement without any answer, for more places. */
   public Quorum again(int places) {
-    return new Quorum(required, places, next == 0 ? first(places) : owners, requiredNext, next, parts);
+    var again = new Quorum(required, places, next == 0 ? first(places) : owners, requiredNext, next, parts);
+    again.needed = needed;
+    return again;
+  }
+
+  /** The level is reached only with this replica. */
+  public void require(int replica) {
+    needed |= 1L << replica;
   }
 
   /** Adds one replica. While the slot is moving, it does not count. */
@@ -204,7 +214,8 @@ public final class Quorum {
         return false;
       }
     }
-    return isEnough(replicas, owners, required) && isEnough(replicas, next, requiredNext);
+    return (replicas & needed) == needed && isEnough(replicas, owners, required)
+        && isEnough(replicas, next, requiredNext);
   }
 
   private boolean isEnough(long replicas, long places, int least) {

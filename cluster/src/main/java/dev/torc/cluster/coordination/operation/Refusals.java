@@ -101,6 +101,12 @@ public final class Refusals {
         "no replica that answered" + within + " has the writes of the context");
   }
 
+  /** The replica that holds the elements of a session does not take part. */
+  public static Outcome noHolder() {
+    return new Outcome.Refused(Reason.READ_LEVEL,
+        "no replica that can be reached is known to hold the elements that the session has seen");
+  }
+
   /** No quorum has answered, and no other answer is known to be within the bound. */
   public static Outcome notYoungEnough(long maxStaleMillis, String within) {
     return new Outcome.Refused(Reason.READ_LEVEL,

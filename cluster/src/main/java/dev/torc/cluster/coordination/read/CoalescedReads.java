@@ -47,7 +47,7 @@ public final class CoalescedReads extends Coalescing<Request.Read> {
   private static ReadBound withoutContext(ReadBound bound) {
     return bound.after().isNothing() && bound.provesReaped() == 0
         ? bound
-        : new ReadBound(Context.NOTHING, bound.maxStaleMillis(), bound.latestOnly(), 0, bound.outlineAboveBytes());
+        : bound.covering(Context.NOTHING, 0);
   }
 
   @Override

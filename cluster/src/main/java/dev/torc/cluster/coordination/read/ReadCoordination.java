@@ -110,7 +110,8 @@ public final class ReadCoordination extends Coordination {
     super(target, read.terms().timeoutMillis());
     this.read = read;
     this.replicas = replicas;
-    this.order = ReplicaOrder.of(replicas, read.level(), context);
+    var usual = ReplicaOrder.of(replicas, read.level(), context);
+    this.order = read.bound().holder().isEmpty() ? usual : usual.from(read.bound().holder().get());
     this.majority = Level.QUORUM.required(replicas.owners());
     this.startedAt = context.now().steadyMillis();
     this.answers = Quorum.of(read.level(), order.nodes(),
@@ -142,6 +143,13 @@ public final class ReadCoordination extends Coordination {
     if (read.bound().after().greatestHlc() > context.furthestHlc()) {
       finish(Refusals.contextFromTheFuture(), context);
       return;
+    }
+    if (read.bound().holder().isPresent()) {
+      if (order.live() == 0 || !order.at(0).equals(read.bound().holder().get())) {
+        finish(Refusals.noHolder(), context);
+        return;
+      }
+      answers.require(0);
     }
     int missing = answers.isWithin(order.live()) ? 0 : Math.max(1, required - order.live());
     int available = missing > 0 && mayAskFallbacks() ? Fallbacks.live(read.key(), replicas, context) : 0;
@@ -535,10 +543,12 @@ public final class ReadCoordination extends Coordination {
         upToDate.onSuccess(i);
       }
     }
-    if (upToDate.verdict() != Verdict.REACHED && answers.required() > 1 && repairHidesElements()) {
+    boolean mustRepair = upToDate.verdict() != Verdict.REACHED
+        && (answers.required() > 1 || read.bound().holder().isPresent());
+    if (mustRepair && repairHidesElements()) {
       context.end(this);
       context.open(new WholeFirstCoordination(sameRead(context), merged.collectionType().orElseThrow(), target()));
-    } else if (upToDate.verdict() != Verdict.REACHED && answers.required() > 1) {
+    } else if (mustRepair) {
       repairBeforeAnswer(context);
     } else {
       conclude(context);

@@ -5,9 +5,9 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.Outlines;
 import dev.torc.protocol.collection.ValueType;
 
 /**
@@ -29,7 +29,9 @@ final class WholeFirstCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    context.open(new Request.Read(read.key(), read.terms(), ReadBound.NONE, new Selected.Page(type, 0, MOST)),
+    context.open(
+        new Request.Read(read.key(), read.terms(), read.bound().outlining(Outlines.WHOLE),
+            new Selected.Page(type, 0, MOST)),
         new ReplyTarget.Part(this));
   }
 

@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
@@ -27,7 +26,7 @@ final class CoverCoordination extends CompositeCoordination {
   @Override
   public void start(EventContext context) {
     var level = write.level().countsHints() ? Level.SLOPPY : Level.QUORUM;
-    context.open(new Request.Read(write.key(), write.terms().at(level), ReadBound.NONE).withoutValues(),
+    context.open(write.readAt(level),
         new ReplyTarget.Part(this));
   }
 

@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
@@ -25,7 +24,7 @@ public final class KeepExpiryCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    context.open(new Request.Read(write.key(), write.terms().at(readLevel(write)), ReadBound.NONE).withoutValues(),
+    context.open(write.readAt(readLevel(write)),
         new ReplyTarget.Part(this));
   }
 

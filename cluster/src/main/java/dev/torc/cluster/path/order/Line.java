@@ -5,7 +5,6 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.Caller;
 import dev.torc.cluster.path.port.CommandScope;
@@ -137,10 +136,10 @@ public final class Line extends CommandScope {
 
     private boolean isWaiting() { return work != null && !isSent && !hasLeft; }
 
-    /** A request has one level, and teaches one session. */
+    /** A request has one choice of levels, and teaches one session. */
     @SuppressWarnings("ReferenceEquality")
     private boolean goesWith(Place first) {
-      return !goesAlone && !first.goesAlone && work.level().equals(first.work.level())
+      return !goesAlone && !first.goesAlone && work.levels().equals(first.work.levels())
           && by.writes() == first.by.writes() && by.session().equals(first.by.session());
     }
 
@@ -251,9 +250,10 @@ public final class Line extends CommandScope {
     }
     var by = sent.getFirst().by;
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
-        sender.requests.levels().policies().events(), programs, texts, sent.size() > 1 ? awaited(keys) : List.of());
+        sender.requests.requirements().policies().events(), programs, texts,
+        sent.size() > 1 ? awaited(keys) : List.of());
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
-        Terms.of(sent.getFirst().work.level()), onlyReads, by.session().isPresent()), callsScripts, by,
+        sent.getFirst().work.levels(), 0, onlyReads, by.session().isPresent()), callsScripts, by,
         outcome -> onOutcome(sent, outcome));
   }
 

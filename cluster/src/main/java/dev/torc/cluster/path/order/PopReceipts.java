@@ -1,10 +1,10 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.port.Witnesses;
@@ -20,7 +20,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.ListCommand;
-import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespVersion;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -154,10 +153,11 @@ public final class PopReceipts {
   private void runOnce(Receipt command, Consumer<ProgramResult> then) {
     var program = new Program(RespVersion.RESP2, command.database, Program.UNRESTRICTED,
         new Program.Words(command.words));
-    var request = new ProgramRequest(loop.wallMicros(), loop.random().nextLong(), requests.levels().policies().events(),
+    var request = new ProgramRequest(loop.wallMicros(), loop.random().nextLong(),
+        requests.requirements().policies().events(),
         List.of(program), Collections.emptyMap(), List.of());
     requests.ask(
-        new Request.Ordered(command.keys().stream().distinct().toList(), request.encoded(), Terms.of(Level.QUORUM),
+        new Request.Ordered(command.keys().stream().distinct().toList(), request.encoded(), ChosenLevels.MAJORITY, 0,
             false, false),
         ConnectionTerms.fresh(KeyEvents.NO_CLIENT)
             .withRequestId(new RequestId(command.id, command.deadlineMillis, true)),

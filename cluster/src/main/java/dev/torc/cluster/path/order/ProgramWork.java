@@ -1,9 +1,9 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
-import dev.torc.protocol.command.option.Level;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,13 +15,13 @@ import java.util.Map;
  * @param keys the declared ones
  * @param texts of the scripts and libraries that it calls, by their SHA-1
  * @param onlyReads whether it certainly writes nothing but what has expired
- * @param level QUORUM, unless a key needs more replicas
+ * @param levels {@link ChosenLevels#MAJORITY}, unless a key may need more replicas
  */
 public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
-    Level level) {
+    ChosenLevels levels) {
   /** Another program of the same command. */
   public ProgramWork with(Program.Work other) {
-    return new ProgramWork(other, keys, texts, onlyReads, level);
+    return new ProgramWork(other, keys, texts, onlyReads, levels);
   }
 
   /** Whether it may use keys that it has not declared. */

@@ -1,6 +1,7 @@
 package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.path.port.CommandMemory;
 import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.Session;
@@ -54,6 +55,10 @@ public record ConnectionTerms(long line, int database, Optional<Level> read, Opt
   /** The level for reads. It may come from READONLY. */
   public Optional<Level> readLevel() {
     return read.isPresent() || !readOnly ? read : ONE;
+  }
+
+  public ChosenLevels levels() {
+    return read.isEmpty() && write.isEmpty() && !readOnly ? ChosenLevels.NONE : ChosenLevels.of(readLevel(), write);
   }
 
   public ConnectionTerms withLevels(Optional<Level> newRead, Optional<Level> newWrite) {

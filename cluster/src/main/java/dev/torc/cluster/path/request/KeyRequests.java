@@ -2,6 +2,7 @@ package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
@@ -13,6 +14,8 @@ import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.port.ReadSizes;
 import dev.torc.cluster.path.port.Requests;
+import dev.torc.cluster.requirement.Requirement;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.session.RecentWrites;
@@ -24,14 +27,13 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.Dot;
-import dev.torc.cluster.version.VersionVector;
+import dev.torc.cluster.version.ElementWrite;
 import dev.torc.protocol.Bytes;
+import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.option.Expiry;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
@@ -42,15 +44,18 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * Sends requests about single keys, with the terms that hold for the key and the connection. From the outcomes it
- * records the sizes of values and the writes of the connection. There is one for each event loop.
+ * Makes the requests of a client, and sends them. Each gets the {@link Requirement} of its key and its
+ * {@link Prerequisites} here. From the outcomes it records the sizes of values, the writes of the connection, and what
+ * its session has seen. There is one for each event loop.
  */
 public final class KeyRequests {
-  private static final ReadBound LATEST = new ReadBound(Context.NOTHING, ReadBound.ANY_AGE, true);
+  private static final ReadBound LATEST = ReadBound.of(true);
+  private static final ReadBound WITH_SIBLINGS = ReadBound.of(false);
 
   private final Requests shell;
   private final ReadSizes sizes;
-  private final Levels levels;
+  private final Requirements requirements;
+  private final Prerequisites prerequisites = new Prerequisites(this);
   private final Supplier<Ring> ring;
   private final Loop loop;
   /** The age from which a deletion may have been reaped, by any clock of the cluster. */
@@ -61,7 +66,8 @@ public final class KeyRequests {
    * @param graceMillis the age from which deletions are reaped; half of it is more than clocks may differ
    * @param events receives what the requests have done to keys
    */
-  public KeyRequests(Loop loop, Requests shell, ReadSizes sizes, Levels levels, Supplier<Ring> ring, long graceMillis,
+  public KeyRequests(Loop loop, Requests shell, ReadSizes sizes, Requirements requirements, Supplier<Ring> ring,
+      long graceMillis,
       KeyEvents events) {
     this.events = events;
     this.loop = loop;
@@ -69,7 +75,7 @@ public final class KeyRequests {
     this.shell = shell;
     this.ring = ring;
     this.sizes = sizes;
-    this.levels = levels;
+    this.requirements = requirements;
   }
 
   /** The {@link dev.torc.cluster.message.Format} of the cluster. */
@@ -86,8 +92,41 @@ public final class KeyRequests {
     return events;
   }
 
-  public Levels levels() {
-    return levels;
+  public Requirements requirements() {
+    return requirements;
+  }
+
+  public Requirement requirement(Bytes key, ConnectionTerms by) {
+    return requirements.of(key, by.levels());
+  }
+
+  /**
+   * The terms of a request that may name its own.
+   *
+   * @param timeoutMillis 0 for the configured one
+   */
+  public Terms terms(Terms otherwise, Optional<Level> asked, long timeoutMillis) {
+    return new Terms(asked.orElse(otherwise.level()), otherwise.replicas(),
+        Math.min(timeoutMillis, requirements.maxTimeoutMillis()));
+  }
+
+  /**
+   * The levels that an ordered request takes to its executor. They are {@link ChosenLevels#MAJORITY} if no key needs
+   * more, so that the executor resolves none, and the commands of a pipeline share a request.
+   *
+   * @param usesAnyKey whether it may use keys that it does not name
+   */
+  public ChosenLevels orderedLevels(ChosenLevels chosen, List<Key> keys, boolean onlyReads, boolean usesAnyKey) {
+    boolean exceeds = requirements.mayExceedMajority(chosen)
+        && (usesAnyKey || keys.stream().anyMatch(key -> exceedsMajority(key, chosen, onlyReads)));
+    return !exceeds ? ChosenLevels.MAJORITY : onlyReads ? chosen.withWrite(Level.QUORUM) : chosen;
+  }
+
+  private boolean exceedsMajority(Key key, ChosenLevels chosen, boolean onlyReads) {
+    var requirement = requirements.of(key.bytes(), chosen);
+    int owners = replicas(requirement.read());
+    return (!chosen.isBlind() && !Level.QUORUM.equals(requirement.orderedRead(owners)))
+        || (!onlyReads && !Level.QUORUM.equals(requirement.orderedWrite(owners)));
   }
 
   public Loop loop() {
@@ -115,7 +154,11 @@ public final class KeyRequests {
   }
 
   public List<NodeId> replicasOf(Key key) {
-    return ring.get().preferenceList(key.slot(), levels.strong(key.bytes()).replicas()).nodes();
+    return ring.get().preferenceList(key.slot(), requirements.replicas(key)).nodes();
+  }
+
+  public Ring ring() {
+    return ring.get();
   }
 
   public void onMergedWithoutMajority() {
@@ -127,8 +170,8 @@ public final class KeyRequests {
   }
 
   public Request.Read read(Bytes key, ConnectionTerms by) {
-    var read = new Request.Read(by.key(key), levels.read(key, by), levels.latestOnly(key) ? LATEST : ReadBound.NONE);
-    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+    var requirement = requirement(key, by);
+    return inSession(new Request.Read(by.key(key), requirement.read(), bound(requirement)), by);
   }
 
   /**
@@ -136,19 +179,37 @@ public final class KeyRequests {
    * @param maxStaleMillis the greatest age of the answer, or {@link ReadBound#ANY_AGE}
    */
   public Request.Read read(Bytes key, Terms terms, Context after, long maxStaleMillis, ConnectionTerms by) {
-    var bound = new ReadBound(after, maxStaleMillis, levels.latestOnly(key));
-    var read = new Request.Read(by.key(key), terms, bound);
-    return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+    var bound = new ReadBound(after, maxStaleMillis, requirement(key, by).latestOnly());
+    return inSession(new Request.Read(by.key(key), terms, bound), by);
   }
 
   public Request.Read read(Key key, Terms terms, Selected selected, ConnectionTerms by) {
-    var read = new Request.Read(key, terms, ReadBound.NONE, selected);
+    return inSession(new Request.Read(key, terms, bound(requirement(key.bytes(), by)), selected), by);
+  }
+
+  private static ReadBound bound(Requirement requirement) {
+    return requirement.latestOnly() ? LATEST : WITH_SIBLINGS;
+  }
+
+  private Request.Read inSession(Request.Read read, ConnectionTerms by) {
     return by.session().isEmpty() ? read : rules(by.session().get()).read(read);
+  }
+
+  /** A write of elements reads them first, and that read follows the session. */
+  public Request.WriteElements writeElements(Key key, ValueType type, List<ElementWrite> writes, boolean replaces,
+      Terms terms, ConnectionTerms by) {
+    return new Request.WriteElements(key, type, writes, replaces, terms, read(key, terms, Selected.NONE, by).bound());
+  }
+
+  public Request.Swap swap(Bytes name, Context expected, Content content, boolean keepsExpiry, ConnectionTerms by) {
+    var key = by.key(name);
+    return new Request.Swap(key, expected, content, keepsExpiry,
+        orderedLevels(by.levels(), List.of(key), false, false));
   }
 
   /** The client learns nothing but that the write was applied. */
   public Request put(Bytes key, Content content, boolean keepsExpiry, ConnectionTerms by) {
-    return write(by.key(key), content, keepsExpiry, Optional.empty(), levels.write(key, by), true, by);
+    return write(by.key(key), content, keepsExpiry, Optional.empty(), requirement(key, by).write(), true, by);
   }
 
   /** At level STRONG the write is ordered, and the context is not used. */
@@ -158,7 +219,7 @@ public final class KeyRequests {
   }
 
   public Request delete(Bytes key, ConnectionTerms by) {
-    return delete(key, Optional.empty(), levels.write(key, by), by);
+    return delete(key, Optional.empty(), requirement(key, by).write(), by);
   }
 
   public Request delete(Bytes key, Optional<Context> after, Terms terms, ConnectionTerms by) {
@@ -173,7 +234,7 @@ public final class KeyRequests {
   }
 
   private Causality causality(Key key, Optional<Context> after, ConnectionTerms by) {
-    boolean latestOnly = levels.latestOnly(key.bytes());
+    boolean latestOnly = requirement(key.bytes(), by).latestOnly();
     if (!latestOnly && after.isEmpty() && by.session().isEmpty()) {
       return Causality.BLIND;
     }
@@ -182,7 +243,7 @@ public final class KeyRequests {
 
   /** An increment of a counter that merges. */
   public Request add(Bytes key, long number, ConnectionTerms by) {
-    return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, levels.write(key, by),
+    return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, requirement(key, by).write(),
         by.line());
   }
 
@@ -196,62 +257,13 @@ public final class KeyRequests {
     ask(request, false, by, then);
   }
 
-  /**
-   * An ordered request asks a majority and takes no context. So it could miss a write of its client, or rank below it.
-   * Reads first bring such writes to a majority.
-   *
-   * @param usesAnyKey whether the request may use keys that it does not name
-   */
+  /** @param usesAnyKey whether the request may use keys that it does not name */
   public void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
-    if (!mayLackMajority(by)) {
-      askNow(request, usesAnyKey, by, then);
-      return;
-    }
-    var named = SessionRules.orderedKeys(request);
-    var reads = readsBefore(named, usesAnyKey, by);
-    var error = new Outcome[1];
-    new InParts(reads, sender(by), sizes, (outcome, place) -> {
-      var key = reads.get(place).key();
-      if (!OutcomeReplies.isError(outcome)) {
-        by.writes().onMajority(key, ((Outcome.Found) outcome).record().version());
-      } else if (named.contains(key)) {
-        error[0] = outcome;
-      }
-    }, () -> {
-      if (error[0] == null) {
-        askNow(request, usesAnyKey, by, then);
-      } else {
-        then.accept(error[0]);
-      }
-    }).send();
+    prerequisites.ask(request, usesAnyKey, by, then);
   }
 
-  private static boolean mayLackMajority(ConnectionTerms by) {
-    return by.session().isPresent() || by.writes().hasWeak();
-  }
-
-  private List<Request.Read> readsBefore(List<Key> named, boolean usesAnyKey, ConnectionTerms by) {
-    if (named.isEmpty() && !usesAnyKey) {
-      return List.of();
-    }
-    var weak = by.writes().weak(Hlc.atMillis(loop.wallMillis() - levels.maxTimeoutMillis()));
-    var keys = new LinkedHashSet<>(named);
-    if (usesAnyKey) {
-      keys.addAll(weak.keySet());
-    }
-    var reads = new ArrayList<Request.Read>();
-    for (var key : keys) {
-      var terms = levels.strong(key.bytes()).at(Level.QUORUM);
-      by.session().flatMap(session -> rules(session).before(key, terms)).ifPresent(reads::add);
-      if (weak.containsKey(key)) {
-        var written = Context.of(VersionVector.of(weak.get(key)));
-        reads.add(new Request.Read(key, terms, new ReadBound(written, ReadBound.ANY_AGE, false)).withoutValues());
-      }
-    }
-    return reads;
-  }
-
-  private void askNow(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+  /** Without the prerequisites. */
+  void askNow(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
     followSession(by);
     shell.request(by.requestId().isPresent() ? by.requestId().get().attachTo(request) : request, outcome -> {
       teachSession(request, outcome, by);
@@ -303,7 +315,7 @@ public final class KeyRequests {
 
   private void sendEach(List<? extends Request> requests, ConnectionTerms by, ObjIntConsumer<Outcome> each,
       Action end) {
-    if (mayLackMajority(by) && requests.stream().anyMatch(request -> !SessionRules.orderedKeys(request).isEmpty())) {
+    if (requests.stream().anyMatch(request -> prerequisites.concern(request, by))) {
       new InParts(requests, (part, outcomes) -> IntStream.range(0, part.size())
           .forEach(place -> ask(part.get(place), by, outcome -> outcomes.accept(outcome, place))), sizes, each, end)
           .send();
@@ -314,6 +326,11 @@ public final class KeyRequests {
       invalidate(requests.get(place), outcome, false, by);
       each.accept(outcome, place);
     }, end).send();
+  }
+
+  /** For the steps of the prerequisites. Only the session learns from them. */
+  void sendInParts(List<? extends Request> steps, ConnectionTerms by, ObjIntConsumer<Outcome> each, Action end) {
+    new InParts(steps, sender(by), sizes, each, end).send();
   }
 
   private BiConsumer<List<? extends Request>, ObjIntConsumer<Outcome>> sender(ConnectionTerms by) {
@@ -339,9 +356,16 @@ public final class KeyRequests {
     }
   }
 
-  private SessionRules rules(Session session) {
-    return new SessionRules(session, members(), ring.get().replicas(),
-        Hlc.atMillis(loop.wallMillis() - reapedAfterMillis));
+  SessionRules rules(Session session) {
+    return new SessionRules(session, members(), ring.get().replicas(), reapableHlc());
+  }
+
+  boolean mayBeReaped(Context context) {
+    return context.greatestHlc() < reapableHlc();
+  }
+
+  private long reapableHlc() {
+    return Hlc.atMillis(loop.wallMillis() - reapedAfterMillis);
   }
 
   /** A client does not know the result of an uncertain write, nor that its read has removed an expired key. */
@@ -371,7 +395,10 @@ public final class KeyRequests {
     } else if (outcome instanceof Outcome.Incremented changed && request instanceof Request.Write increment) {
       onWritten(increment.key(), increment.terms(), changed.version().greatest(), changed.replicas(), writes);
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
-      writes.wrote(swap.key(), swapped.context().version().greatest(), Level.QUORUM.required(replicas(swap.terms())));
+      writes.wrote(swap.key(), swapped.context().version().greatest(),
+          Level.QUORUM.required(replicas(requirements.of(swap.key().bytes(), swap.levels()).write())));
+    } else if (request instanceof Request.Flush || request instanceof Request.Publish) {
+      writes.wroteMany(Level.QUORUM.required(Math.min(ring.get().replicas(), members())));
     }
   }
 

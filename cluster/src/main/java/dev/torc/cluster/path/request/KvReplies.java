@@ -2,6 +2,7 @@ package dev.torc.cluster.path.request;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -45,14 +46,16 @@ public final class KvReplies {
   }
 
   /** The same for a field of a hash. Its context is not one of the key. */
-  public static RespValue field(Key key, Bytes id, Level level, Outcome.Found found, long now) {
+  public static RespValue field(Request.Read read, Bytes id, Outcome.Found found, long now) {
     var record = found.record();
     if (record.isOfOtherType(ValueType.HASH, now)) {
       return RespValue.error(Errors.WRONG_TYPE);
     }
     var deleted = record.deleted(now);
-    return found(key.element(id), record.element(id).collapse(deleted), record.find(id, deleted, now), now, level,
-        found);
+    var value = record.find(id, deleted, now);
+    var field = record.element(id).collapse(deleted);
+    var shown = read.bound().latestOnly() ? new StoredRecord(field.version(), value.stream().toList()) : field;
+    return found(read.key().element(id), shown, value, now, read.level(), found);
   }
 
   private static RespValue found(Key key, StoredRecord record, Optional<Sibling> value, long now, Level level,

@@ -48,6 +48,13 @@ public final class OutcomeReplies {
     return error instanceof Outcome.Refused refused ? text(refused) : ((Outcome.Uncertain) error).detail();
   }
 
+  /** The error of a read that a write has needed. */
+  public static Outcome ofWrite(Outcome error) {
+    return error instanceof Outcome.Refused refused && refused.reason() == Outcome.Reason.READ_LEVEL
+        ? new Outcome.Refused(Outcome.Reason.WRITE_LEVEL, refused.detail())
+        : error;
+  }
+
   public static boolean isError(Outcome outcome) {
     return outcome instanceof Outcome.Refused || outcome instanceof Outcome.Uncertain;
   }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.PeerMessage;
@@ -44,7 +45,7 @@ class CoalescedWriteTranscriptTest extends Transcript {
   void aLaterDeletionDoesNotPassTheWritesThatWait() {
     ask(1, plain("a"));
     ask(2, plain("b"));
-    var deletion = new Request.Write(KEY, Content.TOMBSTONE, false, Causality.BLIND, Terms.of(Level.QUORUM), LINE);
+    var deletion = new Request.Write(KEY, Content.TOMBSTONE, false, Causality.BLIND, Asked.terms(Level.QUORUM), LINE);
     says(ask(3, deletion), store(4, put("b")),
         store(6, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0)));
   }
@@ -53,7 +54,7 @@ class CoalescedWriteTranscriptTest extends Transcript {
   void aPeersDeletionStartsTheWritesThatWait() {
     ask(1, plain("a"));
     ask(2, plain("b"));
-    var deletion = Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM);
+    var deletion = Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM);
     var effects = coordinator.onPeerMessage(0, new PeerMessage.Forward(9, now.wallMillis() + TIMEOUT, 0, deletion),
         now);
     says(effects, store(4, put("b")), store(6, new StoreStep.Put(KEY, Content.TOMBSTONE, Causality.BLIND, 0)));
@@ -70,7 +71,7 @@ class CoalescedWriteTranscriptTest extends Transcript {
   @Test
   void writesOfOtherTermsAreNotReplaced() {
     ask(1, plain("a"));
-    says(ask(2, plain("b", Terms.of(Level.ALL))), store(3, put("b")));
+    says(ask(2, plain("b", Asked.terms(Level.ALL))), store(3, put("b")));
     says(ask(3, plain("c", new Terms(Level.QUORUM, 0, TIMEOUT))), store(5, put("c")));
   }
 
@@ -154,7 +155,7 @@ class CoalescedWriteTranscriptTest extends Transcript {
   }
 
   private static Request.Write plain(String value) {
-    return plain(value, Terms.of(Level.QUORUM));
+    return plain(value, Asked.terms(Level.QUORUM));
   }
 
   private static Request.Write plain(String value, Terms terms) {

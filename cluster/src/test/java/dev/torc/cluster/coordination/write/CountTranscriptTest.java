@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.storage.MemoryReplicaStore;
@@ -95,7 +96,7 @@ class CountTranscriptTest extends Transcript {
   }
 
   private static Request.Write add() {
-    return Request.Write.blind(KEY, PLUS_2, Level.QUORUM);
+    return Asked.write(KEY, PLUS_2, Level.QUORUM);
   }
 
   private static StoreStep putAdd() {

@@ -2,10 +2,10 @@ package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
@@ -74,7 +74,7 @@ class ForwardTranscriptTest extends Transcript {
   /** At another replica, it could be applied before an earlier write. */
   @Test
   void oneOfSeveralOpenWritesOfAKeyIsNotRetried() {
-    var write = new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Terms.of(Level.QUORUM), 5);
+    var write = new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Asked.terms(Level.QUORUM), 5);
     ask(write);
     ask(write);
     var full = new Outcome.Refused(Reason.DISK, "full");

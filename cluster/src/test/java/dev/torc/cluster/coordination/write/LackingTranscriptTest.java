@@ -2,9 +2,9 @@ package dev.torc.cluster.coordination.write;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Causality;
@@ -35,7 +35,7 @@ class LackingTranscriptTest extends Transcript {
   void aWriteWithAContextIsCoordinatedHere() {
     var causality = Causality.after(Context.NOTHING);
     var content = Content.of(Bytes.of("v"));
-    says(ask(new Request.Write(KEY, content, false, causality, Terms.of(Level.QUORUM))),
+    says(ask(new Request.Write(KEY, content, false, causality, Asked.terms(Level.QUORUM))),
         store(1, new StoreStep.Put(KEY, content, causality, 0)));
   }
 

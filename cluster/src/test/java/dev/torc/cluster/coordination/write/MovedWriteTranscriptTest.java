@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
@@ -86,7 +86,7 @@ class MovedWriteTranscriptTest extends Transcript {
 
   @Test
   void aFormerReplicaIsNoFallbackWhileAllOwnersAreLive() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.SLOPPY)));
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.SLOPPY)));
     stores(2, held(StoredRecord.EMPTY));
     coordinator.onRing(AFTER, now);
     answers(3, held(StoredRecord.EMPTY));
@@ -97,7 +97,7 @@ class MovedWriteTranscriptTest extends Transcript {
 
   @Test
   void atAQuorumAFormerReplicaIsNoFallbackForAnOwnerThatIsDown() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.QUORUM)));
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.QUORUM)));
     stores(2, held(StoredRecord.EMPTY));
     coordinator.onRing(AFTER, now);
     answers(3, held(StoredRecord.EMPTY));

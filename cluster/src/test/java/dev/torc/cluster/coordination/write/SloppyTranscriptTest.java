@@ -7,6 +7,7 @@ import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
 import dev.torc.cluster.effect.SingleEffects;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.ReadBound;
@@ -240,7 +241,7 @@ class SloppyTranscriptTest extends Transcript {
   void whileAllReplicasAreUpASessionFirstWaitsForItsWrite() {
     live(SECOND, THIRD, FOURTH, FIFTH);
     var bound = new ReadBound(Context.of(MINE.version()), ReadBound.ANY_AGE, false);
-    ask(new Request.Read(KEY, Terms.of(Level.SLOPPY), bound));
+    ask(new Request.Read(KEY, Asked.terms(Level.SLOPPY), bound));
     stores(1, held(NOTHING));
     says(answers(2, held(NOTHING)), send(THIRD, 3, fetchIfSmall()));
     now = now.plus(500);
@@ -252,7 +253,7 @@ class SloppyTranscriptTest extends Transcript {
   void aSessionFindsItsWriteAtAFallback() {
     live(SECOND, FOURTH, FIFTH);
     var bound = new ReadBound(Context.of(MINE.version()), ReadBound.ANY_AGE, false);
-    ask(new Request.Read(KEY, Terms.of(Level.SLOPPY), bound));
+    ask(new Request.Read(KEY, Asked.terms(Level.SLOPPY), bound));
     stores(1, held(NOTHING));
     says(answers(2, held(NOTHING)), send(FOURTH, 3, fetchKept(LARGE)), send(FIFTH, 4, fetchKept(LARGE)));
     says(answers(4, held(MINE)), announce(Event.REPAIRED_BEFORE_ANSWER), store(5, merge(MINE)),

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.storage.MemoryReplicaStore;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
@@ -101,7 +101,7 @@ class WriteBesideBatchTest extends Transcript {
     var older = record("older", 7, Hlc.atMillis(WALL + 300));
     holds(other, older);
     ask(new Request.Write(KEY, Content.of(Bytes.of("v")), false, new Causality(Optional.empty(), Context.NOTHING, true),
-        Terms.of(Level.QUORUM)));
+        Asked.terms(Level.QUORUM)));
     holds(own, MINE.merge(older).latestOnly());
     finish(stores(1, stored(MINE)));
     assertThat(other.records().get(KEY).latest().orElseThrow().content().value()).isEqualTo(Bytes.of("v"));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.coordination.Transcript;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.message.Request;
@@ -264,7 +265,7 @@ class WriteTranscriptTest extends Transcript {
 
   @Test
   void theLatestEarlierValueDecidesWhetherTheKeyExisted() {
-    ask(Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    ask(Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
     var deleted = NOTHING.update(NOTHING.version(), MINE.latest().orElseThrow().dot(), Content.TOMBSTONE);
     var dot = deleted.latest().orElseThrow().dot();
     stores(1, new StoreAnswer.Stored(dot, deleted, new Before(3, 9, false)));
@@ -274,7 +275,7 @@ class WriteTranscriptTest extends Transcript {
 
   @Test
   void anOlderValueBehindATombstoneDidNotExist() {
-    ask(Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    ask(Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
     var dot = MINE.latest().orElseThrow().dot();
     stores(1, new StoreAnswer.Stored(dot, MINE, new Before(5, 9, false)));
     says(answers(2, new StoreAnswer.Merged(new Before(4, 8, true))),
@@ -286,7 +287,7 @@ class WriteTranscriptTest extends Transcript {
     var value = Content.of(Bytes.of("v"));
     long expiry = now.wallMillis() + 60_000;
     var old = NOTHING.update(NOTHING.version(), MINE.latest().orElseThrow().dot(), Content.of(Bytes.of("o"), expiry));
-    says(ask(new Request.Write(KEY, value, true, Causality.BLIND, Terms.of(Level.QUORUM))),
+    says(ask(new Request.Write(KEY, value, true, Causality.BLIND, Asked.terms(Level.QUORUM))),
         store(2, outlining(fetch())),
         send(others(0), 3, outlining(fetchIfSmall())));
     stores(2, held(old));
@@ -297,7 +298,7 @@ class WriteTranscriptTest extends Transcript {
 
   @Test
   void withoutAReadQuorumNoExpiryIsKeptAndNothingWritten() {
-    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Terms.of(Level.QUORUM)));
+    ask(new Request.Write(KEY, Content.of(Bytes.of("v")), true, Causality.BLIND, Asked.terms(Level.QUORUM)));
     says(timeOut(), announce(Effect.Event.ASKED_MORE), send(others(1), 4, outlining(fetchIfSmall())),
         reply(new Outcome.Refused(Reason.READ_LEVEL,
             "read level quorum needs 2 replicas, 0 answered in 1000 ms")));

@@ -5,6 +5,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.policy.ReplicaCounts;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
@@ -126,6 +127,10 @@ public final class SimCluster {
   /** All nodes have the same policies. */
   public PolicyTable policies() {
     return policies;
+  }
+
+  Requirements requirements() {
+    return new Requirements(Level.SLOPPY, Level.SLOPPY, mutant().config().maxTimeoutMillis(), this::policies);
   }
 
   /** No node has started yet. */

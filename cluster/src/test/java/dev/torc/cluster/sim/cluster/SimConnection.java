@@ -14,7 +14,6 @@ import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.Identity;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.policy.Policy;
@@ -73,8 +72,7 @@ public final class SimConnection implements Caller {
     this.loop = new KernelLoop(cluster.kernel(), node::moment, cluster.kernel().split(), node.process());
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
-    var levels = new Levels(Level.SLOPPY, Level.SLOPPY, cluster.mutant().config().maxTimeoutMillis(),
-        cluster::policies);
+    var levels = cluster.requirements();
     var ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
         waiters);
     this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);

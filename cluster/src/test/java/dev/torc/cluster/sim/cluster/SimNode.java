@@ -239,7 +239,7 @@ public final class SimNode {
         cluster.mutant().ids(cluster.kernel().split()));
     coordinator.onSlots(disk.store()::isCatchingUp);
     cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
-    coordinator.executor().onPolicies(cluster::replicasOf);
+    coordinator.onPolicies(cluster.requirements());
     coordinator.onFormat(Format.CURRENT);
     return new Loop(number, coordinator, clock);
   }

@@ -2,9 +2,9 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.commands.keyspace.Keyspace;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramHost;
@@ -19,7 +19,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
-import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.FunctionLibrary;
@@ -123,7 +122,7 @@ public final class SimPrograms {
   public static Request.Ordered request(long number, List<Program> programs) {
     var keys = programs.stream().flatMap(it -> keys(it.work())).distinct().map(Key::of).toList();
     return new Request.Ordered(keys, new ProgramRequest(0, number, EventClasses.NONE, programs).encoded(),
-        Terms.of(Level.QUORUM), programs.stream().allMatch(it -> onlyReads(it.work())), false);
+        ChosenLevels.MAJORITY, 0, programs.stream().allMatch(it -> onlyReads(it.work())), false);
   }
 
   public static Program program(String line) {

@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.operator;
 
 import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -71,15 +71,15 @@ final class Client {
     int key = deletes ? written.remove((int) site.kernel.between(0, written.size() - 1)) : keys++;
     if (deletes) {
       // The context covers the value also at a coordinator that lacks it.
-      node.replica.ask(new Request.Read(Site.key(key), Level.QUORUM), found -> site.kernel.after(0, () -> {
+      node.replica.ask(Asked.read(Site.key(key), Level.QUORUM), found -> site.kernel.after(0, () -> {
         if (node.runs() && found instanceof Outcome.Found it && !it.record().isEmpty()) {
           node.replica.ask(new Request.Write(Site.key(key), Content.TOMBSTONE, false,
               Causality.after(Context.of(it.record().version())),
-              Terms.of(Level.QUORUM), Request.Write.NO_LINE, List.of()), outcome -> note(outcome, deleted, key));
+              Asked.terms(Level.QUORUM), Request.Write.NO_LINE, List.of()), outcome -> note(outcome, deleted, key));
         }
       }));
     } else {
-      node.replica.ask(Request.Write.blind(Site.key(key), Content.of(Bytes.of("value")), Level.QUORUM),
+      node.replica.ask(Asked.write(Site.key(key), Content.of(Bytes.of("value")), Level.QUORUM),
           outcome -> note(outcome, isFirst ? written : new ArrayList<>(), key));
     }
   }
@@ -93,7 +93,7 @@ final class Client {
 
   private void read(Node node, int key, Runnable answered) {
     boolean wasDeleted = deleted.contains(key);
-    node.replica.ask(new Request.Read(Site.key(key), Level.QUORUM), outcome -> {
+    node.replica.ask(Asked.read(Site.key(key), Level.QUORUM), outcome -> {
       if (outcome instanceof Outcome.Found found) {
         site.count("read");
         answered.run();

@@ -3,10 +3,9 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -50,7 +49,7 @@ class CollectionBesideDeletionTest {
     part(true);
     write(OTHER, "a", "1", Level.QUORUM);
     part(false);
-    ask(APART, Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    ask(APART, Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
     return fields();
   }
 
@@ -72,10 +71,10 @@ class CollectionBesideDeletionTest {
     write(OTHER, "a", "1", Level.QUORUM);
     cluster.network().cut(OTHER, 2);
     cluster.network().cut(2, OTHER);
-    ask(OTHER, Request.Write.blind(KEY, Content.TOMBSTONE, Level.ONE));
+    ask(OTHER, Asked.write(KEY, Content.TOMBSTONE, Level.ONE));
     cluster.network().mend(APART, OTHER);
     cluster.network().mend(OTHER, APART);
-    ask(APART, Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    ask(APART, Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
     part(false);
     assertThat(fields()).isEmpty();
   }
@@ -86,7 +85,7 @@ class CollectionBesideDeletionTest {
     write(OTHER, "a", "1", Level.ALL);
     part(true);
     write(APART, "b", "2", Level.ONE);
-    ask(OTHER, Request.Write.blind(KEY, Content.TOMBSTONE, Level.QUORUM));
+    ask(OTHER, Asked.write(KEY, Content.TOMBSTONE, Level.QUORUM));
     part(false);
     pass(SETTLE_MILLIS);
     assertThat(fields()).containsExactly("b=2");
@@ -125,12 +124,12 @@ class CollectionBesideDeletionTest {
   private void write(int node, String field, String value, Level level) {
     var content = value == null ? Content.TOMBSTONE : Content.of(Bytes.of(value));
     ask(node, new Request.WriteElements(KEY, ValueType.HASH, List.of(new ElementWrite(id(field), content)), false,
-        Terms.of(level)));
+        Asked.terms(level), Asked.ANY_ANSWER));
   }
 
   /** What a client reads through a third node. */
   private List<String> fields() {
-    var read = new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE,
+    var read = new Request.Read(KEY, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER,
         new Selected.Ids(Stream.of("a", "b").map(CollectionBesideDeletionTest::id).toList()));
     var record = ((Outcome.Found) ask(2, read)).record();
     long wall = cluster.node(2).moment().wallMillis();

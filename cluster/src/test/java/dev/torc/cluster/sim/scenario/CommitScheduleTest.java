@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.commit.batch.Proposal;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
@@ -121,7 +121,7 @@ class CommitScheduleTest {
     var ends = test.hold(BatchStep.End.class, Schedule.ANY);
     test.send(executor, "INCR k").outcome();
     var reads = IntStream.range(1, SimConfig.MAX_OPEN).mapToObj(i -> test.send(second,
-        new Request.Read(Schedule.key("k"), new Terms(Level.ALL, 0, 10_000 + i), ReadBound.NONE))).toList();
+        new Request.Read(Schedule.key("k"), new Terms(Level.ALL, 0, 10_000 + i), Asked.ANY_ANSWER))).toList();
     test.pass(400);
     assertThat(test.cluster.node(second).coordinator().open()).isBetween(1, SimConfig.MOST_OPEN);
     ends.release();
@@ -226,7 +226,7 @@ class CommitScheduleTest {
     test.hold(BatchStep.Recover.class, Schedule.ANY);
     assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
 
-    var read = test.send(second, new Request.Read(Schedule.key("k"), Level.LOCAL_QUORUM));
+    var read = test.send(second, Asked.read(Schedule.key("k"), Level.LOCAL_QUORUM));
     test.pass(400);
     ends.release();
 
@@ -238,7 +238,7 @@ class CommitScheduleTest {
     var ends = test.hold(BatchStep.End.class, Schedule.ANY);
     test.hold(BatchStep.Recover.class, Schedule.ANY);
     assertThat(test.send(executor, "INCR k").reply()).isEqualTo(":1");
-    var read = test.send(second, new Request.Read(Schedule.key("k"), Level.SLOPPY));
+    var read = test.send(second, Asked.read(Schedule.key("k"), Level.SLOPPY));
     test.pass(test.config().timeoutMillis() * 3 / 4);
     ends.release();
     assertThat(read.reply()).isEqualTo("1");

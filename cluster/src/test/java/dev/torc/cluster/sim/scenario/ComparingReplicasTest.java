@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -108,7 +108,7 @@ class ComparingReplicasTest {
 
   private static void write(SimCluster cluster) {
     long write = cluster.clients().nextWrite();
-    var request = Request.Write.blind(KEY, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
+    var request = Asked.write(KEY, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
     cluster.clients().ask(0, request, write, false, outcome -> {});
   }
 

@@ -3,8 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -197,7 +197,7 @@ class DownMemberTest {
     long write = cluster.clients().nextWrite();
     var content = deletes ? WriteNumbers.tombstone(write) : Content.of(WriteNumbers.value(write, 0));
     var outcomes = new ArrayList<Outcome>();
-    cluster.clients().ask(node, Request.Write.blind(key, content, level), write, false, outcomes::add);
+    cluster.clients().ask(node, Asked.write(key, content, level), write, false, outcomes::add);
     while (outcomes.isEmpty()) {
       pass(20);
     }

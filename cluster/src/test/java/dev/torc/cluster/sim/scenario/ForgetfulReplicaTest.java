@@ -3,7 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -86,7 +86,7 @@ class ForgetfulReplicaTest {
     });
     at(cluster, 700, () -> {
       long write = cluster.clients().nextWrite();
-      var request = Request.Write.blind(KEY, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
+      var request = Asked.write(KEY, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
       cluster.clients().ask(KEEPS, request, write, false, outcome -> {});
     });
     at(cluster, 1_000, () -> cluster.node(FORGETS).stop(true));
@@ -96,7 +96,7 @@ class ForgetfulReplicaTest {
   private static void ask(SimCluster cluster, long millis) {
     for (var level : List.of(Level.QUORUM, Level.STRONG)) {
       at(cluster, millis,
-          () -> cluster.clients().ask(MISSED, new Request.Read(KEY, level), -1, false, outcome -> {}));
+          () -> cluster.clients().ask(MISSED, Asked.read(KEY, level), -1, false, outcome -> {}));
     }
   }
 

@@ -3,7 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -96,7 +96,7 @@ class ForgottenRecordsTest {
   private static void write(SimCluster cluster, int node, Content content, Level level) {
     long write = cluster.clients().nextWrite();
     var written = content == null ? Content.of(WriteNumbers.value(write, 0)) : content;
-    cluster.clients().ask(node, Request.Write.blind(KEY, written, level), write, false, outcome -> {});
+    cluster.clients().ask(node, Asked.write(KEY, written, level), write, false, outcome -> {});
   }
 
   private static void at(SimCluster cluster, long millis, Runnable what) {

@@ -3,7 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Topology;
@@ -137,19 +137,19 @@ class FormerOwnerTest {
   private void write(Level level) {
     long write = cluster.clients().nextWrite();
     cluster.clients().ask(first.index(),
-        Request.Write.blind(key, Content.of(WriteNumbers.value(write, 0)), level), write, false, outcome -> {});
+        Asked.write(key, Content.of(WriteNumbers.value(write, 0)), level), write, false, outcome -> {});
     pass(1_000);
   }
 
   private void delete(Level level) {
     long write = cluster.clients().nextWrite();
-    cluster.clients().ask(first.index(), Request.Write.blind(key, WriteNumbers.tombstone(write), level), write, false,
+    cluster.clients().ask(first.index(), Asked.write(key, WriteNumbers.tombstone(write), level), write, false,
         outcome -> {});
     pass(1_000);
   }
 
   private void read() {
-    cluster.clients().ask(first.index(), new Request.Read(key, Level.ALL), -1, false, outcome -> {});
+    cluster.clients().ask(first.index(), Asked.read(key, Level.ALL), -1, false, outcome -> {});
     pass(1_000);
   }
 

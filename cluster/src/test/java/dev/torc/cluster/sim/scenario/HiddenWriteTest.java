@@ -3,8 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -82,7 +82,7 @@ class HiddenWriteTest {
     pass(3);
     send(SLOW, false, second);
     pass(2 * SimConfig.COORDINATOR.timeoutMillis());
-    cluster.clients().ask(2, new Request.Read(KEY, Level.QUORUM), -1, false, outcomes::add);
+    cluster.clients().ask(2, Asked.read(KEY, Level.QUORUM), -1, false, outcomes::add);
     pass(100);
   }
 
@@ -91,7 +91,7 @@ class HiddenWriteTest {
     begin(mutant);
     send(SLOW, isDeletion, level);
     pass(100);
-    cluster.clients().ask(2, new Request.Read(KEY, Level.QUORUM), -1, false, outcomes::add);
+    cluster.clients().ask(2, Asked.read(KEY, Level.QUORUM), -1, false, outcomes::add);
     pass(100);
     assertThat(outcomes).hasSize(3).noneMatch(it -> it instanceof Outcome.Uncertain || it instanceof Outcome.Refused);
     return ((Outcome.Found) outcomes.removeLast()).record().latest().orElseThrow().content();
@@ -115,7 +115,7 @@ class HiddenWriteTest {
   private void send(int node, boolean isDeletion, Level level) {
     long number = cluster.clients().nextWrite();
     var content = isDeletion ? WriteNumbers.tombstone(number) : Content.of(WriteNumbers.value(number, 0));
-    cluster.clients().ask(node, Request.Write.blind(KEY, content, level), number, false, outcomes::add);
+    cluster.clients().ask(node, Asked.write(KEY, content, level), number, false, outcomes::add);
   }
 
   /** Cuts the slow node off from the others, or ends this. */

@@ -3,10 +3,10 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.version.Content;
@@ -26,7 +26,7 @@ class HotKeyTest {
   private static final String KEY = "hot";
   private static final int BOUND_MILLIS = 500;
   private static final int EVERY_MILLIS = 4;
-  private static final Request.Read READ = new Request.Read(Schedule.key(KEY), Terms.of(Level.ONE),
+  private static final Request.Read READ = new Request.Read(Schedule.key(KEY), Asked.terms(Level.ONE),
       new ReadBound(Context.NOTHING, BOUND_MILLIS, false));
 
   private final Schedule test = new Schedule();
@@ -73,9 +73,9 @@ class HotKeyTest {
     test.set(0, KEY, "1").outcome();
     read(READ, 1_100);
 
-    test.send(0, Request.Write.blind(READ.key(), Content.of(Bytes.of("2")), Level.ALL)).outcome();
+    test.send(0, Asked.write(READ.key(), Content.of(Bytes.of("2")), Level.ALL)).outcome();
 
-    assertThat(read(new Request.Read(READ.key(), Level.ONE), EVERY_MILLIS))
+    assertThat(read(Asked.read(READ.key(), Level.ONE), EVERY_MILLIS))
         .allSatisfy(read -> assertThat(read.reply()).isEqualTo("2"));
   }
 

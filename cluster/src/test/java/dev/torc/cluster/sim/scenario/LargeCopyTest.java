@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.environment.TestSize;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -205,7 +205,7 @@ class LargeCopyTest {
     awaitEnd();
     write(TO, IntStream.of(1), null);
     assertThat(members(TO)).hasSize(9).doesNotContainKey(name(1));
-    ask(Request.Write.blind(TO, Content.TOMBSTONE, Level.QUORUM));
+    ask(Asked.write(TO, Content.TOMBSTONE, Level.QUORUM));
     write(TO, IntStream.of(20), "later");
     assertThat(members(TO)).isEqualTo(Map.of(name(20), "later"));
   }
@@ -245,7 +245,7 @@ class LargeCopyTest {
 
   private void transfer(boolean moves, boolean onlyIfAbsent) {
     var request = new Request.Publish(TO, new Request.Publish.Copied(FROM, moves), onlyIfAbsent,
-        cluster.kernel().between(1, 1L << 60));
+        cluster.kernel().between(1, 1L << 60), ChosenLevels.MAJORITY);
     cluster.clients().ask(0, request, -1, false, moved::add);
   }
 
@@ -270,7 +270,7 @@ class LargeCopyTest {
   }
 
   private Map<String, String> members(Key key) {
-    var read = new Request.Read(key, Terms.of(Level.QUORUM), ReadBound.NONE,
+    var read = new Request.Read(key, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER,
         new Selected.Page(TYPE, 0, 2 * MEMBERS));
     var record = ((Outcome.Found) ask(read)).record();
     long wall = cluster.node(1).moment().wallMillis();

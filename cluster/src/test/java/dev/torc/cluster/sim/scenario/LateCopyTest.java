@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.reaping.ReapingConfig;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -113,7 +113,7 @@ class LateCopyTest {
     cluster.kernel().after(millis, () -> {
       long write = cluster.clients().nextWrite();
       var content = deletes ? WriteNumbers.tombstone(write) : Content.of(WriteNumbers.value(write, 0));
-      cluster.clients().ask(node, Request.Write.blind(KEY, content, Level.QUORUM), write, false, outcome -> {});
+      cluster.clients().ask(node, Asked.write(KEY, content, Level.QUORUM), write, false, outcome -> {});
     });
   }
 }

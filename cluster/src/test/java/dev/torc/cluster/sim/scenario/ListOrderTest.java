@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.execution.MergedRun;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -95,7 +94,7 @@ class ListOrderTest {
     var key = ((Outcome.Found) ask(1, read(Selected.NONE))).record();
     var emptied = Content.emptied(ValueType.LIST, cluster.node(1).moment().wallMillis());
     ask(1, new Request.Write(KEY, key.superseding(emptied), false, Causality.after(Context.of(key.version())),
-        Terms.of(Level.QUORUM)));
+        Asked.terms(Level.QUORUM)));
     var first = (Outcome.Found) ask(2, read(Selected.Range.count(ValueType.LIST).atMost(1)));
     assertThat(first.surveys().getFirst().listed()).hasSize(1);
     push(2, Side.RIGHT);
@@ -103,7 +102,7 @@ class ListOrderTest {
   }
 
   private static Request read(Selected selected) {
-    return new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, selected);
+    return new Request.Read(KEY, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER, selected);
   }
 
   /** As on the merged path: the command runs on what reads have found, and its writes are plain ones. */
@@ -124,7 +123,8 @@ class ListOrderTest {
     }
     cluster.node(node).onSeen(run.greatestHlc());
     var write = (MergedRun.OfElements) run.writes().getFirst();
-    ask(node, new Request.WriteElements(KEY, ValueType.LIST, write.writes(), write.replaces(), Terms.of(Level.QUORUM)));
+    ask(node, new Request.WriteElements(KEY, ValueType.LIST, write.writes(), write.replaces(),
+        Asked.terms(Level.QUORUM), Asked.ANY_ANSWER));
     pushed++;
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.scenario;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
@@ -158,7 +159,7 @@ final class LostDisks {
   private void askEarly(SimNode node, String name) {
     var level = READ_LEVELS.get(random.nextInt(READ_LEVELS.size()));
     boolean areAllLost = away.keySet().containsAll(owners(name));
-    ask(node, new Request.Read(key(name), level), outcome -> {
+    ask(node, Asked.read(key(name), level), outcome -> {
       if (outcome instanceof Outcome.Found found && (found.replicas() > 0 || level == Level.STRONG)) {
         check(!areAllLost, Law.EMPTY_IS_NOT_ABSENT, name + " at " + level + ": " + outcome);
         check(READ_LEVELS.indexOf(level) < READ_LEVELS.indexOf(Level.QUORUM)
@@ -194,7 +195,7 @@ final class LostDisks {
         new Request.CountAll(0, SlotRange.ALL), new Request.CountHere(0, range),
         new Request.ScanHere(0, range, ScanPoint.START, 10)));
     READ_LEVELS.forEach(level -> requests.addAll(
-        List.of(new Request.Read(key(name), level), write(beside(name), "refused", level))));
+        List.of(Asked.read(key(name), level), write(beside(name), "refused", level))));
     requests.forEach(request -> ask(node, request,
         outcome -> check(outcome instanceof Outcome.Refused it && it.detail().contains("accept-loss"),
             Law.REFUSES_AND_SAYS_WHY, request + " at " + node.index() + ": " + outcome)));
@@ -202,7 +203,7 @@ final class LostDisks {
 
   private void expectValue(SimNode node, String name) {
     for (var level : List.of(Level.QUORUM, Level.STRONG)) {
-      ask(node, new Request.Read(key(name), level), outcome -> {
+      ask(node, Asked.read(key(name), level), outcome -> {
         check(isSuccess(outcome), Law.SERVES, name + " at " + node.index() + ": " + outcome);
         check(!(outcome instanceof Outcome.Found found) || allowed.get(name).contains(text(found.record())),
             Law.NO_SILENT_LOSS, name + " is not among " + allowed.get(name) + ": " + outcome);
@@ -295,7 +296,7 @@ final class LostDisks {
   }
 
   private static Request write(Key key, String value, Level level) {
-    return Request.Write.blind(key, Content.of(Bytes.of(value)), level);
+    return Asked.write(key, Content.of(Bytes.of(value)), level);
   }
 
   private static Key key(String name) {

@@ -3,9 +3,9 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.LendStep;
 import dev.torc.cluster.storage.LoanStep;
@@ -86,7 +86,7 @@ class NoReplicaTest {
   @ValueSource(booleans = {false, true})
   void anIncrementThatMergesCountsOnceBesideASilentReplica(boolean isQuorum) {
     var silence = schedule.hold((node, effect) -> node.index() == replicas[0] && effect instanceof Effect.Answer);
-    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), isQuorum ? Level.QUORUM : Level.ONE);
+    var increment = Asked.write(Schedule.key("a"), Content.adding(1), isQuorum ? Level.QUORUM : Level.ONE);
     assertThat(schedule.send(other, increment).outcome()).isInstanceOf(Outcome.Incremented.class);
     silence.release();
     schedule.pass(200);
@@ -146,7 +146,7 @@ class NoReplicaTest {
   void writesThatWaitShareALoanAndTheVersionDoesNotGrowWithThem() {
     var loans = schedule.watch((node, it) -> node.index() == other
         && SimNode.stepOf(it).filter(LoanStep.Take.class::isInstance).isPresent());
-    var increment = Request.Write.blind(Schedule.key("a"), Content.adding(1), Level.QUORUM);
+    var increment = Asked.write(Schedule.key("a"), Content.adding(1), Level.QUORUM);
     for (int round = 0; round < 20; round++) {
       Stream.generate(() -> schedule.send(other, increment)).limit(10).toList().forEach(Schedule.Sent::outcome);
     }
@@ -172,11 +172,11 @@ class NoReplicaTest {
 
   private static Request.Write after(Context context, String value) {
     return new Request.Write(Schedule.key("a"), Content.of(Bytes.of(value)), false, Causality.after(context),
-        Terms.of(Level.QUORUM));
+        Asked.terms(Level.QUORUM));
   }
 
   private List<String> siblings() {
-    var found = (Outcome.Found) schedule.send(other, new Request.Read(Schedule.key("a"), Level.ALL)).outcome();
+    var found = (Outcome.Found) schedule.send(other, Asked.read(Schedule.key("a"), Level.ALL)).outcome();
     return found.record().siblings().stream().map(it -> it.content().value().text()).toList();
   }
 
@@ -207,7 +207,7 @@ class NoReplicaTest {
     assertThat(Stream.of("HGET a f", "GET a", "MGET a", "EXISTS a").map(line -> call(line).getFirst()))
         .allMatch(reply -> reply.startsWith("-CLUSTERDOWN"));
     assertThat(schedule.count(Effect.Event.MERGED_WITHOUT_MAJORITY)).isOne();
-    assertThat(schedule.send(other, new Request.Read(Schedule.key("a"), Level.SLOPPY)).reply()).isEqualTo("nil");
+    assertThat(schedule.send(other, Asked.read(Schedule.key("a"), Level.SLOPPY)).reply()).isEqualTo("nil");
     assertThat(call("SET a new", "GET a")).containsExactly("+OK", "$3 new");
   }
 

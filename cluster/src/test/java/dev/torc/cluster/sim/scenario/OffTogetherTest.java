@@ -3,8 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -93,7 +93,7 @@ class OffTogetherTest {
 
   private void write(Level level) {
     long number = cluster.clients().nextWrite();
-    cluster.clients().ask(1, Request.Write.blind(KEY, Content.of(WriteNumbers.value(number, 0)), level), number, false,
+    cluster.clients().ask(1, Asked.write(KEY, Content.of(WriteNumbers.value(number, 0)), level), number, false,
         outcomes::add);
     pass(100);
     assertThat(outcomes.removeLast()).isInstanceOf(Outcome.Written.class);
@@ -115,7 +115,7 @@ class OffTogetherTest {
   }
 
   private Outcome read(Level level) {
-    cluster.clients().ask(1, new Request.Read(KEY, level), -1, false, outcomes::add);
+    cluster.clients().ask(1, Asked.read(KEY, level), -1, false, outcomes::add);
     pass(2 * SimConfig.COORDINATOR.timeoutMillis());
     return outcomes.removeLast();
   }

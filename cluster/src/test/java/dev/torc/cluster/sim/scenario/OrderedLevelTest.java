@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -57,6 +58,39 @@ class OrderedLevelTest {
 
     assertThat(schedule.call(schedule.connect(first.getFirst()).at(Level.ALL), line).getFirst())
         .startsWith("-UNCERTAIN the command is applied on a majority, but level all was not reached");
+  }
+
+  @Test
+  void aVoteIsNoMerge() {
+    schedule.begin(3, false, "a").withQuickDisks();
+    var late = schedule.hold(BatchStep.End.class, Schedule.ANY, 2);
+    var replies = schedule.pipe(schedule.connect(0).at(Level.ONE, Level.ALL), "INCR a");
+    schedule.pass(100);
+    assertThat(replies).isEmpty();
+    late.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+    assertThat(replies).containsExactly(":1");
+  }
+
+  @Test
+  void aCommandThatChangesNothingBringsTheKeyToItsLevel() {
+    schedule.begin(3, false, "a").withQuickDisks();
+    var lost = schedule.hold(BatchStep.class, 0, 2);
+    assertThat(schedule.call(schedule.connect(0), "SADD a m")).containsExactly(":1");
+    lost.drop();
+    assertThat(schedule.call(schedule.connect(0).at(Level.ALL), "SADD a m")).containsExactly(":0");
+    assertThat(schedule.call(schedule.connect(2).at(Level.ONE), "SCARD a")).containsExactly(":1");
+  }
+
+  /** A blind write needs no read level, and other clients of the key do not wait. */
+  @Test
+  void aReadAtAllHoldsUpNoCommandAtAMajority() {
+    schedule.begin(3, false, "a").withQuickDisks();
+    schedule.hold(StoreStep.class, Schedule.ANY, 2);
+    var waiting = schedule.pipe(schedule.connect(0).at(Level.ALL, Level.QUORUM), "SPOP a");
+    assertThat(schedule.call(schedule.connect(0).at(Level.ALL, Level.QUORUM), "SADD a m")).containsExactly(":1");
+    assertThat(schedule.call(schedule.connect(1), "SCARD a")).containsExactly(":1");
+    assertThat(waiting).isEmpty();
   }
 
   @Test

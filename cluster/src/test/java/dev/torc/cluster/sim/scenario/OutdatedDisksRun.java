@@ -1,5 +1,6 @@
 package dev.torc.cluster.sim.scenario;
 
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
@@ -174,7 +175,7 @@ class OutdatedDisksRun extends DiskSchedule {
 
   private void write(int node, String key, String value, Level level) {
     var content = value.equals(NIL) ? Content.TOMBSTONE : Content.of(Bytes.of(value));
-    check(send(node, Request.Write.blind(key(key), content, level)).outcome() instanceof Outcome.Written,
+    check(send(node, Asked.write(key(key), content, level)).outcome() instanceof Outcome.Written,
         Fault.NO_SERVICE);
     values.put(key, value);
   }
@@ -184,7 +185,7 @@ class OutdatedDisksRun extends DiskSchedule {
       return;
     }
     values.forEach((key, value) -> {
-      var read = send(node, new Request.Read(key(key), level));
+      var read = send(node, Asked.read(key(key), level));
       if (read.outcome() instanceof Outcome.Found) {
         check(read.reply().equals(value), value.equals(NIL) ? Fault.DELETED_KEY_IS_BACK : Fault.WRITE_IS_LOST);
       } else {

@@ -3,8 +3,8 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.sim.Simulation;
@@ -156,7 +156,7 @@ class OutdatedOwnersTest {
   private void write(SimNode node, Level level) {
     long write = cluster.clients().nextWrite();
     var content = Content.of(WriteNumbers.value(write, 0));
-    cluster.clients().ask(node.index(), Request.Write.blind(KEY, content, level), write, false, outcomes::add);
+    cluster.clients().ask(node.index(), Asked.write(KEY, content, level), write, false, outcomes::add);
     pass(900);
   }
 
@@ -165,7 +165,7 @@ class OutdatedOwnersTest {
   }
 
   private void read(SimNode node, Level level) {
-    cluster.clients().ask(node.index(), new Request.Read(KEY, level), -1, false, outcomes::add);
+    cluster.clients().ask(node.index(), Asked.read(KEY, level), -1, false, outcomes::add);
     pass(900);
   }
 

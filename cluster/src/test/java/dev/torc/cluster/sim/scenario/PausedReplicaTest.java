@@ -3,6 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -100,9 +101,9 @@ class PausedReplicaTest {
 
   private static Request request(Key key, long write, int count) {
     return switch (count % 3) {
-      case 0 -> new Request.Read(key, Level.QUORUM);
-      case 1 -> Request.Write.blind(key, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
-      default -> Request.Write.blind(key, Content.of(WriteNumbers.value(write, 0)), Level.STRONG);
+      case 0 -> Asked.read(key, Level.QUORUM);
+      case 1 -> Asked.write(key, Content.of(WriteNumbers.value(write, 0)), Level.QUORUM);
+      default -> Asked.write(key, Content.of(WriteNumbers.value(write, 0)), Level.STRONG);
     };
   }
 

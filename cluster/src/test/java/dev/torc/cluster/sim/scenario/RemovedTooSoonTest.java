@@ -3,7 +3,7 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -73,18 +73,18 @@ class RemovedTooSoonTest {
   }
 
   private static void read(SimCluster cluster, int node) {
-    cluster.clients().ask(node, new Request.Read(KEY, Level.ALL), -1, false, outcome -> {});
+    cluster.clients().ask(node, Asked.read(KEY, Level.ALL), -1, false, outcome -> {});
   }
 
   private static void write(SimCluster cluster, Level level) {
     long write = cluster.clients().nextWrite();
-    cluster.clients().ask(FIRST, Request.Write.blind(KEY, Content.of(WriteNumbers.value(write, 0)), level), write,
+    cluster.clients().ask(FIRST, Asked.write(KEY, Content.of(WriteNumbers.value(write, 0)), level), write,
         false, outcome -> {});
   }
 
   private static void delete(SimCluster cluster) {
     long write = cluster.clients().nextWrite();
-    cluster.clients().ask(FIRST, Request.Write.blind(KEY, WriteNumbers.tombstone(write), Level.QUORUM), write, false,
+    cluster.clients().ask(FIRST, Asked.write(KEY, WriteNumbers.tombstone(write), Level.QUORUM), write, false,
         outcome -> {});
   }
 

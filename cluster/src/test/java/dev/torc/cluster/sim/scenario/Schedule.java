@@ -6,6 +6,7 @@ import dev.torc.cluster.commit.ordered.Routes;
 import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.Simulation;
@@ -177,11 +178,11 @@ class Schedule extends Mutant {
   }
 
   Sent set(int node, String key, String value) {
-    return send(node, Request.Write.blind(key(key), Content.of(Bytes.of(value)), Level.QUORUM));
+    return send(node, Asked.write(key(key), Content.of(Bytes.of(value)), Level.QUORUM));
   }
 
   Sent get(int node, String key) {
-    return send(node, new Request.Read(key(key), Level.QUORUM));
+    return send(node, Asked.read(key(key), Level.QUORUM));
   }
 
   /** The disks have no random delays from now on. */

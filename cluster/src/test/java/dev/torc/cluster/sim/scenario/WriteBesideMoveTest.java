@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.PeerMessage;
-import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.TopologyMember.Standing;
 import dev.torc.cluster.sim.Simulation;
@@ -176,7 +176,7 @@ class WriteBesideMoveTest {
   private void write() {
     long write = cluster.clients().nextWrite();
     var content = Content.of(WriteNumbers.value(write, 0));
-    cluster.clients().ask(leaves.index(), Request.Write.blind(KEY, content, Level.QUORUM), write, false, outcomes::add);
+    cluster.clients().ask(leaves.index(), Asked.write(KEY, content, Level.QUORUM), write, false, outcomes::add);
   }
 
   /** Only the owner that stays and the new one can be reached from now on. */
@@ -189,7 +189,7 @@ class WriteBesideMoveTest {
 
   private void read() {
     assertThat(cluster.ring().preferenceList(KEY.slot()).nodes()).contains(isNew.id()).doesNotContain(leaves.id());
-    cluster.clients().ask(stays.index(), new Request.Read(KEY, Level.QUORUM), -1, false, outcomes::add);
+    cluster.clients().ask(stays.index(), Asked.read(KEY, Level.QUORUM), -1, false, outcomes::add);
     pass(900);
     assertThat(outcomes).hasExactlyElementsOfTypes(Outcome.Written.class, Outcome.Found.class);
   }

@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -40,8 +41,8 @@ final class BatchWorkload {
       var key = keys.get((from + i) % keys.size());
       numbers[i] = writes ? cluster.clients().nextWrite() : -1;
       requests.add(writes
-          ? Request.Write.blind(key, content(numbers[i]), level)
-          : new Request.Read(key, level));
+          ? Asked.write(key, content(numbers[i]), level)
+          : Asked.read(key, level));
     }
     cluster.clients().askAll(node, requests, numbers, last(count, then));
   }

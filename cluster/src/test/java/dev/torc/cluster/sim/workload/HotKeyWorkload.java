@@ -1,8 +1,8 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.version.Causality;
@@ -48,11 +48,11 @@ public final class HotKeyWorkload {
 
   private void ask(int node) {
     if (random.nextInt(3) > 0) {
-      cluster.clients().ask(node, new Request.Read(key, Level.QUORUM), -1, false, outcome -> {});
+      cluster.clients().ask(node, Asked.read(key, Level.QUORUM), -1, false, outcome -> {});
     } else {
       long number = cluster.clients().nextWrite();
       cluster.clients().ask(node, new Request.Write(key, Content.of(WriteNumbers.value(number, 0)), false,
-          Causality.BLIND, Terms.of(Level.QUORUM), Request.Write.NO_LINE, List.of(), true), number, false,
+          Causality.BLIND, Asked.terms(Level.QUORUM), Request.Write.NO_LINE, List.of(), true), number, false,
           outcome -> {});
     }
   }

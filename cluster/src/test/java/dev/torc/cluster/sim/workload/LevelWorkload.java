@@ -1,9 +1,9 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimReply;
@@ -63,7 +63,7 @@ public final class LevelWorkload {
   /** As KV.SET and KV.DEL. */
   private void writeWithContext(int node, Level level, Content content) {
     var write = new Request.Write(Key.of(Bytes.of(SIBLINGS)), content, false, Causality.after(context),
-        Terms.of(Level.STRONG.equals(level) ? Level.QUORUM : level));
+        Asked.terms(Level.STRONG.equals(level) ? Level.QUORUM : level));
     cluster.clients().ask(node, write, -1, false, outcome -> {
       cluster.violations().check(outcome instanceof Outcome.Written, Invariant.RECOVERS, () -> write + ": " + outcome);
       if (outcome instanceof Outcome.Written it) {

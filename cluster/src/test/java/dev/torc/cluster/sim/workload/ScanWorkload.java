@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.key.Slot;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.SlotRange;
@@ -53,7 +54,7 @@ public final class ScanWorkload {
     long number = cluster.clients().nextWrite();
     var key = keys.get((int) cluster.kernel().between(0, KEYS - 1));
     var content = Content.of(WriteNumbers.value(number, 0));
-    var write = Request.Write.blind(key, content, Level.QUORUM);
+    var write = Asked.write(key, content, Level.QUORUM);
     cluster.clients().ask(node, write, number, false, outcome -> {
       if (outcome instanceof Outcome.Written written) {
         there.putIfAbsent(key, cluster.oracle().of(key).number(written.dot()));

@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.session.SessionToken;
@@ -88,7 +88,7 @@ public final class SessionWorkload {
   /** Another process continues the session from its token, if the node's clock accepts it. */
   private void moveOn(Client client, int node) {
     long wall = cluster.node(node).moment().wallMillis();
-    var token = SessionToken.write(client.session, wall);
+    var token = SessionToken.write(client.session, wall, Format.CURRENT);
     if (SessionToken.read(token, wall, 60_000, SimConfig.SKEW_MILLIS) instanceof SessionToken.Good good) {
       client.session = good.session();
     } else {
@@ -100,16 +100,16 @@ public final class SessionWorkload {
   private void act(Client client, int node, Key key) {
     long dice = cluster.kernel().between(0, 9);
     if (dice < 5) {
-      ask(client, node, rules(client, node).read(new Request.Read(key, Terms.of(dice == 4 ? Level.STRONG : level()),
-          ReadBound.NONE)), -1);
+      ask(client, node, rules(client, node).read(new Request.Read(key, Asked.terms(dice == 4 ? Level.STRONG : level()),
+          Asked.ANY_ANSWER)), -1);
     } else if (dice < 9) {
       long number = cluster.clients().nextWrite();
       var causality = new Causality(Optional.empty(), client.session.seen(key), false);
       var content = dice == 8 ? WriteNumbers.tombstone(number) : Content.of(WriteNumbers.value(number, 0));
-      ask(client, node, new Request.Write(key, content, false, causality, Terms.of(level())), number);
+      ask(client, node, new Request.Write(key, content, false, causality, Asked.terms(level())), number);
     } else {
       long number = cluster.clients().nextWrite();
-      ask(client, node, Request.Write.blind(key, Content.of(WriteNumbers.value(number, 0)), Level.STRONG), number);
+      ask(client, node, Asked.write(key, Content.of(WriteNumbers.value(number, 0)), Level.STRONG), number);
     }
   }
 
@@ -124,7 +124,7 @@ public final class SessionWorkload {
 
   private void ask(Client client, int node, Request request, long write) {
     var before = SessionRules.orderedKeys(request).stream().findFirst()
-        .flatMap(key -> rules(client, node).before(key, Terms.of(Level.STRONG)));
+        .flatMap(key -> rules(client, node).before(Asked.read(key, Level.QUORUM).withoutValues()));
     if (before.isEmpty()) {
       send(client, node, request, write, outcome -> next(client));
       return;

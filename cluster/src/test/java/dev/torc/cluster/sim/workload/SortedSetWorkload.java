@@ -1,10 +1,9 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.storage.element.Selected;
@@ -115,7 +114,7 @@ public final class SortedSetWorkload implements JudgedWorkload {
   }
 
   private void page(CollectionOp op, int node, Selected.Range range, Runnable then) {
-    var read = new Request.Read(KEY, Terms.of(Level.QUORUM), ReadBound.NONE, range);
+    var read = new Request.Read(KEY, Asked.terms(Level.QUORUM), Asked.ANY_ANSWER, range);
     cluster.clients().ask(node, read, -1, false, outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         op.isRefused = true;

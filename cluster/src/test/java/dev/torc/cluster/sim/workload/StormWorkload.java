@@ -1,7 +1,7 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.protocol.command.option.Level;
@@ -35,7 +35,7 @@ public final class StormWorkload {
     if (cluster.node(node).isUp()) {
       for (int i = 0; i < CLIENTS; i++) {
         var key = keys.get(i % keys.size());
-        cluster.clients().ask(node, new Request.Read(key, Level.QUORUM), -1, false, outcome -> {});
+        cluster.clients().ask(node, Asked.read(key, Level.QUORUM), -1, false, outcome -> {});
       }
     }
   }

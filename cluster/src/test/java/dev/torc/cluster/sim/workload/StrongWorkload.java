@@ -1,9 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
 import dev.torc.cluster.version.Content;
@@ -45,7 +46,7 @@ public final class StrongWorkload {
   private void ask(int node, Key key) {
     var kernel = cluster.kernel();
     if (kernel.happens(0.4)) {
-      cluster.clients().ask(node, new Request.Read(key, Level.STRONG), -1, false, outcome -> {
+      cluster.clients().ask(node, Asked.read(key, Level.STRONG), -1, false, outcome -> {
         if (outcome instanceof Outcome.Found found) {
           contexts.put(key, Context.of(found.record().version()));
         }
@@ -57,7 +58,7 @@ public final class StrongWorkload {
     long expiry = kernel.happens(0.2) ? cluster.node(node).moment().wallMillis() + kernel.between(1, 3_000) : 0;
     var content = Content.of(WriteNumbers.value(number, 0), expiry);
     cluster.clients().ask(node, kernel.happens(0.3)
-        ? new Request.Swap(key, contexts.getOrDefault(key, Context.NOTHING), content, false, Terms.of(Level.STRONG))
-        : Request.Write.blind(key, content, Level.STRONG), number, false, outcome -> go());
+        ? new Request.Swap(key, contexts.getOrDefault(key, Context.NOTHING), content, false, ChosenLevels.MAJORITY)
+        : Asked.write(key, content, Level.STRONG), number, false, outcome -> go());
   }
 }

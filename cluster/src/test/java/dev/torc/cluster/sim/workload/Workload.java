@@ -1,10 +1,10 @@
 package dev.torc.cluster.sim.workload;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.ReadBound;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.sim.cluster.SimCluster;
 import dev.torc.cluster.sim.history.WriteNumbers;
@@ -100,7 +100,7 @@ public final class Workload {
     var bound = new ReadBound(after, bounded ? cluster.kernel().between(0, 1_500) : ReadBound.ANY_AGE,
         key.equals(LATEST));
     var level = bounded && cluster.kernel().happens(0.6) ? Level.ONE : level();
-    cluster.clients().ask(node, new Request.Read(key, Terms.of(level), bound), -1, false, outcome -> {
+    cluster.clients().ask(node, new Request.Read(key, Asked.terms(level), bound), -1, false, outcome -> {
       if (outcome instanceof Outcome.Found found) {
         contexts.put(key, Context.of(found.record().version()));
         shared.put(key, Context.of(found.record().version()));
@@ -120,7 +120,7 @@ public final class Workload {
     var content = content(number, node, dice);
     var lossy = new Causality(causality.context(), causality.seen(), key.equals(LATEST));
     var request = new Request.Write(key, content, dice >= 89 && !content.isTombstone(), lossy,
-        Terms.of(cluster.kernel().happens(0.1) ? Level.ANY : level()));
+        Asked.terms(cluster.kernel().happens(0.1) ? Level.ANY : level()));
     cluster.clients().ask(node, request, number, forged, outcome -> {
       if (outcome instanceof Outcome.Written written) {
         contexts.put(key, written.context());
@@ -132,7 +132,7 @@ public final class Workload {
   }
 
   private void explain(int node, Key key) {
-    cluster.clients().ask(node, new Request.Explain(key, Terms.of(Level.ONE)), -1, false, outcome -> go());
+    cluster.clients().ask(node, new Request.Explain(key, Asked.terms(Level.ONE)), -1, false, outcome -> go());
   }
 
   /** Asks whether replicas hold some of the client's last writes. */

@@ -70,6 +70,19 @@ public final class GlobMatcher {
     return matches(glob.pattern(), text, false);
   }
 
+  /** Whether a text that begins with the prefix may match. True if the steps are used up. */
+  public boolean mayMatchAfter(Glob glob, Bytes prefix) {
+    var pattern = glob.pattern();
+    int at = 0;
+    for (int read = 0; read < prefix.size() && at != NO_MATCH && --steps >= 0; read++) {
+      if (at < pattern.size() && pattern.at(at) == '*') {
+        return true;
+      }
+      at = at < pattern.size() ? step(pattern, at, prefix.at(read), false) : NO_MATCH;
+    }
+    return at != NO_MATCH;
+  }
+
   /** As {@link #matches(Glob, Bytes)}, without regard to the case of ASCII letters. */
   public boolean matchesAnyCase(Glob glob, Bytes text) {
     return matches(glob.pattern(), text, true);

@@ -5,8 +5,8 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Explained.Copy;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.request.ConnectionTerms;
-import dev.torc.cluster.path.request.Levels;
 import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Dot;
@@ -34,18 +34,18 @@ public final class ExplainCommand {
   private static final int MOST_VALUE_BYTES = 64;
 
   private final CoordinatorShell shell;
-  private final Levels levels;
+  private final Requirements requirements;
   private final Supplier<ClusterView> view;
 
-  public ExplainCommand(CoordinatorShell shell, Levels levels, Supplier<ClusterView> view) {
+  public ExplainCommand(CoordinatorShell shell, Requirements requirements, Supplier<ClusterView> view) {
     this.shell = shell;
-    this.levels = levels;
+    this.requirements = requirements;
     this.view = view;
   }
 
   public void run(KvCommand.Explain explain, ConnectionTerms by, LocalEnd end, Consumer<RespValue> reply) {
     var key = by.key(explain.key());
-    var terms = levels.read(explain.key(), by);
+    var terms = requirements.of(explain.key(), by.levels()).read();
     shell.request(new Request.Explain(key, terms), outcome -> {
       if (!(outcome instanceof Outcome.Explained explained)) {
         reply.accept(OutcomeReplies.error(outcome));

@@ -2,7 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.KeyRequests;
-import dev.torc.cluster.path.request.Levels;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.engine.RocksEngine;
 import dev.torc.verticles.backup.BackupHost;
@@ -51,7 +51,8 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
   }
 
   public KeyRequests requests(CoordinatorShell shell) {
-    return new KeyRequests(shell.turn(), shell, memory, levels(), () -> view().ring(), config.reaping().graceMillis(),
+    return new KeyRequests(shell.turn(), shell, memory, requirements(), () -> view().ring(),
+        config.reaping().graceMillis(),
         notifications);
   }
 
@@ -59,8 +60,8 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
     return new CommandLimits(config.client().maxBulkBytes(), memory.elements().limitBytes());
   }
 
-  public Levels levels() {
-    return new Levels(config.cluster().readLevel(), config.cluster().writeLevel(),
+  public Requirements requirements() {
+    return new Requirements(config.cluster().readLevel(), config.cluster().writeLevel(),
         config.request().maxTimeoutMillis(), () -> view().policies());
   }
 }

@@ -1,15 +1,12 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
-import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.ReplicaCountGuard;
+import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.policy.Policy;
 import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyTable;
-import dev.torc.cluster.ring.SlotRange;
-import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -18,7 +15,6 @@ import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.config.ClusterSettings;
 import dev.torc.verticles.gossip.PolicyChange;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.Scopes;
 import io.vertx.core.Context;
 import java.util.ArrayList;
@@ -28,22 +24,17 @@ import java.util.function.Consumer;
 
 /**
  * KV.POLICY. A change is answered once it is on the disk of this node. Gossip brings it to the others within seconds.
- *
- * <p>
- * The N of a prefix decides which nodes hold its keys, and nothing moves keys. So a change that gives a key another N
- * is refused while such a key exists. The check scans the cluster. It misses a key that is written during the scan, or
- * later through a node that has not received the change.
+ * The {@link ReplicaCountGuard} checks it first.
  */
 public final class PolicyCommands {
-  private static final int PAGE = 1000;
 
-  private final CoordinatorShell shell;
+  private final KeyRequests requests;
   private final SharedView shared;
   private final ClusterSettings defaults;
   private final Context context;
 
-  public PolicyCommands(CoordinatorShell shell, SharedView shared, ClusterSettings defaults, Context context) {
-    this.shell = shell;
+  public PolicyCommands(KeyRequests requests, SharedView shared, ClusterSettings defaults, Context context) {
+    this.requests = requests;
     this.shared = shared;
     this.defaults = defaults;
     this.context = context;
@@ -100,15 +91,13 @@ public final class PolicyCommands {
 
   /** @param said the policy of the prefix after the change */
   private void change(PolicyChange change, Optional<Policy> said, RespValue done, Consumer<RespValue> reply) {
-    var before = policies();
-    var after = before.with(change.prefix(), said);
+    var after = policies().with(change.prefix(), said);
     var refusal = unready().or(() -> contradiction(change.prefix(), after));
     if (refusal.isPresent()) {
       reply.accept(refusal.get());
-    } else if (replicas(before, change.prefix()) == replicas(after, change.prefix())) {
-      submit(change, done, reply);
     } else {
-      submitIfNoKeyMoves(change, before, after, ScanPoint.START, done, reply);
+      new ReplicaCountGuard(requests, change.prefix(), after)
+          .check(moving -> moving.ifPresentOrElse(reply, () -> submit(change, done, reply)));
     }
   }
 
@@ -125,32 +114,8 @@ public final class PolicyCommands {
   }
 
   private Optional<RespValue> contradiction(Bytes prefix, PolicyTable after) {
-    return after.resolve(prefix).contradiction(defaults.replicas(), defaults.readLevel(), defaults.writeLevel())
+    return after.resolve(prefix).contradiction(requests.ring().replicas(), defaults.readLevel(), defaults.writeLevel())
         .map(wrong -> ErrorCode.ERR.error(wrong + " of '" + prefix + "'"));
-  }
-
-  private int replicas(PolicyTable policies, Bytes key) {
-    return policies.resolve(key).replicas().orElse(defaults.replicas());
-  }
-
-  private void submitIfNoKeyMoves(PolicyChange change, PolicyTable before, PolicyTable after, ScanPoint from,
-      RespValue done, Consumer<RespValue> reply) {
-    shell.request(new Request.Scan(StoreStep.EVERY_DATABASE, SlotRange.ALL, from, PAGE), outcome -> {
-      if (!(outcome instanceof Outcome.Listed listed)) {
-        reply.accept(OutcomeReplies.error(outcome));
-        return;
-      }
-      var moving = listed.keys().stream().map(Key::bytes)
-          .filter(key -> replicas(before, key) != replicas(after, key)).findFirst();
-      if (moving.isPresent()) {
-        reply.accept(ErrorCode.ERR.error("N of '" + change.prefix() + "' cannot change while it holds keys such as '"
-            + moving.get() + "'"));
-      } else if (listed.next().isEnd()) {
-        submit(change, done, reply);
-      } else {
-        submitIfNoKeyMoves(change, before, after, listed.next(), done, reply);
-      }
-    });
   }
 
   private void submit(PolicyChange change, RespValue done, Consumer<RespValue> reply) {

@@ -29,8 +29,8 @@ public final class SessionCommands {
   }
 
   /** @param by the terms of the command; earlier commands have been answered, so the token covers them */
-  public RespValue token(ConnectionTerms by) {
-    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.wallMillis())))
+  public RespValue token(ConnectionTerms by, int format) {
+    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.wallMillis(), format)))
         .orElse(NONE_OPEN);
   }
 

@@ -2,7 +2,7 @@ package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.path.request.Levels;
+import dev.torc.cluster.requirement.Requirements;
 import dev.torc.cluster.session.RecentWrites;
 import dev.torc.cluster.session.RecentWrites.Figure;
 import dev.torc.cluster.session.RecentWrites.Question;
@@ -26,7 +26,7 @@ public final class WaitCommands {
   private static final long LONGEST_MILLIS = 3_600_000;
 
   private final CoordinatorShell shell;
-  private final Levels levels;
+  private final Requirements requirements;
   private final boolean isSafe;
 
   /**
@@ -38,19 +38,21 @@ public final class WaitCommands {
       long endsAtMillis, BooleanSupplier isLeaving, Consumer<RespValue> reply, Function<Figure, RespValue> made) {}
 
   /** @param isSafe whether the cluster syncs writes to the disk before it acknowledges them */
-  public WaitCommands(CoordinatorShell shell, Levels levels, boolean isSafe) {
+  public WaitCommands(CoordinatorShell shell, Requirements requirements, boolean isSafe) {
     this.shell = shell;
-    this.levels = levels;
+    this.requirements = requirements;
     this.isSafe = isSafe;
   }
 
-  void run(KeyspaceCommand.Wait wait, RecentWrites writes, BooleanSupplier isLeaving, Consumer<RespValue> reply) {
+  public void run(KeyspaceCommand.Wait wait, RecentWrites writes, BooleanSupplier isLeaving,
+      Consumer<RespValue> reply) {
     int others = count(wait.replicas());
     ask(new Wait(writes.ask(others, false, false, isSafe), others, false, false, writes, end(wait.timeoutMillis()),
         isLeaving, reply, figure -> RespValue.integer(figure.others())));
   }
 
-  void run(KeyspaceCommand.WaitAof wait, RecentWrites writes, BooleanSupplier isLeaving, Consumer<RespValue> reply) {
+  public void run(KeyspaceCommand.WaitAof wait, RecentWrites writes, BooleanSupplier isLeaving,
+      Consumer<RespValue> reply) {
     int others = count(wait.replicas());
     ask(new Wait(writes.ask(others, wait.local(), true, isSafe), others, wait.local(), true, writes,
         end(wait.timeoutMillis()), isLeaving, reply,
@@ -72,7 +74,7 @@ public final class WaitCommands {
     var made = new ArrayList<Request.Confirm.Acknowledged>();
     wait.question.writes().forEach(
         (key, dot) -> made
-            .add(new Request.Confirm.Acknowledged(key, VersionVector.of(dot), levels.strong(key.bytes()).replicas())));
+            .add(new Request.Confirm.Acknowledged(key, VersionVector.of(dot), requirements.replicas(key))));
     var atMost = wait.question.atMost();
     var request = new Request.Confirm(made, Math.min(wait.others, atMost.others()), wait.self && atMost.self(),
         wait.onDisk, Math.clamp(left, 1, AT_ONCE_MILLIS));

@@ -1,11 +1,13 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.StoredRecord;
 import dev.torc.cluster.version.VersionVector;
@@ -41,6 +43,7 @@ final class FunctionCommands {
   private final Functions functions;
   private final ScriptThreads threads;
   private final Requests requests;
+  private final Requirements requirements;
   private final Context context;
   private final int maxBytes;
 
@@ -48,10 +51,12 @@ final class FunctionCommands {
    * @param context the event loop
    * @param maxBytes the greatest size of a value, and so of all libraries together
    */
-  FunctionCommands(Functions functions, ScriptThreads threads, Requests requests, Context context, int maxBytes) {
+  FunctionCommands(Functions functions, ScriptThreads threads, Requests requests, Requirements requirements,
+      Context context, int maxBytes) {
     this.functions = functions;
     this.threads = threads;
     this.requests = requests;
+    this.requirements = requirements;
     this.context = context;
     this.maxBytes = maxBytes;
   }
@@ -109,7 +114,7 @@ final class FunctionCommands {
 
   /** @param next gets the record when this node knows its libraries */
   private void refresh(Consumer<RespValue> failed, Consumer<StoredRecord> next) {
-    requests.request(new Request.Read(RECORD, Level.QUORUM), outcome -> {
+    requests.request(requirements.read(RECORD, Level.QUORUM, Selected.NONE), outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         failed.accept(OutcomeReplies.error(outcome));
       } else if (stored(found.record()).equals(functions.known().stored())) {
@@ -165,7 +170,7 @@ final class FunctionCommands {
       return;
     }
     var expected = dev.torc.cluster.version.Context.of(before);
-    requests.request(new Request.Swap(RECORD, expected, Content.of(after), false, Terms.of(Level.STRONG)), outcome -> {
+    requests.request(new Request.Swap(RECORD, expected, Content.of(after), false, ChosenLevels.MAJORITY), outcome -> {
       if (!(outcome instanceof Outcome.Swapped swapped)) {
         reply.accept(OutcomeReplies.error(outcome));
       } else if (swapped.isDone()) {

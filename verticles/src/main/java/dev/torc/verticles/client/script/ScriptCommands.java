@@ -39,8 +39,10 @@ public final class ScriptCommands {
     this.vertx = context.owner();
     this.keys = keys;
     this.interpreter = interpreter;
-    this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.memory(), context);
-    this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, context,
+    this.scripts = new StoredScripts(interpreter.scripts(), interpreter.threads(), requests, node.requirements(),
+        node.memory(), context);
+    this.functions = new FunctionCommands(interpreter.functions(), interpreter.threads(), requests, node.requirements(),
+        context,
         node.config().client().maxBulkBytes());
     this.calls = new ScriptCalls(scripts, functions);
     this.transactions = new Transactions(others, keys, calls);

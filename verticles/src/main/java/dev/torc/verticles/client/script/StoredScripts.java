@@ -1,12 +1,15 @@
 package dev.torc.verticles.client.script;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.path.request.Facts;
 import dev.torc.cluster.path.request.InParts;
 import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.requirement.Requirements;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.Bytes;
@@ -44,6 +47,7 @@ final class StoredScripts {
   private final Scripts scripts;
   private final ScriptThreads threads;
   private final Requests requests;
+  private final Requirements requirements;
   private final NodeMemory memory;
   private final Context context;
   /** Clients of EVAL send the same text again and again. Null before the first one. */
@@ -51,11 +55,13 @@ final class StoredScripts {
   private String lastSha1;
 
   /** @param context the event loop */
-  StoredScripts(Scripts scripts, ScriptThreads threads, Requests requests, NodeMemory memory, Context context) {
+  StoredScripts(Scripts scripts, ScriptThreads threads, Requests requests, Requirements requirements, NodeMemory memory,
+      Context context) {
     this.memory = memory;
     this.scripts = scripts;
     this.threads = threads;
     this.requests = requests;
+    this.requirements = requirements;
     this.context = context;
   }
 
@@ -106,7 +112,7 @@ final class StoredScripts {
   void load(Bytes script, Consumer<RespValue> reply) {
     compile(script, known -> {
       var sha = Bytes.of(known.script().sha1());
-      requests.request(Request.Write.blind(key(sha), Content.of(script), Level.QUORUM),
+      requests.request(requirements.write(key(sha), Content.of(script), Level.QUORUM),
           outcome -> reply.accept(outcome instanceof Outcome.Written
               ? RespValue.bulk(sha)
               : OutcomeReplies.error(outcome)));
@@ -133,7 +139,7 @@ final class StoredScripts {
   }
 
   void flush(Consumer<RespValue> reply) {
-    requests.request(new Request.Flush(DATABASE), flushed -> {
+    requests.request(new Request.Flush(DATABASE, ChosenLevels.MAJORITY), flushed -> {
       if (flushed instanceof Outcome.Flushed) {
         mark(reply);
       } else {
@@ -146,7 +152,7 @@ final class StoredScripts {
    * The mark follows the deletions. Otherwise, another node could read a script between the mark and its deletion.
    */
   private void mark(Consumer<RespValue> reply) {
-    requests.request(Request.Write.blind(MARK, Content.of(Bytes.EMPTY), Level.QUORUM), marked -> {
+    requests.request(requirements.write(MARK, Content.of(Bytes.EMPTY), Level.QUORUM), marked -> {
       if (marked instanceof Outcome.Written written) {
         scripts.clear(written.dot().hlc());
         reply.accept(RespValue.OK);
@@ -158,7 +164,7 @@ final class StoredScripts {
 
   /** Called once a second on one event loop of the node. */
   void onSecond() {
-    requests.request(new Request.Read(MARK, Level.QUORUM), outcome -> {
+    requests.request(requirements.read(MARK, Level.QUORUM, Selected.NONE), outcome -> {
       if (outcome instanceof Outcome.Found found) {
         scripts.clear(found.record().version().greatestHlc());
       }
@@ -169,8 +175,8 @@ final class StoredScripts {
     return Key.of(DATABASE, Bytes.of(sha.text().toLowerCase(Locale.ROOT)));
   }
 
-  private static Request.Read read(Bytes sha) {
-    return new Request.Read(key(sha), Level.QUORUM);
+  private Request.Read read(Bytes sha) {
+    return requirements.read(key(sha), Level.QUORUM, Selected.NONE);
   }
 
   private static Optional<Bytes> text(Outcome.Found found) {

@@ -118,10 +118,21 @@ class KeyspaceCommandsTest extends SharedNode {
   }
 
   @Test
-  void anAsynchronousFlushIsAnsweredAtOnceAndSparesWhatIsWrittenAfterItsEnd() {
-    fill(100);
+  void anAsynchronousFlushIsInForceAtItsReplyAndDeletesNoLaterWrite() {
+    fill(3_000);
     assertThat(client.ask("FLUSHALL ASYNC")).isEqualTo("+OK");
-    assertThat(client.askAll("FLUSHALL", "DBSIZE")).containsExactly("+OK", ":0");
+    assertThat(client.ask("DBSIZE")).isEqualTo(":0");
+    fill(200);
+    assertThat(client.ask("DBSIZE")).isEqualTo(":200");
+  }
+
+  @Test
+  void aFlushRemovesAValueThatALaterDeletionHides() {
+    client.ask("SET doc v");
+    assertThat(client.ask("KV.DEL doc CONTEXT \"\"")).doesNotStartWith("-");
+    assertThat(client.ask("KV.GET doc")).contains("'v'");
+    assertThat(client.ask("FLUSHDB")).isEqualTo("+OK");
+    assertThat(client.ask("KV.GET doc")).doesNotContain("'v'");
   }
 
   private void fill(int count) {

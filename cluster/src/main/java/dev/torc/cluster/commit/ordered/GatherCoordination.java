@@ -1,0 +1,200 @@
+package dev.torc.cluster.commit.ordered;
+
+import dev.torc.cluster.commit.batch.Place;
+import dev.torc.cluster.coordination.operation.Coordination;
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
+import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ElementProof;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.protocol.command.option.Level;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Brings what some replicas hold of a key to those that a request will use. It compares their fingerprints, and has a
+ * {@link RepairCoordination} make them equal if they differ. So it covers the elements of a collection, which the
+ * version of the key does not.
+ *
+ * <ul>
+ * <li>For a level above a majority, the replicas of that level take part. Each majority then holds what they held.
+ * <li>For a session, replicas take part until its {@link ElementProof} is met. One of them, or a majority, then holds
+ * all that the session has seen.
+ * </ul>
+ */
+public final class GatherCoordination extends Coordination {
+  private final Key key;
+
+  /** Empty if one replica is enough. */
+  private final Optional<CommitLevel> level;
+
+  /** The level that counts this one replica. */
+  private final Level counting;
+
+  private final ElementProof seen;
+  private final Executor executor;
+  private final Map<NodeId, Long> fingerprints = new LinkedHashMap<>();
+  private final Set<NodeId> catchingUp = new TreeSet<>();
+  private final Set<NodeId> asked = new TreeSet<>();
+  private Place place;
+
+  /** The replicas that may become the holder, the best first. */
+  private List<NodeId> candidates;
+
+  /** Null unless the replicas differ. */
+  private RepairCoordination repair;
+
+  private GatherCoordination(Key key, Optional<CommitLevel> level, Terms terms, ElementProof seen, Executor executor,
+      ReplyTarget target) {
+    super(target, terms.timeoutMillis());
+    this.key = key;
+    this.level = level;
+    this.counting = terms.level();
+    this.seen = seen;
+    this.executor = executor;
+  }
+
+  public static Coordination of(Request.Gather gather, Executor executor, ReplyTarget target) {
+    var level = Optional.of(CommitLevel.MAJORITY).filter(any -> Level.QUORUM.equals(gather.terms().level()));
+    return new GatherCoordination(gather.key(), level, gather.terms(), gather.seen(), executor, target);
+  }
+
+  static Coordination of(Key key, CommitLevel level, long timeoutMillis, Executor executor, ReplyTarget target) {
+    return new GatherCoordination(key, Optional.of(level), new Terms(Level.QUORUM, 0, timeoutMillis),
+        ElementProof.NOTHING_SEEN, executor, target);
+  }
+
+  /** A node that is no replica stays with the holder, because a change may need a repair. */
+  @Override
+  public void start(EventContext context) {
+    place = executor.place(key, context);
+    var order = ReplicaOrder.of(place.nodes().owned(), counting, context);
+    if (order.indexOf(context.self()) != 0 && seen.holder().filter(it -> !context.isSlow(it)).isPresent()) {
+      order = order.from(seen.holder().get());
+    }
+    candidates = order.nodes().subList(0, order.live());
+    if (level.isPresent() || candidates.isEmpty()) {
+      askRest(context);
+    } else {
+      ask(candidates.getFirst(), context);
+      context.lateAfter(this, context.expectedMillis(candidates.getFirst()));
+    }
+  }
+
+  private void askRest(EventContext context) {
+    place.nodes().nodes().stream().filter(node -> context.isLive(node) && !asked.contains(node))
+        .forEach(node -> ask(node, context));
+    if (openCalls() == 0) {
+      onTimeout(context);
+    }
+  }
+
+  private void ask(NodeId replica, EventContext context) {
+    asked.add(replica);
+    context.ask(this, replica, StoreStep.Look.atOutline(key));
+  }
+
+  /** A majority holds a committed batch only after its locks. A single holder has the session's writes merged. */
+  @Override
+  public long lockPatienceMillis(EventContext context) {
+    boolean isAtHolder = asked.size() == 1 && seen.holder().filter(asked::contains).isPresent();
+    return level.isEmpty() && (!seen.isNeeded() || isAtHolder) ? 0 : Long.MAX_VALUE;
+  }
+
+  @Override
+  public void onLate(EventContext context) {
+    if (repair == null) {
+      askRest(context);
+    }
+  }
+
+  @Override
+  public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
+    if (answer instanceof StoreAnswer.Failed failed && failed.cause() == StoreAnswer.Cause.COUNTING) {
+      ask(replica, context);
+      return;
+    }
+    if (answer.content() instanceof StoreAnswer.Seen it) {
+      fingerprints.put(replica, it.summary().fingerprint(key, it.record()));
+      catchingUp.addAll(answer instanceof StoreAnswer.CatchingUp && place.nodes().isOwner(replica)
+          ? List.of(replica)
+          : List.of());
+    }
+    if (!isEnough(context)) {
+      askRest(context);
+    } else if (fingerprints.values().stream().distinct().count() == 1) {
+      conclude(fingerprints.values().iterator().next(), context);
+    } else {
+      context.dropCalls(this);
+      repair = new RepairCoordination(key, List.copyOf(fingerprints.keySet()), leftMillis(context), this::onRepaired);
+      context.open(repair);
+    }
+  }
+
+  @Override
+  public void onFailure(NodeId replica, Failure failure, EventContext context) {
+    askRest(context);
+  }
+
+  @Override
+  public void onMoved(NodeId replica, EventContext context) {
+    context.end(this);
+    context.open(new GatherCoordination(key, level, new Terms(counting, 0, leftMillis(context)), seen, executor,
+        target()));
+  }
+
+  private void onRepaired(Set<NodeId> equal, EventContext context) {
+    fingerprints.keySet().retainAll(equal);
+    if (context.isOpen(this) && isEnough(context)) {
+      conclude(0, context);
+    } else if (context.isOpen(this)) {
+      onTimeout(context);
+    }
+  }
+
+  private boolean isEnough(EventContext context) {
+    boolean hasTarget = level.isPresent()
+        ? place.hasMajority(this::isWhole) && LevelCheck.isReached(level.get(), place, this::isWhole, context.ring())
+        : holder().isPresent();
+    return hasTarget && (!seen.isNeeded() || seen.holder().filter(this::isWhole).isPresent()
+        || (seen.fingerprint() != 0 && fingerprints.containsValue(seen.fingerprint()))
+        || (seen.isOnQuorum() && place.hasMajority(this::isWhole))
+        || place.nodes().nodes().stream().allMatch(this::isWhole));
+  }
+
+  /** Whether the replica has answered with all that it has acknowledged. */
+  private boolean isWhole(NodeId replica) {
+    return fingerprints.containsKey(replica) && !catchingUp.contains(replica);
+  }
+
+  private Optional<NodeId> holder() {
+    return candidates.stream().filter(fingerprints::containsKey).findFirst();
+  }
+
+  private void conclude(long fingerprint, EventContext context) {
+    finish(new Outcome.Gathered(new ElementProof(true, holder(), fingerprint, place.hasMajority(this::isWhole))),
+        context);
+  }
+
+  /** A repair goes on until its own end. */
+  @Override
+  public void onTimeout(EventContext context) {
+    var wanted = level.map(CommitLevel::level).orElse(Level.ONE);
+    finish(seen.isNeeded()
+        ? Refusals.noHolder()
+        : Refusals.readAnswers(wanted, wanted.required(place.nodes().owners()),
+            (int) fingerprints.keySet().stream().filter(this::isWhole).count(), ""),
+        context);
+  }
+}

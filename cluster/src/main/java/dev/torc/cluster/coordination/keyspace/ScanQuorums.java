@@ -1,0 +1,105 @@
+package dev.torc.cluster.coordination.keyspace;
+
+import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.Quorum;
+import dev.torc.cluster.coordination.operation.Refusals;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.requirement.Requirement;
+import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The replicas that list one group of slots. Keys with different N have different replicas there, and each of these
+ * sets must reach the level. The smaller sets lie within the larger ones, so most answers count in several.
+ */
+final class ScanQuorums {
+  private record Holders(ReplicaOrder order, Level level, Quorum quorum) {
+    boolean isReachedBy(Predicate<NodeId> among) {
+      long places = 0;
+      for (int i = 0; i < order.size(); i++) {
+        places |= among.test(order.at(i)) ? 1L << i : 0;
+      }
+      return quorum.isReachedBy(places);
+    }
+
+    List<NodeId> live() {
+      return order.nodes().subList(0, order.live());
+    }
+  }
+
+  /** The smallest first. */
+  private final List<Holders> sets;
+  private final Set<NodeId> asked = new TreeSet<>();
+  private final Set<NodeId> answered = new TreeSet<>();
+  private final Set<NodeId> failed = new TreeSet<>();
+
+  /** @param counts each N that the wanted keys may have */
+  ScanQuorums(int slot, List<Integer> counts, Level wanted, EventContext context) {
+    sets = counts.stream().map(count -> context.ring().preferenceList(slot, count).owned())
+        .sorted(Comparator.comparingInt(PreferenceList::size)).map(owners -> {
+          var order = ReplicaOrder.of(owners, context);
+          var level = wanted.required(owners.size()) > owners.size()
+              ? Level.ALL
+              : Requirement.atLeastMajority(wanted, owners.size());
+          return new Holders(order, level, Quorum.of(level, order.nodes(), owners, context.ring()));
+        }).toList();
+  }
+
+  /** The refusal if too few replicas are live. */
+  Optional<Outcome> unreachable() {
+    return sets.stream().filter(set -> !set.isReachedBy(set.live()::contains)).findFirst()
+        .map(set -> Refusals.readLevel(set.level, set.quorum.required(), set.order.live(), set.order.size()));
+  }
+
+  /**
+   * The replicas to ask now. They count as asked afterwards.
+   *
+   * @param isLate whether each set that lacks an answer gets one more replica than it needs
+   */
+  List<NodeId> next(boolean isLate) {
+    var next = new ArrayList<NodeId>();
+    for (var set : sets) {
+      boolean wantsSpare = isLate && !set.isReachedBy(answered::contains);
+      for (var node : set.live()) {
+        if ((wantsSpare || !set.isReachedBy(it -> asked.contains(it) && !failed.contains(it))) && asked.add(node)) {
+          next.add(node);
+          wantsSpare = false;
+        }
+      }
+    }
+    return next;
+  }
+
+  void onAnswer(NodeId replica) {
+    answered.add(replica);
+  }
+
+  void onFailure(NodeId replica) {
+    failed.add(replica);
+  }
+
+  boolean isReached() { return sets.stream().allMatch(set -> set.isReachedBy(answered::contains)); }
+
+  boolean isPossible() { return sets.stream().allMatch(this::isPossible); }
+
+  private boolean isPossible(Holders set) {
+    return set.isReachedBy(node -> set.live().contains(node) && !failed.contains(node));
+  }
+
+  /** The refusal while the level is not reached. */
+  Outcome tooFewAnswers(String within) {
+    var set = sets.stream().filter(it -> !isPossible(it)).findFirst()
+        .or(() -> sets.stream().filter(it -> !it.isReachedBy(answered::contains)).findFirst()).orElseThrow();
+    return Refusals.readAnswers(set.level, set.quorum.required(),
+        (int) set.order.nodes().stream().filter(answered::contains).count(), within);
+  }
+}

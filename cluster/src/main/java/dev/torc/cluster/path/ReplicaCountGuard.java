@@ -1,0 +1,84 @@
+package dev.torc.cluster.path;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.KeyEvents;
+import dev.torc.cluster.path.request.ConnectionTerms;
+import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.OutcomeReplies;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.ring.PreferenceList;
+import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.slot.ScanPoint;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.error.ErrorCode;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.resp.RespValue;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Checks a change of the policies. The N of a prefix decides which nodes hold its keys, and nothing moves keys. So a
+ * change that gives a key another N, or other replicas, is refused while such a key exists. The check scans the
+ * cluster. It misses a key that is written during the scan.
+ */
+public final class ReplicaCountGuard {
+  private static final int PAGE = 1000;
+
+  private final KeyRequests requests;
+  private final Bytes prefix;
+  private final PolicyTable before;
+  private final PolicyTable after;
+
+  public ReplicaCountGuard(KeyRequests requests, Bytes prefix, PolicyTable after) {
+    this.requests = requests;
+    this.prefix = prefix;
+    this.before = requests.requirements().policies();
+    this.after = after;
+  }
+
+  /** @param then gets the refusal, if there is one */
+  public void check(Consumer<Optional<RespValue>> then) {
+    boolean isSame = before.resolve(prefix).replicas().equals(after.resolve(prefix).replicas())
+        || (replicas(before, prefix) == replicas(after, prefix) && requests.ring().isAtRest());
+    if (isSame) {
+      then.accept(Optional.empty());
+    } else {
+      scan(new Request.Scan(StoreStep.EVERY_DATABASE, SlotRange.ALL, ScanPoint.START, PAGE,
+          Optional.of(Glob.beginningWith(prefix)), Level.QUORUM), then);
+    }
+  }
+
+  private void scan(Request.Scan page, Consumer<Optional<RespValue>> then) {
+    requests.ask(page, ConnectionTerms.fresh(KeyEvents.NO_CLIENT), outcome -> {
+      if (!(outcome instanceof Outcome.Listed listed)) {
+        then.accept(Optional.of(OutcomeReplies.error(outcome)));
+        return;
+      }
+      var moving = listed.keys().stream().filter(this::moves).findFirst();
+      if (moving.isPresent() || listed.next().isEnd()) {
+        then.accept(moving.map(key -> ErrorCode.ERR
+            .error("N of '" + prefix + "' cannot change while it holds keys such as '" + key.bytes() + "'")));
+      } else {
+        scan(page.from(listed.next()), then);
+      }
+    });
+  }
+
+  /** While the cluster changes its N, a slot may still have the former one. */
+  private boolean moves(Key key) {
+    return replicas(before, key.bytes()) != replicas(after, key.bytes())
+        || !holders(before, key).equals(holders(after, key));
+  }
+
+  private int replicas(PolicyTable policies, Bytes key) {
+    return policies.resolve(key).replicas().orElse(requests.ring().replicas());
+  }
+
+  private PreferenceList holders(PolicyTable policies, Key key) {
+    return requests.ring().preferenceList(key.slot(), policies.resolve(key.bytes()).replicas().orElse(0));
+  }
+}

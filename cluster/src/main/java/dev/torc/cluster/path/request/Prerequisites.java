@@ -1,0 +1,283 @@
+package dev.torc.cluster.path.request;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ElementProof;
+import dev.torc.cluster.message.Outcome;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.path.port.Action;
+import dev.torc.cluster.session.Session;
+import dev.torc.cluster.session.SessionRules;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SegmentedValues;
+import dev.torc.cluster.version.VersionVector;
+import dev.torc.protocol.command.option.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The steps around a request by which it covers what its client has seen. A plain read of a key needs none, because it
+ * carries a context. These requests cannot:
+ *
+ * <ul>
+ * <li>An <b>ordered</b> one asks a majority. So reads and gatherings first bring the client's writes there.
+ * <li>One on <b>elements</b> needs an {@link ElementProof}. Below a majority it runs at a replica that holds them all.
+ * <li>A plain <b>deletion</b> answers whether the key existed, so a read comes first.
+ * </ul>
+ */
+final class Prerequisites {
+  private final KeyRequests requests;
+
+  Prerequisites(KeyRequests requests) {
+    this.requests = requests;
+  }
+
+  /** Whether {@link #ask} may do more than send the request. */
+  boolean concern(Request request, ConnectionTerms by) {
+    return covered(request).isPresent() || (by.session().isPresent() && isOnElements(request))
+        || deletesSeenKey(request, by)
+        || ((by.session().isPresent() || by.writes().hasWeak()) && !readKeys(request).isEmpty());
+  }
+
+  /** @param usesAnyKey whether the request may use keys that it does not name */
+  void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+    if (by.session().isPresent() && isOnElements(request)) {
+      onElements(request, by.session().get(), by, then);
+    } else if (deletesSeenKey(request, by)) {
+      delete((Request.Write) request, by, then);
+    } else if (by.session().isPresent() || by.writes().hasWeak()) {
+      new ToMajority(readKeys(request), by, then,
+          () -> askCovering(usesAnyKey ? withWeakBuckets(request, by) : request, usesAnyKey, by, then))
+          .begin(usesAnyKey);
+    } else {
+      askCovering(request, usesAnyKey, by, then);
+    }
+  }
+
+  // ---- Before a request that reads at a majority.
+
+  /** SET with KEEPTTL reads the expiry there, unless fallbacks stand in. */
+  private List<Key> readKeys(Request request) {
+    return request instanceof Request.Write write && write.keepsExpiry() && requests.reachesMajority(write.key())
+        ? List.of(write.key())
+        : SessionRules.orderedKeys(request);
+  }
+
+  /** A session has only hashes of its keys, so the executor must find those that it has seen below a majority. */
+  private static Request withWeakBuckets(Request request, ConnectionTerms by) {
+    long buckets = by.session().map(Session::bucketsBeyondQuorum).orElse(0L);
+    return switch (request) {
+      case Request.Ordered it when buckets != 0 -> it.with(it.levels().withWeak(buckets));
+      case Request.Flush it when buckets != 0 -> new Request.Flush(it.database(), it.levels().withWeak(buckets));
+      default -> request;
+    };
+  }
+
+  /** Brings the records of the keys to a majority, and then their elements. Only a named key can fail the request. */
+  private final class ToMajority {
+    private final Set<Key> named;
+    private final ConnectionTerms by;
+    private final Consumer<Outcome> failed;
+    private final Action then;
+    private final Set<Key> collections = new LinkedHashSet<>(0);
+    private Outcome error;
+
+    private ToMajority(List<Key> named, ConnectionTerms by, Consumer<Outcome> failed, Action then) {
+      this.named = new LinkedHashSet<>(named);
+      this.by = by;
+      this.failed = failed;
+      this.then = then;
+    }
+
+    private void begin(boolean usesAnyKey) {
+      var weak = by.writes()
+          .weak(Hlc.atMillis(requests.loop().wallMillis() - requests.requirements().maxTimeoutMillis()));
+      var keys = new LinkedHashSet<>(named);
+      keys.addAll(usesAnyKey ? weak.keySet() : List.of());
+      var reads = new ArrayList<Request.Read>();
+      for (var key : keys) {
+        var read = requests.requirements().read(key, Level.QUORUM, Selected.NONE).withoutValues();
+        var ofSession = by.session().flatMap(session -> requests.rules(session).before(read));
+        ofSession.ifPresent(reads::add);
+        if (weak.containsKey(key)) {
+          reads.add(read.with(read.bound().covering(Context.of(VersionVector.of(weak.get(key))), 0)));
+        } else if (ofSession.isEmpty() && !seen(key).isOnQuorum()) {
+          collections.add(key);
+        }
+      }
+      requests.sendInParts(reads, by, (outcome, place) -> onRead(reads.get(place).key(), outcome), this::gather);
+    }
+
+    private ElementProof seen(Key key) {
+      return by.session().map(session -> session.elements(key)).orElse(ElementProof.NOTHING_SEEN);
+    }
+
+    private void onRead(Key key, Outcome outcome) {
+      if (outcome instanceof Outcome.Found found) {
+        by.writes().onMajority(key, found.record().version());
+        if (found.record().collectionType().isPresent() && (by.session().isEmpty() || !seen(key).isOnQuorum())) {
+          collections.add(key);
+        }
+      } else if (named.contains(key)) {
+        error = outcome;
+      }
+    }
+
+    private void gather() {
+      var gathers = collections.stream().filter(key -> error == null)
+          .map(key -> new Request.Gather(key, requests.requirement(key.bytes(), by).at(Level.QUORUM), seen(key)))
+          .toList();
+      requests.sendInParts(gathers, by, (outcome, place) -> onGathered(gathers.get(place), outcome), () -> {
+        if (error == null) {
+          then.run();
+        } else {
+          failed.accept(error);
+        }
+      });
+    }
+
+    private void onGathered(Request.Gather gather, Outcome outcome) {
+      if (outcome instanceof Outcome.Gathered gathered) {
+        by.session().ifPresent(session -> session.onElements(gather.key(), gather.seen(), gathered.held()));
+      } else if (named.contains(gather.key())) {
+        error = outcome;
+      }
+    }
+  }
+
+  // ---- The context of an ordered request.
+
+  /** A read whose answer must cover the context that the client gives. The session's own one is at a majority. */
+  private Optional<Request.Read> covered(Request request) {
+    return switch (request) {
+      case Request.Read read when Level.STRONG.equals(read.level()) && !read.bound().after().isNothing()
+          && read.bound().provesReaped() == 0 ->
+        Optional.of(covering(read.key(), read.bound().after()));
+      // An older context may be reaped. It does not swap then, and no read could find it.
+      case Request.Swap swap when !requests.mayBeReaped(SegmentedValues.unmarked(swap.expected())) ->
+        Optional.of(covering(swap.key(), SegmentedValues.unmarked(swap.expected())));
+      default -> Optional.empty();
+    };
+  }
+
+  private Request.Read covering(Key key, Context context) {
+    var read = requests.requirements().read(key, Level.QUORUM, Selected.NONE).withoutValues();
+    return read.with(read.bound().covering(context, 0));
+  }
+
+  /** A majority nearly always has the context. If it has not, nothing was written, and the request is repeated. */
+  private void askCovering(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
+    var read = covered(request);
+    requests.askNow(request, usesAnyKey, by, read.isEmpty() ? then : outcome -> {
+      var after = read.get().bound().after();
+      if ((outcome instanceof Outcome.Found found && !after.isCoveredBy(found.record().version()))
+          || (outcome instanceof Outcome.Swapped it && !it.isDone() && !after.isCoveredBy(it.context().version()))) {
+        step(read.get(), by, then, any -> requests.askNow(request, usesAnyKey, by, then));
+      } else {
+        then.accept(outcome);
+      }
+    });
+  }
+
+  private void step(Request request, ConnectionTerms by, Consumer<Outcome> failed, Consumer<Outcome> then) {
+    requests.sendInParts(List.of(request), by,
+        (outcome, place) -> (OutcomeReplies.isError(outcome) ? failed : then).accept(outcome), () -> {});
+  }
+
+  // ---- A plain deletion in a session.
+
+  private static boolean deletesSeenKey(Request request, ConnectionTerms by) {
+    return by.session().isPresent() && request instanceof Request.Write write && write.content().isTombstone()
+        && !Level.STRONG.equals(write.level()) && !write.causality().seen().isNothing();
+  }
+
+  /** The replica that stamps it may lack what the session has seen. So a read finds out whether the key exists. */
+  private void delete(Request.Write write, ConnectionTerms by, Consumer<Outcome> then) {
+    var terms = Level.ANY.equals(write.level()) ? write.terms().at(Level.ONE) : write.terms();
+    step(requests.read(write.key(), terms, Selected.NONE, by).withoutValues(), by,
+        error -> then.accept(OutcomeReplies.ofWrite(error)), found -> {
+          boolean existed = ValueReplies.latest((Outcome.Found) found, requests.loop()).isPresent();
+          requests.askNow(write, false, by, outcome -> then.accept(outcome instanceof Outcome.Written it
+              ? new Outcome.Written(it.dot(), existed, it.context(), it.replicas())
+              : outcome));
+        });
+  }
+
+  // ---- Elements in a session.
+
+  private static boolean isOnElements(Request request) {
+    return request instanceof Request.WriteElements
+        || (request instanceof Request.Read read && !read.selected().equals(Selected.NONE));
+  }
+
+  private void onElements(Request request, Session session, ConnectionTerms by, Consumer<Outcome> then) {
+    var asked = request instanceof Request.WriteElements write
+        ? new Request.Read(write.key(), write.terms(), write.bound())
+        : (Request.Read) request;
+    var key = asked.key();
+    var seen = session.elements(key);
+    // Fallbacks prove nothing about elements.
+    var terms = Level.SLOPPY.equals(asked.level()) && requests.reachesMajority(key)
+        ? asked.terms().at(Level.QUORUM)
+        : asked.terms();
+    if (!Session.isQuorum(terms.level(), requests.replicas(terms))) {
+      step(new Request.Gather(key, terms, seen), by, error -> then.accept(errorOf(request, error)),
+          gathered -> atHolder(request, asked, seen, ((Outcome.Gathered) gathered).held(), by, then));
+      return;
+    }
+    Consumer<Outcome> atQuorum = any -> requests.askNow(with(request, terms, asked.bound()), false, by, outcome -> {
+      if (!OutcomeReplies.isError(outcome)) {
+        session.onElements(key, seen, ElementProof.of(true));
+      }
+      then.accept(outcome);
+    });
+    if (seen.isOnQuorum()) {
+      atQuorum.accept(new Outcome.Gathered(seen));
+    } else {
+      step(new Request.Gather(key, terms.at(Level.QUORUM), seen), by, error -> then.accept(errorOf(request, error)),
+          atQuorum);
+    }
+  }
+
+  /** The holder's fingerprint afterwards lets the session go on without that replica. */
+  private void atHolder(Request request, Request.Read asked, ElementProof seen, ElementProof held, ConnectionTerms by,
+      Consumer<Outcome> then) {
+    var session = by.session().orElseThrow();
+    var key = asked.key();
+    var pinned = with(request, asked.terms(), asked.bound().heldBy(held.holder().orElseThrow()));
+    requests.askNow(pinned, false, by, outcome -> {
+      if (OutcomeReplies.isError(outcome)) {
+        then.accept(outcome);
+        return;
+      }
+      var onlyHolder = new ElementProof(true, held.holder(), 0, false);
+      session.onElements(key, seen, onlyHolder);
+      var look = new Request.Gather(key, asked.terms(), new ElementProof(false, held.holder(), 0, false));
+      step(look, by, error -> then.accept(outcome), looked -> {
+        var now = ((Outcome.Gathered) looked).held();
+        if (now.holder().equals(held.holder()) && now.fingerprint() != 0) {
+          session.onElements(key, onlyHolder, new ElementProof(true, now.holder(), now.fingerprint(),
+              seen.isOnQuorum() && seen.fingerprint() == now.fingerprint()));
+        }
+        then.accept(outcome);
+      });
+    });
+  }
+
+  private static Request with(Request request, Terms terms, ReadBound bound) {
+    return request instanceof Request.Read read
+        ? new Request.Read(read.key(), terms, bound, read.selected())
+        : ((Request.WriteElements) request).with(terms, bound);
+  }
+
+  private static Outcome errorOf(Request request, Outcome error) {
+    return request instanceof Request.Read ? error : OutcomeReplies.ofWrite(error);
+  }
+}

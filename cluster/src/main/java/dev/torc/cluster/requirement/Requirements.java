@@ -1,0 +1,113 @@
+package dev.torc.cluster.requirement;
+
+import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
+import dev.torc.cluster.message.ReadBound;
+import dev.torc.cluster.message.Request;
+import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.storage.element.Selected;
+import dev.torc.cluster.version.Causality;
+import dev.torc.cluster.version.Content;
+import dev.torc.cluster.version.Context;
+import dev.torc.protocol.Bytes;
+import dev.torc.protocol.command.KvCommand.Conflict;
+import dev.torc.protocol.command.KvCommand.Mode;
+import dev.torc.protocol.command.option.Glob;
+import dev.torc.protocol.command.option.GlobMatcher;
+import dev.torc.protocol.command.option.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+
+/**
+ * Resolves the {@link Requirement} of a key. The first of these that sets a level decides: the request, its connection,
+ * the policy of the key's prefix, the configuration. The strong mode of a policy takes precedence over its levels. Any
+ * thread may call it.
+ */
+public final class Requirements {
+  private final Requirement configured;
+  private final long maxTimeoutMillis;
+  private final Supplier<PolicyTable> policies;
+
+  /**
+   * @param maxTimeoutMillis the greatest timeout; a longer one is reduced to it, because other timeouts rely on that
+   *   limit
+   */
+  public Requirements(Level read, Level write, long maxTimeoutMillis, Supplier<PolicyTable> policies) {
+    this.configured = new Requirement(new Terms(read, 0, 0), new Terms(write, 0, 0), Conflict.SIBLINGS, Mode.NORMAL);
+    this.maxTimeoutMillis = maxTimeoutMillis;
+    this.policies = policies;
+  }
+
+  public PolicyTable policies() {
+    return policies.get();
+  }
+
+  public long maxTimeoutMillis() {
+    return maxTimeoutMillis;
+  }
+
+  @SuppressWarnings("ReferenceEquality")
+  public Requirement of(Bytes key, ChosenLevels chosen) {
+    var policy = policies.get().resolve(key);
+    if (policy == Policy.NONE && chosen.read().isEmpty() && chosen.write().isEmpty()) {
+      return configured;
+    }
+    var mode = policy.mode().orElse(Mode.NORMAL);
+    var read = mode == Mode.STRONG ? Level.STRONG : policy.read().orElse(configured.read().level());
+    var write = mode == Mode.STRONG ? Level.STRONG : policy.write().orElse(configured.write().level());
+    int replicas = policy.replicas().orElse(0);
+    return new Requirement(new Terms(chosen.read().orElse(read), replicas, 0),
+        new Terms(chosen.write().orElse(write), replicas, 0), policy.conflict().orElse(Conflict.SIBLINGS), mode);
+  }
+
+  /** N; 0 is the ring's. */
+  public int replicas(Key key) {
+    return policies.get().resolve(key.bytes()).replicas().orElse(0);
+  }
+
+  /** A read that Torc makes for itself, outside any session. */
+  public Request.Read read(Key key, Level level, Selected selected) {
+    var requirement = of(key.bytes(), ChosenLevels.NONE);
+    return new Request.Read(key, requirement.at(level), ReadBound.of(requirement.latestOnly()), selected);
+  }
+
+  /** Such a write. It supersedes what its coordinator holds. */
+  public Request.Write write(Key key, Content content, Level level) {
+    var requirement = of(key.bytes(), ChosenLevels.NONE);
+    return new Request.Write(key, content, false,
+        new Causality(Optional.empty(), Context.NOTHING, requirement.latestOnly()), requirement.at(level));
+  }
+
+  /** Each N that a key has which may match the pattern. 0 is the ring's. */
+  public List<Integer> replicaCounts(Optional<Glob> pattern) {
+    var table = policies.get();
+    var literal = pattern.map(Glob::literalPrefix).orElse(Bytes.EMPTY);
+    var counts = new TreeSet<>(List.of(table.resolve(literal).replicas().orElse(0)));
+    var matcher = new GlobMatcher();
+    for (var entry : table.said()) {
+      var replicas = entry.policy().orElseThrow().replicas();
+      if (replicas.isPresent() && entry.prefix().size() > literal.size()
+          && (pattern.isEmpty() || matcher.mayMatchAfter(pattern.get(), entry.prefix()))) {
+        counts.add(replicas.getAsInt());
+      }
+    }
+    return List.copyOf(counts);
+  }
+
+  /** Whether some key may need more than a majority with these levels. */
+  public boolean mayExceedMajority(ChosenLevels chosen) {
+    return mayExceedMajority(chosen.read().orElse(configured.read().level()))
+        || mayExceedMajority(chosen.write().orElse(configured.write().level()))
+        || (!policies.get().levels().isEmpty()
+            && policies.get().levels().stream().anyMatch(Requirements::mayExceedMajority));
+  }
+
+  /** A read of one replica may need the confirmation of a write to an even number of them. */
+  private static boolean mayExceedMajority(Level level) {
+    return !Level.SLOPPY.equals(level) && !Level.QUORUM.equals(level) && !Level.STRONG.equals(level);
+  }
+}
