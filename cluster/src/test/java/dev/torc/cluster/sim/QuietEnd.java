@@ -57,6 +57,7 @@ public final class QuietEnd {
 
   public void run() {
     boolean hasCompared = cluster.compares();
+    cluster.compare();
     heal();
     if (hasCompared) {
       pass(CONVERGENCE_MILLIS);
@@ -89,10 +90,9 @@ public final class QuietEnd {
     checkNothingIsOpen();
   }
 
-  private void heal() {
+  void heal() {
     cluster.kernel().trace(() -> "HEAL");
     cluster.network().heal();
-    cluster.compare();
     for (var node : cluster.nodes()) {
       node.setClock(0);
       node.disk().fail(false);

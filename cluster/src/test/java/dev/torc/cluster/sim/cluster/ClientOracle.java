@@ -304,18 +304,18 @@ public final class ClientOracle {
     }
   }
 
-  /** A majority of the former owners knows of the move. A single one that is cut off cannot. */
+  /**
+   * Whether the node may ask a former owner that could not learn of the move. Each other former owner refuses the read.
+   */
   private boolean hasMissedAMove(SimNode node, Key key) {
-    var replicasNow = cluster.ring().preferenceList(key.slot());
-    return !node.ring().isEmpty()
-        && !node.ring().preferenceList(key.slot()).owned().nodes().stream().allMatch(replicasNow::contains);
+    return cluster.moves() && cluster.nodes().stream().anyMatch(
+        other -> node.ring().preferenceList(key.slot()).isOwner(other.id()) && cluster.isUnawareFormerOwner(other, key));
   }
 
-  /** Whether a node has the write that has lost the slot, and does not know that yet. It passes the write on later. */
+  /** Whether a node has the write that has lost the slot, and could not learn that yet. It passes the write on later. */
   private boolean isAtFormerOwner(Key key, KeyHistory history, int number) {
-    var replicasNow = cluster.ring().preferenceList(key.slot());
-    return cluster.nodes().stream().anyMatch(node -> node.isUp() && history.seen(node.index()).get(number)
-        && !replicasNow.contains(node.id()) && node.ring().preferenceList(key.slot()).isOwner(node.id()));
+    return cluster.moves() && cluster.nodes().stream().anyMatch(
+        node -> node.isUp() && history.seen(node.index()).get(number) && cluster.isUnawareFormerOwner(node, key));
   }
 
   /** The writes that were acknowledged at a local level in the data centre of the node that got the request. */

@@ -28,7 +28,7 @@ final class Operation {
    */
   BitSet acknowledged = new BitSet();
   BitSet read = new BitSet();
-  /** Whether it is a read of less than a majority, at a node that takes a former owner for a replica. */
+  /** Whether it is a read of less than a majority, which may ask a former owner that could not learn of the move. */
   boolean mayAskFormerOwner;
   boolean isOver;
 

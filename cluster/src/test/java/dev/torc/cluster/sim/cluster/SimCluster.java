@@ -10,6 +10,7 @@ import dev.torc.cluster.ring.Copies;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
+import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.ring.SlotTable;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.sim.history.BatchOracle;
@@ -17,6 +18,7 @@ import dev.torc.cluster.sim.history.CausalOracle;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.sim.kernel.SimKernel;
 import dev.torc.cluster.sim.kernel.Violations;
+import dev.torc.cluster.storage.StoreStep;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -26,6 +28,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /** The parts of one run, connected. */
@@ -53,6 +56,7 @@ public final class SimCluster {
   private final TreeMap<Long, Ring> rings = new TreeMap<>();
   private PolicyTable policies = SimConnection.POLICIES;
   private ReplicaCounts counts = ReplicaCounts.UNIFORM;
+  private Consumer<StoreStep> watchers = step -> {};
   private boolean compares;
 
   private boolean gossips;
@@ -158,6 +162,10 @@ public final class SimCluster {
     slots.forEach(slotsWithKeys::set);
   }
 
+  List<SlotRange> rangesWithKeys() {
+    return slotsWithKeys.stream().mapToObj(slot -> new SlotRange(slot, slot)).toList();
+  }
+
   boolean hasKeys(int slot) {
     return slotsWithKeys.get(slot);
   }
@@ -242,6 +250,32 @@ public final class SimCluster {
         .map(level::required).min().orElse(0);
   }
 
+  /** Whether a node counts itself as a replica of the key, and could not learn that its slot has moved away. */
+  public boolean hasUnawareFormerOwner(Key key) {
+    return moves && nodes.stream().anyMatch(node -> isUnawareFormerOwner(node, key));
+  }
+
+  /**
+   * The epoch of the move was sent to this node, and was lost or has not been read yet. Only the replicas by the
+   * cluster's N get that message. A further replica learns of the move from requests, unless a fault takes them.
+   */
+  boolean isUnawareFormerOwner(SimNode node, Key key) {
+    int count = replicasOf(key);
+    return node.ring().preferenceList(key.slot(), count).isOwner(node.id())
+        && !ring.preferenceList(key.slot(), count).contains(node.id())
+        && (node.topology().lastSent().since().of(key.slot()) > node.ring().since(key.slot())
+            || (!node.ring().preferenceList(key.slot()).isOwner(node.id()) && !config.isCalm()));
+  }
+
+  /** The watcher gets each step that a node sends to a store. */
+  public void watch(Consumer<StoreStep> watcher) {
+    watchers = watchers.andThen(watcher);
+  }
+
+  void onSent(StoreStep step) {
+    watchers.accept(step);
+  }
+
   public Violations violations() {
     return violations;
   }
@@ -303,6 +337,10 @@ public final class SimCluster {
   /** From now on, strings of a few bytes get segments if they are changed in place. */
   public void useSegments() {
     interpreter = SimPrograms::runWithSegments;
+  }
+
+  public void useInterpreter(Interpreter other) {
+    interpreter = other;
   }
 
   Interpreter interpreter() {

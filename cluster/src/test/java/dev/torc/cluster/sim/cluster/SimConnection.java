@@ -2,7 +2,9 @@ package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.path.CommandPath;
 import dev.torc.cluster.path.KeyCommands;
+import dev.torc.cluster.path.KeyspaceCommands;
 import dev.torc.cluster.path.KvCommands;
+import dev.torc.cluster.path.ReplicaCountGuard;
 import dev.torc.cluster.path.order.KeyOrder;
 import dev.torc.cluster.path.order.Line;
 import dev.torc.cluster.path.order.PopReceipts;
@@ -25,6 +27,7 @@ import dev.torc.commands.program.ProgramResult;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.UserTable;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.ErrorCode;
@@ -51,7 +54,7 @@ public final class SimConnection implements Caller {
   /** Keys with this prefix are also counters that merge. */
   public static final String COUNTED = "counted:";
 
-  static final PolicyTable POLICIES = PolicyTable.EMPTY.with(Bytes.of(MERGED), merging(Optional.empty()))
+  public static final PolicyTable POLICIES = PolicyTable.EMPTY.with(Bytes.of(MERGED), merging(Optional.empty()))
       .with(Bytes.of(COUNTED), merging(Optional.of(KvCommand.Conflict.COUNTER)));
   private static final CommandParser PARSER = new CommandParser();
 
@@ -59,6 +62,7 @@ public final class SimConnection implements Caller {
   private final SimNode node;
   private final Loop loop;
   private final SimRequests requests;
+  private final KeyRequests ofKeys;
   private final KeyCommands keys;
   private final KvCommands kv;
   private final KeyOrder order = new KeyOrder();
@@ -73,7 +77,7 @@ public final class SimConnection implements Caller {
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
     var levels = cluster.requirements();
-    var ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
+    this.ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
         waiters);
     this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);
     this.kv = new KvCommands(ofKeys);
@@ -92,7 +96,16 @@ public final class SimConnection implements Caller {
 
   /** As KV.LEVEL. */
   public SimConnection at(Level read, Level write) {
-    terms = terms.withLevels(Optional.of(read), Optional.of(write));
+    return at(Optional.of(read), Optional.of(write));
+  }
+
+  public SimConnection at(Optional<Level> read, Optional<Level> write) {
+    terms = terms.withLevels(read, write);
+    return this;
+  }
+
+  public SimConnection select(int database) {
+    terms = terms.withDatabase(database);
     return this;
   }
 
@@ -114,7 +127,12 @@ public final class SimConnection implements Caller {
 
   /** Sends a command on keys or EVAL, as for {@link SimPrograms}, perhaps within KV.ONCE. */
   public void send(String line, Consumer<SimReply> reply) {
-    var words = SimPrograms.words(line);
+    sendWords(SimPrograms.words(line), reply);
+  }
+
+  /** The same for words that may be empty or binary. */
+  public void sendWords(List<Bytes> sent, Consumer<SimReply> reply) {
+    var words = sent;
     var by = cluster.mutant().terms(terms);
     if (PARSER.parse(words) instanceof KvCommand.Once once) {
       words = once.words();
@@ -124,7 +142,7 @@ public final class SimConnection implements Caller {
     if (command instanceof Command.Refused refused) {
       cluster.kernel().after(0, () -> reply.accept(new SimReply("-" + refused.error())));
     } else {
-      new Running(line, SimPrograms.step(words), command, by, result -> {}, reply).submit(CommandTable.find(words));
+      new Running(SimPrograms.text(new Program.Words(sent)), SimPrograms.step(words), command, by, result -> {}, reply).submit(CommandTable.find(words));
     }
   }
 
@@ -205,6 +223,14 @@ public final class SimConnection implements Caller {
           kv.set(it, by, this::answer);
         } else if (command instanceof KvCommand.Del it) {
           kv.delete(it, by, this::answer);
+        } else if (command instanceof KvCommand.MGet it) {
+          kv.readAll(it, by, this::answer);
+        } else if (command instanceof KvCommand.MSet it) {
+          kv.writeAll(it, by, this::answer);
+        } else if (command instanceof KeyspaceCommand it) {
+          new KeyspaceCommands(ofKeys, Long.MAX_VALUE).run(it, cluster.rangesWithKeys(), by, this::answer);
+        } else if (command instanceof KvCommand.PolicySet it) {
+          guard(it);
         } else if (command instanceof StrongCommand.KvCas it) {
           kv.swap(it, by, this::answer);
         } else if (program instanceof Program.Words it) {
@@ -214,6 +240,13 @@ public final class SimConnection implements Caller {
           keys.lines().enter(SimConnection.this, by, this::answer, this::sendProgram);
         }
       });
+    }
+
+    /** OK says that the change is allowed. The policies stay as they are. */
+    private void guard(KvCommand.PolicySet set) {
+      var policy = new Policy(set.conflict(), set.read(), set.write(), set.replicas(), set.mode());
+      new ReplicaCountGuard(ofKeys, set.prefix(), cluster.policies().with(set.prefix(), Optional.of(policy)))
+          .check(refusal -> answer(refusal.orElse(RespValue.OK)));
     }
 
     private void sendProgram(Line.Place place) {

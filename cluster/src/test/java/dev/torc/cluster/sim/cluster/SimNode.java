@@ -506,6 +506,7 @@ public final class SimNode {
       var single = SingleEffects.of(effects);
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.oracle()::onSent));
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.batches()::onSent));
+      single.forEach(effect -> stepOf(effect).ifPresent(cluster::onSent));
       Bundles.of(cluster.mutant().effects(this, single)).forEach(effect -> perform(loop, effect));
     }
     checkClocks();

@@ -73,13 +73,14 @@ public final class SimPrograms {
           for n = 1, 2500 do redis.call('EXISTS', '{' .. ARGV[1] .. '}' .. n) end
           for n = 1, 400 do redis.call('RPUSH', ARGV[1], n) end
           return redis.call('INCR', KEYS[1])""",
+      "call", "return redis.call(unpack(ARGV))", "showCall", "return redis.call(unpack(ARGV))",
       "unlock", "if redis.call('GET', KEYS[1]) then return redis.call('DEL', KEYS[1]) end return 0",
       "skew", "if redis.call('EXISTS', ARGV[1]) == 0 then return redis.call('APPEND', KEYS[1], ARGV[2]) end",
       "fail", "redis.call('DEL', KEYS[1]) redis.call('SADD', KEYS[2], 'lost') return redis.call('NO-SUCH-COMMAND')",
       "expire",
       "if redis.call('TYPE', KEYS[1]).ok ~= 'string' then return redis.call('PEXPIRE', KEYS[1], ARGV[1]) end");
-  private static final ProgramRunner RUNNER = new ProgramRunner(
-      new ProgramLimits(1 << 10, LIMITS, 64 << 20, 1_000, 1_000));
+  private static final ProgramRunner RUNNER = runner(LIMITS);
+  private static final ProgramRunner OF_SMALL_BATCHES = runner(LIMITS.withElements(3));
   private static final ProgramHost HOST = new Host(Segmentation.NEVER);
   private static final ProgramHost WITH_SEGMENTS = new Host(new Segmentation(3, 2, Long.MAX_VALUE));
 
@@ -105,6 +106,10 @@ public final class SimPrograms {
   }
 
   private SimPrograms() {}
+
+  private static ProgramRunner runner(CommandLimits limits) {
+    return new ProgramRunner(new ProgramLimits(1 << 10, limits, 64 << 20, 1_000, 1_000));
+  }
 
   private static Map<String, Script> compiled(String... namesAndTexts) {
     var scripts = new TreeMap<String, Script>();
@@ -171,17 +176,33 @@ public final class SimPrograms {
 
   /** The {@link Interpreter} of a simulated node. Its reply is a {@link Run}. */
   public static Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
-    return run(program, keyspace, nowMillis, mostBytes, HOST);
+    return run(ProgramRequest.decode(program), keyspace, nowMillis, mostBytes, RUNNER, HOST);
   }
 
   /** The same where a few bytes make a large string. The models keep all strings whole. */
   public static Bytes runWithSegments(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes) {
-    return run(program, keyspace, nowMillis, mostBytes, WITH_SEGMENTS);
+    return run(ProgramRequest.decode(program), keyspace, nowMillis, mostBytes, RUNNER, WITH_SEGMENTS);
   }
 
-  private static Bytes run(Bytes program, Keyspace keyspace, long nowMillis, long mostBytes, ProgramHost host) {
-    var request = ProgramRequest.decode(program);
-    var results = ProgramResult.encode(RUNNER.run(request, keyspace, nowMillis, mostBytes, host));
+  /** @param hasSmallBatches whether a few elements make a single command too large for one batch */
+  public static Interpreter scaledDown(boolean hasSmallBatches, boolean hasSegments) {
+    return (program, keyspace, nowMillis, mostBytes) -> {
+      var request = ProgramRequest.decode(program);
+      boolean isLimited = hasSmallBatches && request.programs().stream().allMatch(it -> goesOnInParts(it.work()));
+      return run(request, keyspace, nowMillis, mostBytes, isLimited ? OF_SMALL_BATCHES : RUNNER,
+          hasSegments ? WITH_SEGMENTS : HOST);
+    };
+  }
+
+  /** The limit shortens the replies of these two commands. */
+  private static boolean goesOnInParts(Program.Work work) {
+    return work instanceof Program.Words it
+        && Stream.of("XREADGROUP", "XAUTOCLAIM").noneMatch(it.words().getFirst()::isWord);
+  }
+
+  private static Bytes run(ProgramRequest request, Keyspace keyspace, long nowMillis, long mostBytes,
+      ProgramRunner runner, ProgramHost host) {
+    var results = ProgramResult.encode(runner.run(request, keyspace, nowMillis, mostBytes, host));
     var reply = new byte[HEAD_BYTES + results.size()];
     reply[0] = MARK;
     BigEndian.put(request.seed(), reply, 1);
@@ -221,7 +242,7 @@ public final class SimPrograms {
         : outcome;
   }
 
-  static String oneLine(String resp) {
+  public static String oneLine(String resp) {
     return resp.replaceFirst("\r\n\\z", "")
         .replace("\r\n", " ");
   }

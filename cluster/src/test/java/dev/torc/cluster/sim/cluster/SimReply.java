@@ -18,7 +18,7 @@ public record SimReply(String text) {
   public static final SimReply LOST = new SimReply("-UNCERTAIN the connection has ended");
 
   private static final Pattern REFUSAL = Pattern
-      .compile("-(CLUSTERDOWN|TRYAGAIN|NOREPLICAS|BUSY|LOADING|BADCONTEXT|ERR disk:|ERR .*siblings).*");
+      .compile("-(CLUSTERDOWN|TRYAGAIN|NOREPLICAS|BUSY |LOADING|BADCONTEXT|ERR disk:|ERR .*siblings).*");
   private static final Pattern BULK = Pattern.compile("\\$\\d+ (\\S*)");
 
   static SimReply of(RespValue reply) {

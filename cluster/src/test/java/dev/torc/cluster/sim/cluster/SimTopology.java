@@ -36,6 +36,7 @@ public final class SimTopology {
   private final SimNode node;
   private final RandomGenerator random;
   private Topology topology;
+  private Topology lastSent;
   private AcceptorState votes;
   private Agreement agreement;
   private Rebalancer rebalancer;
@@ -49,6 +50,7 @@ public final class SimTopology {
     this.node = node;
     this.random = cluster.kernel().stream("topology", node.index());
     this.topology = cluster.founded();
+    this.lastSent = topology;
     this.votes = AcceptorState.none(Seat.ofFounder(node.id()).number());
   }
 
@@ -90,6 +92,11 @@ public final class SimTopology {
 
   public Topology latest() {
     return topology;
+  }
+
+  /** The latest topology that another node has sent to this one. */
+  Topology lastSent() {
+    return lastSent;
   }
 
   void onProgress(Progress latest) {
@@ -174,6 +181,10 @@ public final class SimTopology {
   private void send(NodeId to, TopologyMessage message) {
     SimKernel kernel = cluster.kernel();
     kernel.trace(() -> node.index() + " Topology " + to + " " + message.getClass().getSimpleName());
+    var receiver = cluster.node(cluster.indexOf(to)).topology();
+    if (message instanceof TopologyMessage.Chosen it && it.topology().epoch() > receiver.lastSent.epoch()) {
+      receiver.lastSent = it.topology();
+    }
     cluster.network().send(node, to, new PeerMessage.OfTopology(0, 0, node.id(), message));
   }
 }

@@ -58,6 +58,12 @@ public enum Invariant {
 
   /** Each answer to a session covers everything that the session has seen of the key. */
   SESSIONS_SEE_WHAT_THEY_SAW,
+  /** A command of any kind has the reply and the effect of one server, if its level meets those of all earlier writes. */
+  COMMANDS_SEE_WRITES,
+  /** No command at the level ALL succeeds while a replica of its key is down. */
+  ALL_ASKS_EVERY_REPLICA,
+  /** KV.CAS swaps if and only if the key is as its context names it. */
+  SWAPS_MATCH_THEIR_CONTEXT,
   /** An answer belongs to its request. */
   ANSWERS_BELONG,
   /** A request gets exactly one answer, unless its node goes down. */

@@ -123,6 +123,13 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
     return with(true, farJumps, activeMillis);
   }
 
+  /** The same without the faults that {@link #mayLoseWrites}. */
+  public SimConfig keepingWrites() {
+    return new SimConfig(nodes, replicas, Sync.ALWAYS, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+        clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, false, false,
+        activeMillis);
+  }
+
   public SimConfig lasting(long millis) {
     return with(diskLoss, farJumps, millis);
   }

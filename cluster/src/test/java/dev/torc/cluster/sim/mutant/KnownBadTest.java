@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.sim.CollectionSimulation;
 import dev.torc.cluster.sim.Liveness;
+import dev.torc.cluster.sim.RequirementSimulation;
 import dev.torc.cluster.sim.Sickness;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
@@ -49,12 +50,13 @@ class KnownBadTest {
     REPETITIONS,
     PIPELINES,
     QUEUES,
+    REQUIREMENTS,
     WRONG_CLOCK;
 
     /** Whether the laws of the workload hold under the faults of this seed. */
     boolean fits(long seed) {
       return switch (this) {
-        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES -> true;
+        case STRINGS, MOVES, COMMANDS, PIPELINES, QUEUES, REQUIREMENTS -> true;
         case ELEMENTS, SORTED_SETS, COUNTERS -> CollectionSimulation.isSafe(seed);
         case WRONG_CLOCK -> !SimConfig.of(seed).mayLoseWrites();
         case REPETITIONS -> !SimConfig.of(seed).farJumps();
@@ -70,6 +72,7 @@ class KnownBadTest {
         case COUNTERS -> CollectionSimulation.run(seed, mutant, null, CounterWorkload::new);
         case REPETITIONS -> CollectionSimulation.run(seed, mutant, null, RepeatingWorkload::new);
         case PIPELINES -> CollectionSimulation.run(seed, mutant, null, PipelineWorkload::new);
+        case REQUIREMENTS -> RequirementSimulation.run(seed, mutant, false).broken();
         case WRONG_CLOCK -> Liveness.run(seed, Sickness.CLOCK_AHEAD, mutant);
         case QUEUES -> CollectionSimulation.run(seed, mutant, null, QueueWorkload::new);
       };
@@ -198,6 +201,11 @@ class KnownBadTest {
     FOLLOWS_ITS_OWN_CLOCK(Invariant.NOTHING_ENDS_EARLY, ShellMutants.FollowsItsOwnClock::new, Run.WRONG_CLOCK),
     MERGES_POPS(Invariant.ITEMS_ARE_TAKEN_ONCE, PathMutants.MergesPops::new, Run.QUEUES),
     MERGES_AT_ANY_LEVEL(Invariant.COMMANDS_ARE_SERIALIZABLE, PathMutants.MergesAtAnyLevel::new, Run.COMMANDS),
+    TAKES_A_MAJORITY_FOR_ALL(Invariant.ALL_ASKS_EVERY_REPLICA, RequirementMutants.TakesAMajorityForAll::new, Run.REQUIREMENTS),
+    ORDERS_AT_A_MAJORITY(Invariant.COMMANDS_SEE_WRITES, RequirementMutants.OrdersAtAMajority::new, Run.REQUIREMENTS),
+    NEEDS_NO_PROOF_OF_ELEMENTS(Invariant.SESSIONS_SEE_WHAT_THEY_SAW, RequirementMutants.NeedsNoProofOfElements::new, Run.REQUIREMENTS),
+    REVIVES_DELETED_KEYS(Invariant.SWAPS_MATCH_THEIR_CONTEXT, RequirementMutants.RevivesDeletedKeys::new, Run.REQUIREMENTS),
+    SCANS_AT_ONE_N(Invariant.SCANS_FIND_ALL, RequirementMutants.ScansAtOneN::new, Run.REQUIREMENTS),
     REPEATS_UNDER_ANOTHER_ID(Invariant.APPLIED_ONCE, BatchMutants.RepeatsUnderAnotherId::new, Run.REPETITIONS),
     REPEATS_AS_A_FIRST_ATTEMPT(Invariant.ANSWERS_BELONG, BatchMutants.RepeatsAsAFirstAttempt::new, Run.REPETITIONS);
 

@@ -9,6 +9,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.policy.PolicyTable;
 import dev.torc.cluster.sim.Simulation;
 import dev.torc.cluster.sim.cluster.Mutant;
 import dev.torc.cluster.sim.cluster.SimCluster;
@@ -84,6 +85,7 @@ class Schedule extends Mutant {
   private final List<Hold> holds = new ArrayList<>();
   SimCluster cluster;
   long seed = 1;
+  PolicyTable policies = SimConnection.POLICIES;
 
   /** Requests wait long, so that a test has time between its steps. */
   @Override
@@ -99,6 +101,7 @@ class Schedule extends Mutant {
   Schedule begin(SimConfig config, boolean moves, String... keys) {
     cluster = new SimCluster(new SimKernel(seed, Boolean.getBoolean("sim.trace")),
         config.losingDisks(), this, moves);
+    cluster.usePolicies(policies);
     cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
     cluster.oracle().rest();
     cluster.useSlots(cluster.oracle().slots());
