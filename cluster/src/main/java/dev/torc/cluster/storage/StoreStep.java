@@ -695,7 +695,8 @@ public sealed interface StoreStep
    * @param database below {@link Key#LAST_DATABASE}, or {@link #EVERY_DATABASE}, {@link #ELEMENTS} or {@link #SIBLINGS}
    * @param withHidden whether it also lists keys whose values lie behind a later deletion. From format 5 on
    */
-  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit, boolean withHidden) implements StoreStep {
+  record Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit,
+      boolean withHidden) implements StoreStep {
     public Scan(int database, List<SlotRange> ranges, ScanPoint from, int limit) {
       this(database, ranges, from, limit, false);
     }

@@ -143,7 +143,10 @@ final class StepCodec {
       case LoanStep.Return it -> out.u8(RETURNED_ACTOR).put(it.key()).i64(it.loan());
       case StoreStep.Merge merge -> RecordCodec.write(merge.incoming(), out.u8(MERGE).put(merge.key()));
       case StoreStep.Scan scan -> {
-        writeRanges(scan.ranges(), scan.withHidden() ? out.u8(SCAN_WITH_HIDDEN).u8(scan.database() + 1) : writeKind(SCAN, SCAN_IN, scan.database(), out));
+        writeRanges(scan.ranges(),
+            scan.withHidden()
+                ? out.u8(SCAN_WITH_HIDDEN).u8(scan.database() + 1)
+                : writeKind(SCAN, SCAN_IN, scan.database(), out));
         writePoint(scan.from(), out).varint(scan.limit());
       }
       case StoreStep.Count count -> writeRanges(count.ranges(), writeKind(COUNT, COUNT_IN, count.database(), out));

@@ -138,6 +138,9 @@ public final class GatherCoordination extends Coordination {
     } else {
       context.dropCalls(this);
       repair = new RepairCoordination(key, List.copyOf(fingerprints.keySet()), leftMillis(context), this::onRepaired);
+      if (level.filter(it -> !it.isMajority()).isPresent()) {
+        repair.awaitAll();
+      }
       context.open(repair);
     }
   }

@@ -52,6 +52,7 @@ final class RepairCoordination extends Coordination {
   private final Set<RangeRepair> running = new LinkedHashSet<>();
   private long runningBytes;
   private boolean hasMerged;
+  private boolean needsAll;
 
   /** Whether the records of the key are read with their values, because their outlines differ. */
   private boolean readsValues;
@@ -66,6 +67,11 @@ final class RepairCoordination extends Coordination {
     this.chosen = replicas;
     this.mostMillis = timeoutMillis;
     this.ended = ended;
+  }
+
+  /** A level needs each of the replicas, so none is left out for being slow. */
+  void awaitAll() {
+    needsAll = true;
   }
 
   /**
@@ -91,7 +97,9 @@ final class RepairCoordination extends Coordination {
   public void start(EventContext context) {
     chosen.forEach(node -> heard.put(node, context.now().steadyMillis()));
     askAll(look(), context);
-    context.lateAfter(this, SILENT_MILLIS);
+    if (!needsAll) {
+      context.lateAfter(this, SILENT_MILLIS);
+    }
     goOn(context);
   }
 

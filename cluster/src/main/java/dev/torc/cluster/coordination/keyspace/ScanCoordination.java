@@ -192,7 +192,8 @@ public final class ScanCoordination extends Coordination {
 
   private void askNext(boolean isLate, EventContext context) {
     answers.next(isLate)
-        .forEach(node -> context.ask(this, node, new StoreStep.Scan(scan.database(), group, from, scan.limit(), withHidden)));
+        .forEach(node -> context.ask(this, node,
+            new StoreStep.Scan(scan.database(), group, from, scan.limit(), withHidden)));
   }
 
   private void conclude(EventContext context) {
