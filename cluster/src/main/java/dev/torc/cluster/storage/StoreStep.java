@@ -397,7 +397,8 @@ public sealed interface StoreStep
         return refused(current, StoreAnswer.Cause.BAD_CONTEXT,
             "the context is further ahead than the clocks may differ");
       }
-      if (!causality.isWithin(current.version()) || mayLackCounts(current)) {
+      if (!causality.isWithin(current.version()) || mayLackCounts(current)
+          || (content.isIncrement() && !causality.isKnownTo(current.version()))) {
         return refused(current, StoreAnswer.Cause.BEHIND, "this replica has not seen the write that the context names");
       }
       if (leavesCounts(current)) {

@@ -494,7 +494,7 @@ public final class WriteCoordination extends Coordination {
     boolean behind = failed.cause() == StoreAnswer.Cause.BEHIND;
     boolean isNoNumber = failed.cause() == StoreAnswer.Cause.WRONG_TYPE && write.content().isIncrement();
     if ((behind || isNoNumber) && phase == Phase.PUTTING) {
-      lookFor(write.causality().single(), context);
+      lookFor(write.content().isIncrement() ? write.causality().seen() : write.causality().single(), context);
     } else if (isNoNumber) {
       finish(new Outcome.NotIncremented(failed.reason()), context);
     } else if (behind) {

@@ -241,10 +241,12 @@ public final class KeyRequests {
     return new Causality(after, by.session().map(session -> session.seen(key)).orElse(Context.NOTHING), latestOnly);
   }
 
-  /** An increment of a counter that merges. */
-  public Request add(Bytes key, long number, ConnectionTerms by) {
-    return new Request.Write(by.key(key), Content.adding(number), false, Causality.BLIND, requirement(key, by).write(),
-        by.line());
+  /** An increment of a counter that merges. It adds to what its session has seen, unless that may be reaped. */
+  public Request add(Bytes name, long number, ConnectionTerms by) {
+    var key = by.key(name);
+    var causality = by.session().map(session -> session.seen(key)).filter(seen -> !mayBeReaped(seen))
+        .map(seen -> new Causality(Optional.empty(), seen, false)).orElse(Causality.BLIND);
+    return new Request.Write(key, Content.adding(number), false, causality, requirement(name, by).write(), by.line());
   }
 
   /** @param made makes the reply of an outcome that is no error */

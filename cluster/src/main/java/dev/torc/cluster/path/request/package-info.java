@@ -3,6 +3,6 @@
  * that hold for its key and its client.
  *
  * <p>
- * Read first: {@link dev.torc.cluster.path.request.KeyRequests}, {@link dev.torc.cluster.path.request.Levels}.
+ * Read first: {@link dev.torc.cluster.path.request.KeyRequests}, {@link dev.torc.cluster.path.request.Prerequisites}.
  */
 package dev.torc.cluster.path.request;

@@ -8,6 +8,7 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionToken;
+import dev.torc.cluster.sim.cluster.SimConnection;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.StoreStep;
@@ -68,6 +69,16 @@ class SessionOnElementsTest {
     schedule.pass(100);
     isolate(1);
     assertThat(at(1, "LRANGE a 0 -1")).containsExactly("*2 $1 1 $1 2");
+  }
+
+  @Test
+  void aCounterThatMergesAddsToTheSessionsOwnIncrements() {
+    var key = SimConnection.COUNTED + "a";
+    schedule.cluster.oracle().leaveOut(List.of(Schedule.key(key)));
+    var lost = schedule.hold(StoreStep.Merge.class, 0, 2);
+    assertThat(at(0, "INCRBY " + key + " 5")).containsExactly(":5");
+    lost.drop();
+    assertThat(at(2, "INCR " + key)).containsExactly(":6");
   }
 
   @Test

@@ -129,7 +129,8 @@ class KeyspaceCommandsTest extends SharedNode {
   @Test
   void aFlushRemovesAValueThatALaterDeletionHides() {
     client.ask("SET doc v");
-    assertThat(client.ask("KV.DEL doc CONTEXT \"\"")).doesNotStartWith("-");
+    client.sendRaw("KV.DEL doc CONTEXT ''\r\n");
+    assertThat(client.read(1)).noneMatch(reply -> reply.startsWith("-"));
     assertThat(client.ask("KV.GET doc")).contains("'v'");
     assertThat(client.ask("FLUSHDB")).isEqualTo("+OK");
     assertThat(client.ask("KV.GET doc")).doesNotContain("'v'");
