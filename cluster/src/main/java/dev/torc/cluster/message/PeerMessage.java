@@ -108,7 +108,18 @@ public sealed interface PeerMessage {
     /** The receipt of a pop, or its withdrawal. From format 4 on. */
     RECEIPT,
     /** A question that shows only that the receiver runs. From format 4 on. */
-    PRESENCE
+    PRESENCE,
+    /** Clients of the sender wait in XREAD for these streams. From format 5 on. */
+    FOLLOWED,
+    /** The answer to it: entries that were added to such streams. */
+    ENTRIES,
+    /** A question that is answered when a changed setting is in force at the receiver. From format 5 on. */
+    SETTING;
+
+    /** Whether notices with such subjects arrive in their order, whatever their sizes are. */
+    public boolean keepsOrder() {
+      return this == CHANNEL || this == SHARD || this == KEY || this == ADDED || this == ENTRIES;
+    }
   }
 
   /**

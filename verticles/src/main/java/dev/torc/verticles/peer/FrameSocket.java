@@ -18,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A connection between two nodes, in either direction. The messages of one turn of the loop are sent together. */
 final class FrameSocket {
@@ -37,6 +38,7 @@ final class FrameSocket {
   private final ByteBudget.Share unfinished;
   private final int chunkBytes;
   private Runnable closed = () -> {};
+  private Runnable drained = () -> {};
   private volatile boolean ended;
   private boolean holdsOut;
   private boolean holdsIn;
@@ -81,7 +83,27 @@ final class FrameSocket {
 
   /** As {@link #send(ByteWriter)}, but the message waits for the next one that is sent, or for {@link #sendQueued}. */
   boolean queue(ByteWriter message) {
-    return !ended && hasRoomFor(message) && outgoing.offer(message);
+    return !ended && hasRoomFor(message.size()) && outgoing.offer(message);
+  }
+
+  /**
+   * Sends a message behind all that were sent in this way. False if there is no room for it now.
+   *
+   * @param message is encoded only if there is room
+   */
+  boolean sendInOrder(int bytes, Supplier<ByteWriter> message) {
+    boolean isLarge = bytes > chunkBytes || outgoing.holdsBack();
+    boolean isTaken = !ended && (isLarge ? reserve(bytes) : hasRoomFor(bytes)) && outgoing.offerInOrder(message.get());
+    if (isTaken) {
+      holdsOut |= isLarge;
+      sendQueued();
+    }
+    return isTaken;
+  }
+
+  /** The callback follows each write that leaves nothing in the queue. */
+  void onDrained(Runnable callback) {
+    drained = callback;
   }
 
   void sendQueued() {
@@ -117,9 +139,9 @@ final class FrameSocket {
    * refused at once. A backlog takes no more than it leaves free, so that slow peers leave room for the others. Large
    * messages are no part of the backlog, because small ones pass them.
    */
-  private boolean hasRoomFor(ByteWriter message) {
-    if (message.size() <= chunkBytes) {
-      long backlog = outgoing.waitingBytes() - outgoing.largeBytes() + message.size();
+  private boolean hasRoomFor(int bytes) {
+    if (bytes <= chunkBytes) {
+      long backlog = outgoing.waitingBytes() - outgoing.largeBytes() + bytes;
       if (backlog <= UNCOUNTED_BYTES) {
         return true;
       }
@@ -127,7 +149,7 @@ final class FrameSocket {
         return false;
       }
     }
-    boolean room = largeOut.raiseNow(outgoing.waitingBytes() + message.size());
+    boolean room = largeOut.raiseNow(outgoing.waitingBytes() + bytes);
     holdsOut |= room;
     return room;
   }
@@ -174,6 +196,9 @@ final class FrameSocket {
     if (holdsOut && !ended) {
       largeOut.become(outgoing.waitingBytes());
       holdsOut = outgoing.waitingBytes() > 0;
+    }
+    if (outgoing.isEmpty() && !ended) {
+      drained.run();
     }
   }
 

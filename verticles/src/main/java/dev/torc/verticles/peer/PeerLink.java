@@ -53,6 +53,7 @@ final class PeerLink {
   private final Backoff backoff;
   private final Deque<Held> held = new ArrayDeque<>();
   private final ForwardedRequests forwarded;
+  private final OrderedNotices notices;
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
@@ -97,6 +98,7 @@ final class PeerLink {
     this.forwarded = new ForwardedRequests(turn::lacksCores, action -> turn.after(ForwardedRequests.MOST_NANOS, action),
         this::sendQueued);
     this.written = written;
+    this.notices = new OrderedNotices(memory, message -> written.of(message, format));
     this.peer = peer;
     this.onChange = onChange;
     this.backoff = new Backoff(settings.reconnectMinMillis(), settings.reconnectMaxMillis());
@@ -156,6 +158,9 @@ final class PeerLink {
   }
 
   boolean send(PeerMessage message) {
+    if (ready && message instanceof PeerMessage.Notice notice && notice.subject().keepsOrder()) {
+      return notices.send(notice, socket);
+    }
     return ready && onQueued(queue(written.of(message, format)), message);
   }
 
@@ -216,6 +221,9 @@ final class PeerLink {
 
   /** Sends held requests in their order while there is room. Of the others, only the awaited ones stay. */
   void sendHeld() {
+    if (ready) {
+      notices.sendWaiting(socket);
+    }
     if (held.isEmpty()) {
       return;
     }
@@ -344,6 +352,8 @@ final class PeerLink {
       reconnect();
     } else {
       socket.takeLargeMessages();
+      var greeted = socket;
+      socket.onDrained(() -> notices.onDrained(greeted));
       format = Math.min(hello.format(), greeting.format());
       ready = true;
       warned = false;
@@ -368,6 +378,7 @@ final class PeerLink {
   private void onClosed() {
     boolean was = ready;
     held.clear();
+    notices.clear();
     ready = false;
     socket = null;
     if (was) {

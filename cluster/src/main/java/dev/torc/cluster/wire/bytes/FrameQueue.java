@@ -12,6 +12,10 @@ import java.util.Deque;
  * it.
  *
  * <p>
+ * Messages that are {@linkplain #offerInOrder offered in order} do not pass each other. Behind a large one they wait
+ * until its last chunk has left.
+ *
+ * <p>
  * Large messages take turns. The receiver limits its unfinished messages, and closes the connection beyond that. So a
  * large message begins only when it fits into that limit beside those that have begun.
  *
@@ -25,12 +29,18 @@ public final class FrameQueue {
   static final int CHUNK = 1;
   static final int LAST_CHUNK = 2;
 
+  /** What an array takes beside its bytes. */
+  private static final int ARRAY_BYTES = 24;
+
   private final int chunkBytes;
   private final long limitBytes;
   private final long unfinishedLimitBytes;
   private final ByteWriter small = new ByteWriter(4096);
   private final Deque<Stream> begun = new ArrayDeque<>();
   private final Deque<Stream> notBegun = new ArrayDeque<>();
+  /** The large message for which later ones in order wait; null if there is none. */
+  private Stream awaited;
+  private final Deque<byte[]> behind = new ArrayDeque<>(0);
   private long begunBytes;
   private long largeBytes;
   private long smallBytes;
@@ -64,6 +74,44 @@ public final class FrameQueue {
     if (!hasRoomFor(length)) {
       return false;
     }
+    add(message);
+    return true;
+  }
+
+  /** The same, but the message leaves after all that were offered in this way. */
+  public boolean offerInOrder(ByteWriter message) {
+    if (!hasRoomFor(message.size())) {
+      return false;
+    }
+    if (awaited == null) {
+      addInOrder(message);
+    } else {
+      largeBytes += ARRAY_BYTES + message.size();
+      behind.add(message.toArray());
+    }
+    return true;
+  }
+
+  /** Whether the next message in order has to wait for a large one. */
+  public boolean holdsBack() {
+    return awaited != null;
+  }
+
+  private void addInOrder(ByteWriter message) {
+    add(message);
+    awaited = message.size() > chunkBytes ? notBegun.getLast() : null;
+  }
+
+  private void releaseBehind() {
+    awaited = null;
+    while (awaited == null && !behind.isEmpty()) {
+      largeBytes -= ARRAY_BYTES + behind.peek().length;
+      addInOrder(new ByteWriter(behind.poll()));
+    }
+  }
+
+  private void add(ByteWriter message) {
+    int length = message.size();
     if (length <= chunkBytes) {
       smallBytes += length;
       small.i32(length + 1).u8(WHOLE).raw(message.buffer(), 0, length);
@@ -71,7 +119,6 @@ public final class FrameQueue {
       largeBytes += length;
       notBegun.add(new Stream(nextStream++, message.toArray()));
     }
-    return true;
   }
 
   public boolean hasRoomFor(int messageBytes) {
@@ -84,7 +131,7 @@ public final class FrameQueue {
     return smallBytes + largeBytes;
   }
 
-  /** The part of {@link #waitingBytes} in messages of several chunks. */
+  /** The part of {@link #waitingBytes} in messages of several chunks, and in those that wait behind one. */
   public long largeBytes() {
     return largeBytes;
   }
@@ -108,6 +155,9 @@ public final class FrameQueue {
       if (last) {
         begunBytes -= stream.message.length;
         largeBytes -= stream.message.length;
+        if (stream.equals(awaited)) {
+          releaseBehind();
+        }
       } else {
         begun.add(stream);
       }

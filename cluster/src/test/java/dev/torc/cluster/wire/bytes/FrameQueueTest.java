@@ -46,6 +46,18 @@ class FrameQueueTest {
   }
 
   @Test
+  void messagesInOrderPassNoLargeOneOfTheirKindButOthersPassThem() {
+    var inOrder = List.of(message(1, 5), message(2, 10 * CHUNK), message(3, 5), message(4, 2 * CHUNK), message(5, 1));
+    inOrder.forEach(it -> queue.offerInOrder(new ByteWriter(it)));
+    queue.offer(message(6, 5));
+
+    var expected = new ArrayList<>(inOrder);
+    expected.add(1, message(6, 5));
+    assertThat(arrived(drained(queue))).containsExactlyElementsOf(expected);
+    assertThat(queue.waitingBytes()).isZero();
+  }
+
+  @Test
   void largeMessagesTakeTurns() {
     queue.offer(message(1, 10 * CHUNK));
     queue.offer(message(2, 2 * CHUNK));

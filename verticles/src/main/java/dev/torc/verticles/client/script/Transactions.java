@@ -226,7 +226,27 @@ final class Transactions {
       }
       result.messages().forEach(message -> later.add(new Later(message.step(), true, message.publish())));
       later.sort(Comparator.comparingInt(Later::step));
-      runLater(new ArrayList<>(elements.get()));
+      if (!later.isEmpty() && later.stream().allMatch(it -> it.command instanceof PubSubCommand.Publish
+          || it.command instanceof Command.Refused || it.command instanceof Command.Answered)) {
+        publishAll(new ArrayList<>(elements.get()));
+      } else {
+        runLater(new ArrayList<>(elements.get()));
+      }
+    }
+
+    /** They leave at once. Otherwise the messages of the next program in the same request could pass them. */
+    private void publishAll(List<RespValue> replies) {
+      int[] unanswered = {later.size()};
+      for (var it : later) {
+        others.run(it.command, connection, by, answer -> {
+          if (!it.isOfScript) {
+            replies.set(it.step, answer);
+          }
+          if (--unanswered[0] == 0) {
+            place.answer(RespValue.array(replies));
+          }
+        });
+      }
     }
 
     private void runLater(List<RespValue> replies) {
