@@ -3,6 +3,7 @@ package dev.torc.commands.program;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
+import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.binary.ByteReader;
@@ -31,6 +32,9 @@ final class ProgramCodec {
   private static final int WATCH = 4;
   private static final int TRANSACTION = 5;
   private static final int FIND = 6;
+  /** The flags of a result. Entries are from format 5 on. */
+  private static final int TOO_LARGE = 1;
+  private static final int HAS_ENTRIES = 2;
   private static final int USUAL_BYTES = 128;
   private static final BiConsumer<Bytes, ByteWriter> WORD = (word, out) -> out.bytes(word);
 
@@ -43,7 +47,10 @@ final class ProgramCodec {
         .text(request.events().letters()).all(request.programs(), ProgramCodec::write)
         .all(List.copyOf(request.texts().entrySet()),
             (text, out) -> out.text(text.getKey()).lastBytes(text.getValue()));
-    return (request.awaited().isEmpty() ? bytes : bytes.all(request.awaited(), ProgramCodec::write)).finish();
+    if (!request.awaited().isEmpty() || !request.followed().isEmpty()) {
+      bytes.all(request.awaited(), ProgramCodec::write);
+    }
+    return (request.followed().isEmpty() ? bytes : bytes.all(request.followed(), ProgramCodec::write)).finish();
   }
 
   private static void write(Program program, ByteWriter out) {
@@ -68,13 +75,16 @@ final class ProgramCodec {
 
   static ProgramRequest readRequest(Bytes encoded) {
     return whole(encoded, in -> new ProgramRequest(in.varint(), in.varint(), new EventClasses(in.text()),
-        in.all(ProgramCodec::program), texts(in), in.position() < encoded.size() ? awaited(in) : List.of()));
+        in.all(ProgramCodec::program), texts(in), lastKeys(in), lastKeys(in)));
   }
 
-  private static List<KeyName> awaited(ByteReader in) {
+  private static List<KeyName> lastKeys(ByteReader in) {
+    if (in.remaining() == 0) {
+      return List.of();
+    }
     var keys = in.all(ProgramCodec::key);
-    if (keys.isEmpty()) {
-      throw new MalformedException("an empty list of awaited keys is left out");
+    if (keys.isEmpty() && in.remaining() == 0) {
+      throw new MalformedException("an empty list of keys is left out at the end");
     }
     return keys;
   }
@@ -120,9 +130,12 @@ final class ProgramCodec {
 
   /** The reply comes last, so that a large one fills its buffer exactly. */
   private static void write(ProgramResult result, ByteWriter out) {
-    out.bool(result.isTooLarge())
-        .optional(result.rest(), (rest, to) -> to.varint(rest.removed())
-            .optional(rest.indexes(), (range, into) -> into.varint(range.start()).varint(range.stop())))
+    out.u8((result.isTooLarge() ? TOO_LARGE : 0) | (result.entries().isEmpty() ? 0 : HAS_ENTRIES));
+    if (!result.entries().isEmpty()) {
+      out.all(result.entries(), AddedEntries::write);
+    }
+    out.optional(result.rest(), (rest, to) -> to.varint(rest.removed())
+        .optional(rest.indexes(), (range, into) -> into.varint(range.start()).varint(range.stop())))
         .all(result.events(), (event, to) -> write(event.key(), to.varint(event.letter()).text(event.name())))
         .all(result.messages(), (message, to) -> to.varint(message.step()).u8(message.publish().kind().ordinal())
             .bytes(message.publish().channel()).bytes(message.publish().message()))
@@ -135,7 +148,11 @@ final class ProgramCodec {
   }
 
   private static ProgramResult result(ByteReader in) {
-    boolean isTooLarge = in.bool();
+    int flags = in.below(2 * HAS_ENTRIES);
+    var entries = (flags & HAS_ENTRIES) == 0 ? List.<AddedEntries>of() : in.all(AddedEntries::read);
+    if (entries.isEmpty() && (flags & HAS_ENTRIES) != 0) {
+      throw new MalformedException("an empty list of entries is left out");
+    }
     var rest = in.optional(
         it -> new Rest(it.intVarint(), it.optional(range -> new IndexRange(range.varint(), range.varint()))));
     var events = in.all(it -> new KeyspaceEvent((char) it.below(Byte.MAX_VALUE), it.text(), key(it)));
@@ -143,7 +160,8 @@ final class ProgramCodec {
         new PubSubCommand.Publish(it.oneOf(PubSubCommand.Kind.values()), it.bytes(), it.bytes())));
     var denials = in.all(it -> new ProgramResult.Denied(it.oneOf(Denial.Subject.values()), it.bytes()));
     var fingerprints = in.all(ByteReader::varint);
-    return new ProgramResult(in.bytes(), isTooLarge, rest, events, messages, denials, fingerprints);
+    return new ProgramResult(in.bytes(), (flags & TOO_LARGE) != 0, rest, events, messages, denials, fingerprints,
+        entries);
   }
 
   // ---- parts of both

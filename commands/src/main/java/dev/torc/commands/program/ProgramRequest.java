@@ -15,9 +15,15 @@ import java.util.Map;
  * @param events the classes that the result reports
  * @param texts of scripts and libraries, by their SHA-1. Empty until an executor has lacked one
  * @param awaited keys for whose elements other clients wait. From format 4 on
+ * @param followed streams whose new entries the results carry. From format 5 on
  */
 public record ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
-    Map<String, Bytes> texts, List<KeyName> awaited) {
+    Map<String, Bytes> texts, List<KeyName> awaited, List<KeyName> followed) {
+  public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
+      Map<String, Bytes> texts, List<KeyName> awaited) {
+    this(timeMicros, seed, events, programs, texts, awaited, List.of());
+  }
+
   public ProgramRequest(long timeMicros, long seed, EventClasses events, List<Program> programs,
       Map<String, Bytes> texts) {
     this(timeMicros, seed, events, programs, texts, List.of());

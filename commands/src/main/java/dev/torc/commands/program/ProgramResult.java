@@ -2,6 +2,7 @@ package dev.torc.commands.program;
 
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
+import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.collection.StreamId;
@@ -20,10 +21,16 @@ import java.util.stream.IntStream;
  * @param events those of the wanted classes, those that {@link KeyspaceEvent#addsElements add elements}, and all of a
  *   blocking command
  * @param fingerprints of the keys of WATCH, in their order. For an XREAD that waits, the state of a key is an id
+ * @param entries what it has added to the followed streams of its request
  */
 public record ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
     List<Message> messages,
-    List<Denied> denials, List<Long> fingerprints) {
+    List<Denied> denials, List<Long> fingerprints, List<AddedEntries> entries) {
+  public ProgramResult(Bytes reply, boolean isTooLarge, Optional<Rest> rest, List<KeyspaceEvent> events,
+      List<Message> messages, List<Denied> denials, List<Long> fingerprints) {
+    this(reply, isTooLarge, rest, events, messages, denials, fingerprints, List.of());
+  }
+
   /** @param step the place of the script in its transaction */
   public record Message(int step, PubSubCommand.Publish publish) {}
 

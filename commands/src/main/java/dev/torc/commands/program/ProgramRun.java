@@ -8,6 +8,7 @@ import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandRun;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.commands.run.Rest;
+import dev.torc.commands.stream.AddedEntries;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.command.BlockingCommand;
@@ -54,7 +55,7 @@ final class ProgramRun {
 
   /** What the programs of a request share. */
   record Setting(ProgramLimits limits, CommandParser parser, ProgramHost host, CalledCode code, Keyspace keyspace,
-      EventClasses events, long nowMillis, long mostBytes) {}
+      EventClasses events, long nowMillis, long mostBytes, FollowedStreams followed) {}
 
   /** Ends the program with its message as the reply. A script cannot catch it. */
   private static final class Stopped extends RuntimeException {
@@ -106,8 +107,11 @@ final class ProgramRun {
   /** Runs the program. */
   ProgramResult result() {
     int savepoint = keyspace.savepoint();
+    List<AddedEntries> entries = List.of();
     try {
       run();
+      entries = setting.followed.take(keyspace.writtenBytes() - firstBytes,
+          () -> new CommandRun(keyspace, input(false), interpreter.limits()));
     } catch (Unavailable miss) {
       throw miss;
     } catch (Stopped stopped) {
@@ -120,7 +124,8 @@ final class ProgramRun {
       setting.host.onFault(fault);
       fail(savepoint, "ERR fault of the node: " + fault + NOTHING_WRITTEN);
     }
-    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints);
+    return new ProgramResult(Bytes.of(reply.takeWhole()), isTooLarge, rest, events, messages, denials, fingerprints,
+        entries);
   }
 
   /** The size of the reply, with the events and the messages. */
@@ -324,6 +329,7 @@ final class ProgramRun {
   private void keep(List<KeyspaceEvent> emitted, boolean areAllWanted) {
     for (int i = 0; i < emitted.size(); i++) {
       var event = emitted.get(i);
+      setting.followed.onEvent(event);
       if (areAllWanted || setting.events.sends(event.letter())
           || (event.addsElements() && (events.size() < MOST_WAKING_EVENTS || woken.add(event.key())))) {
         count(NOTE_BYTES + (long) event.key().name().size());

@@ -53,7 +53,7 @@ public final class ProgramRunner {
       return List.of();
     }
     var setting = new ProgramRun.Setting(limits, parser, host, code, new CachingKeyspace(keyspace),
-        request.events(), nowMillis, mostBytes);
+        request.events(), nowMillis, mostBytes, new FollowedStreams(request.followed()));
     var seeds = new SeededRandom(request.seed());
     var results = new ArrayList<ProgramResult>(request.programs().size());
     long firstBytes = keyspace.writtenBytes();
