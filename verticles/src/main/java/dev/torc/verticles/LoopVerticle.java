@@ -113,7 +113,7 @@ final class LoopVerticle extends VerticleBase {
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
     links.report(node.engine().disks()::known);
-    var pulse = Pulse.of(vertx, machines::onTick, machines::isBusy);
+    var pulse = Pulse.of(vertx, this::onPulse, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));
@@ -125,7 +125,7 @@ final class LoopVerticle extends VerticleBase {
         shell.turn(), node.memory());
     witnesses = new PeerWitnesses(node, links);
     commands.receipts().connect(witnesses);
-    clients.follow(links::seemsCutOff, witnesses::areNeeded);
+    clients.follow(links::seemsCutOff, witnesses::areNeeded, () -> ring.members().size() > 1);
     pulse.quicken();
     vertx.setPeriodic(IDLE_CHECK_MILLIS, timer -> onSecond());
     return peerServer.listen(config.peer().port(), config.bind()).onSuccess(listening -> {
@@ -171,6 +171,9 @@ final class LoopVerticle extends VerticleBase {
       case PRESENCE -> Polls.answer(it, Bytes.EMPTY, node.shared());
       case RECEIPT -> witnesses.onNotice(it, commands.receipts());
       case BACKUP -> Polls.answer(it, node.backups().answer(it.text()), node.shared());
+      case FOLLOWED -> node.notifications().arrivals().onFollowed(it);
+      case ENTRIES -> node.notifications().arrivals().onEntries(it);
+      case SETTING -> commands.settings().onQuestion(it);
       case ADDED -> node.notifications().arrivals().onAdded(it);
       case TRACKING -> node.notifications().invalidations().onSubscribed(it);
       case CHANGED -> node.notifications().invalidations().onReport(it);
@@ -282,6 +285,11 @@ final class LoopVerticle extends VerticleBase {
     coordinator.executor().allowForScripts(node.config().scriptRequestMillis());
     coordinator.onPolicies(node.requirements());
     return coordinator;
+  }
+
+  private void onPulse() {
+    clients.onPulse();
+    machines.onTick();
   }
 
   private void onSecond() {

@@ -33,6 +33,7 @@ import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.message.NodeLoad;
 import dev.torc.cluster.message.Suspicion;
 import dev.torc.cluster.policy.Policy;
+import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.policy.PolicyLayers;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.RingMember;
@@ -553,6 +554,14 @@ public final class Gossiper {
       }
     }
     return withoutMessagesIfSilent(effects);
+  }
+
+  /** Takes changed policies from a member whose client waits for them to be in force here. */
+  public List<GossipEffect> onPolicies(List<PolicyEntry> entries, Moment now) {
+    if (!refused && formed()) {
+      policies.onEntries(entries, now);
+    }
+    return policies.news().<List<GossipEffect>>map(List::of).orElse(List.of());
   }
 
   /**

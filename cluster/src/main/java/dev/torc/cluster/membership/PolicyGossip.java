@@ -92,8 +92,7 @@ final class PolicyGossip {
     return switch (message) {
       case Timed timed -> timed.policies() == digest() ? List.of() : pages(true);
       case Policies policies -> {
-        take(policies.entries().stream()
-            .filter(entry -> !entry.isForgotten(now.wallMillis()) && clock.fold(entry.hlc(), now)).toList());
+        onEntries(policies.entries(), now);
         yield policies.wantsAnswer() && policies.digest() != digest() ? pages(false) : List.of();
       }
       case Ack ack -> List.of();
@@ -103,6 +102,12 @@ final class PolicyGossip {
       case Pong pong -> List.of();
       case State state -> List.of();
     };
+  }
+
+  /** Takes entries of another node. */
+  void onEntries(List<PolicyEntry> entries, Moment now) {
+    take(entries.stream().filter(entry -> !entry.isForgotten(now.wallMillis()) && clock.fold(entry.hlc(), now))
+        .toList());
   }
 
   /** Drops removals that are old enough. */

@@ -7,6 +7,7 @@ import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.requirement.Requirement;
+import dev.torc.commands.program.ProgramLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.CollectionCommand;
@@ -89,8 +90,9 @@ public final class Paths {
     // A plain write knows neither the expiry of its key, nor whether the key is new.
     boolean needsPast = (command instanceof DataCommand.Set set && set.expiry() instanceof Expiry.KeepTtl)
         || (command.access() != Access.READ && requests.requirements().policies().events().sends('n'));
+    boolean mayBeOrdered = !counts && demands.includesMajority && keys.size() <= ProgramLimits.MOST_ELEMENTS_ALONE;
     // A command with an id has a line of its own, so it joins no run.
-    return mayJoin && needsPast
+    return mayBeOrdered && needsPast
         ? Ordered.ELSE_PLAIN
         : new CommandPath.Plain(mayJoin && by.requestId().isEmpty(), merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
   }

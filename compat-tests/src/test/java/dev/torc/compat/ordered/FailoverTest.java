@@ -2,10 +2,13 @@ package dev.torc.compat.ordered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.client.Codec;
+import dev.torc.client.TorcOptions;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.OnEightCores;
 import dev.torc.compat.process.Torc;
+import dev.torc.compat.resp.RespSocket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -84,8 +87,42 @@ class FailoverTest {
     assertGoOn(() -> Torc.signal("STOP", cluster.pid(victim)), () -> Torc.signal("CONT", cluster.pid(victim)));
   }
 
+  /** The Java client gives up on the node after two seconds. The other clients close their connections or wait. */
   @Test
   @Order(2)
+  void aSuspendedNodeRunsNoWriteOfAClientThatHasGoneOnAndServesThoseThatWait() {
+    cluster.awaitAllUp();
+    int other = (victim + 1) % cluster.size();
+    var ports = List.of(cluster.port(victim), cluster.clusterPort(victim));
+    var leaving = ports.stream().map(RespSocket::connect).toList();
+    try (
+        var torc = dev.torc.client.Torc.connect(
+            "127.0.0.1:" + cluster.port(victim) + ",127.0.0.1:" + cluster.port(other),
+            TorcOptions.defaults().withSeedsOnly().withTimeout(Duration.ofSeconds(60)));
+        var waiting = cluster.connect(victim);
+        var elsewhere = cluster.connect(other)) {
+      var keys = torc.keys(Codec.text());
+      keys.set("java", "warm").await();
+      leaving.forEach(client -> client.call("PING"));
+      Torc.signal("STOP", cluster.pid(victim));
+      try {
+        leaving.forEach(client -> client.send(RespSocket.command("SET", "left", "old")).close());
+        RespSocket.connect(ports.getFirst()).send(RespSocket.command("DEL", "left")).close();
+        waiting.send(RespSocket.command("INCR", "waited"));
+        keys.set("java", "old").await();
+        keys.set("java", "new").await();
+        assertThat(elsewhere.call("SET", "left", "new")).isEqualTo("OK");
+      } finally {
+        Torc.signal("CONT", cluster.pid(victim));
+      }
+
+      assertThat(waiting.read()).isEqualTo(1L);
+      assertThat(waiting.call("MGET", "java", "left")).isEqualTo(List.of("new", "new"));
+    }
+  }
+
+  @Test
+  @Order(3)
   void commandsGoOnAfterANodeIsKilledAndNoneIsAppliedTwice() {
     cluster.awaitAllUp();
     assertGoOn(() -> cluster.kill(victim), () -> {});

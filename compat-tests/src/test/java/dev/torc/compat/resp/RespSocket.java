@@ -181,6 +181,16 @@ public final class RespSocket implements AutoCloseable {
     }
   }
 
+  /** Closes the sending side, and can still read. */
+  public RespSocket endSending() {
+    try {
+      socket.shutdownOutput();
+      return this;
+    } catch (IOException failed) {
+      throw new UncheckedIOException(failed);
+    }
+  }
+
   public String localAddress() {
     return "127.0.0.1:" + socket.getLocalPort();
   }

@@ -37,6 +37,7 @@ import dev.torc.verticles.client.command.NodeState;
 import dev.torc.verticles.client.command.PolicyCommands;
 import dev.torc.verticles.client.command.PubSubCommands;
 import dev.torc.verticles.client.command.SessionCommands;
+import dev.torc.verticles.client.command.SettingWaits;
 import dev.torc.verticles.client.command.TopologyCommands;
 import dev.torc.verticles.client.command.WaitCommands;
 import dev.torc.verticles.client.command.Warnings;
@@ -71,6 +72,7 @@ public final class CommandRunner implements CommandHandler {
   private final ConnectionCommands connections;
   private final PubSubCommands messages;
   private final ScriptCommands scripts;
+  private final SettingWaits settings;
   private final RingReplies ring;
   private final Invalidations invalidations;
   private final Context context;
@@ -105,11 +107,12 @@ public final class CommandRunner implements CommandHandler {
     this.connections = new ConnectionCommands(node.clients(), () -> node.view().users());
     this.messages = new PubSubCommands(vertx, node.clients(), node.shared(), node.memory().published());
     this.scripts = new ScriptCommands(this, keys, node, interpreter, shell, context);
+    this.settings = new SettingWaits(node, context, shell::isLive, scripts::readStored);
   }
 
   /** Called once a second on one event loop of the node. */
   public void onSecond() {
-    scripts.onSecond();
+    scripts.readStored(() -> {});
     server.onSecond();
   }
 
@@ -135,7 +138,8 @@ public final class CommandRunner implements CommandHandler {
   }
 
   @Override
-  public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> reply) {
+  public void run(Command command, ClientConnection connection, ConnectionTerms by, Consumer<RespValue> toClient) {
+    var reply = settings.guard(command, toClient);
     switch (command) {
       case DataCommand request -> throw new IllegalArgumentException("it needs a path");
       case StrongCommand.KvCas request -> kv.swap(request, by, reply);
@@ -185,6 +189,10 @@ public final class CommandRunner implements CommandHandler {
       case KvCommand.PolicySet request -> policies.set(request, reply);
       case KvCommand.PolicyDel request -> policies.delete(request, reply);
     }
+  }
+
+  public SettingWaits settings() {
+    return settings;
   }
 
   public PopReceipts receipts() {

@@ -118,7 +118,7 @@ final class SnapshotSender implements KeyServer {
         chunk.reset();
         hasSent = true;
         onLoop(done -> {
-          connection.push(piece);
+          connection.messages().push(piece);
           context.runOnContext(flushed -> afterOutput(() -> done.accept(piece)));
         }).join();
       }

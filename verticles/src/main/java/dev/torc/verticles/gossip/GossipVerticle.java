@@ -71,7 +71,7 @@ public final class GossipVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    shared.receive(context, this::onChange);
+    shared.receive(context, this::onChange, entries -> doing.perform(gossiper.onPolicies(entries, SystemClock.now())));
     shared.receive(topologies);
     doing.begin(context, topology -> topologies.onMessage(gossiper.self().id(), new TopologyMessage.Chosen(topology)));
     socket.handler(packet -> context.runOnContext(nothing -> onPacket(packet)));

@@ -2,6 +2,7 @@ package dev.torc.verticles.gossip;
 
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
+import dev.torc.cluster.policy.PolicyEntry;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.topology.CouncilState;
 import dev.torc.cluster.topology.Progress;
@@ -11,6 +12,7 @@ import io.vertx.core.Context;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -34,7 +36,7 @@ public final class SharedView {
   private volatile Topologies topologies;
   private volatile BiConsumer<List<NodeId>, PeerMessage> outlet = (nodes, lost) -> {};
 
-  private record Receiver(Context context, Predicate<PolicyChange> changes) {}
+  private record Receiver(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {}
 
   private record Follower(Context context, Consumer<ClusterView> listener) {}
 
@@ -96,8 +98,30 @@ public final class SharedView {
   }
 
   /** From now on, changes are passed to {@code changes} on the given context. It returns false if there is no room. */
-  void receive(Context context, Predicate<PolicyChange> changes) {
-    receiver = new Receiver(context, changes);
+  void receive(Context context, Predicate<PolicyChange> changes, Consumer<List<PolicyEntry>> entries) {
+    receiver = new Receiver(context, changes, entries);
+  }
+
+  /**
+   * Passes policies of another node to gossip.
+   *
+   * @param then follows on any thread, when each listener has got a view with these policies and all earlier changes
+   */
+  public void enforce(List<PolicyEntry> entries, Runnable then) {
+    onWorker(() -> {
+      try {
+        receiver.entries.accept(entries);
+      } catch (EngineException unwritten) {
+        LOG.error("a changed policy was not written", unwritten);
+      }
+      var all = List.copyOf(followers);
+      var left = new AtomicInteger(all.size());
+      all.forEach(follower -> follower.context.runOnContext(nothing -> {
+        if (left.decrementAndGet() == 0) {
+          then.run();
+        }
+      }));
+    });
   }
 
   /** From now on, messages about the topology and notices leave here. Any thread may call it. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.RespClient;
+import java.io.EOFException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,13 +141,14 @@ class StalledClientsTest {
     }
   }
 
-  /** The second command begins to wait when the client has left. An element that it got then would be lost. */
+  /** An element that it got after it has left would be lost. So the second command does not run. */
   @Test
   void aClientThatEndsSendingWaitsForNoElement() {
     try (var node = start(Map.of()); var client = node.connect(); var other = node.connect()) {
       client.sendRaw("BLPOP jobs 0\r\nBLPOP jobs 0\r\n");
       client.endSending();
-      assertThat(client.read(2)).containsExactly("nil[]", "nil[]");
+      assertThat(client.read()).isEqualTo("nil[]");
+      assertThatThrownBy(client::read).hasCauseInstanceOf(EOFException.class);
       assertThat(other.askAll("RPUSH jobs first", "LPOP jobs")).containsExactly(":1", "'first'");
     }
   }

@@ -120,10 +120,7 @@ final class Retries {
   private void answerAgain(Execution execution, KeptReply kept, EventContext context) {
     int majority = Level.QUORUM.required(executor.place(execution.request.key(), context).nodes().owners());
     execution.answer(kept.reply().<Outcome>map(reply -> new Outcome.Executed(reply, List.of(), false, majority))
-        .orElse(
-            new Outcome.Uncertain("the command was applied, but its reply was lost with its executor; replicas keep "
-                + KeptReply.MOST_BYTES + " bytes of a reply")),
-        context);
+        .orElse(KeptReply.LOST), context);
   }
 
   /** Whether the request goes to another executor, or waits here before it runs again. */

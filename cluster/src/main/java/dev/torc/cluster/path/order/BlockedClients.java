@@ -37,8 +37,8 @@ import java.util.function.Function;
  */
 public final class BlockedClients {
   /** After this time, another node has to name a key again. */
-  private static final long KNOWN_MILLIS = 3_000;
-  private static final int MOST_OTHERS = 100_000;
+  static final long KNOWN_MILLIS = 3_000;
+  static final int MOST_OTHERS = 100_000;
   /** A client renews its precedence after each attempt, so at least once a second. */
   private static final long PRECEDENCE_MILLIS = 1_500;
   private static final Comparator<Place> OLDEST_FIRST = Comparator.<Place>comparingLong(place -> place.sinceMicros)
@@ -81,6 +81,7 @@ public final class BlockedClients {
   /** The commands that have waited and now try again, by each of their keys. */
   private final Map<Key, Set<Place>> woken = new LinkedHashMap<>();
   private final Map<RemoteClient, RemotePlace> remote = new LinkedHashMap<>();
+  private final StreamReaders readers = new StreamReaders();
   private long latestMicros;
   private long entered;
 
@@ -252,6 +253,10 @@ public final class BlockedClients {
     var place = new Place(client, keys, latestMicros, command);
     clients.put(client, place);
     return place;
+  }
+
+  public StreamReaders readers() {
+    return readers;
   }
 
   /** Whether a client of any node waits. */

@@ -62,6 +62,8 @@ public final class Line extends CommandScope {
   private boolean isScheduled;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
+  /** The readers at other nodes that were known when the last request left. */
+  private List<StreamReaders.Remote> readers = List.of();
 
   /**
    * One command in the line. Later commands wait until it leaves. Its steps run in its own scope, so it also leaves
@@ -184,9 +186,9 @@ public final class Line extends CommandScope {
     if (places.isEmpty()) {
       sender.admission.release(schedule, false);
       sender.onEmpty.accept(connection, this);
-    } else if (connection.isOutputFull()) {
-      connection.afterOutput(this::schedule);
-    } else if (places.peek().isWaiting() && !(connection.isClosed() && dropsAny())
+    } else if (connection.isOutputFull() || connection.isHeld()) {
+      connection.afterOutput(schedule);
+    } else if (places.peek().isWaiting() && !((connection.isClosed() || connection.isAbandoned()) && dropsAny())
         && sender.admission.admits(schedule)) {
       send(next());
     }
@@ -249,12 +251,21 @@ public final class Line extends CommandScope {
       gathering.onBegun();
     }
     var by = sent.getFirst().by;
+    readers = onlyReads ? List.of() : remoteReaders(keys, by);
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
         sender.requests.requirements().policies().events(), programs, texts,
-        sent.size() > 1 ? awaited(keys) : List.of());
+        sent.size() > 1 ? awaited(keys) : List.of(),
+        readers.stream().map(StreamReaders.Remote::name).distinct().toList());
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
         sent.getFirst().work.levels(), 0, onlyReads, by.session().isPresent()), callsScripts, by,
         outcome -> onOutcome(sent, outcome));
+  }
+
+  /** A repetition may return what an earlier attempt has added, before the readers began. */
+  private List<StreamReaders.Remote> remoteReaders(Set<Key> keys, ConnectionTerms by) {
+    return !sender.blocked.isAwaited() || by.requestId().filter(RequestId::isRepeated).isPresent()
+        ? List.of()
+        : sender.blocked.ask(all -> all.readers().remote(keys));
   }
 
   private List<KeyName> awaited(Set<Key> keys) {
@@ -323,7 +334,10 @@ public final class Line extends CommandScope {
       throw new IllegalStateException("the executor lacks a script whose text it has got");
     }
     sendsTexts = results.isEmpty();
-    results.forEach(result -> result.events().forEach(sender.requests.events()::send));
+    for (var result : results) {
+      StreamReaders.deliveries(readers, result.entries()).forEach(sender.requests.events()::onEntries);
+      result.events().forEach(sender.requests.events()::send);
+    }
     Action pass = () -> runNow(() -> pass(sent, results));
     // For a woken BLMOVE, the writer that has woken it waits instead.
     if (sender.blocked.isAwaited() && !(sent.getFirst().work.program() instanceof Program.Retry)) {

@@ -1,16 +1,19 @@
 package dev.torc.cluster.path.order;
 
+import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
+import dev.torc.cluster.path.port.Action;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Loop;
 import dev.torc.cluster.path.port.Witnesses;
 import dev.torc.cluster.path.request.CommandCall;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.path.request.KeyRequests;
+import dev.torc.cluster.path.request.ProgramReplies;
 import dev.torc.cluster.path.request.RequestId;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -20,6 +23,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -130,15 +134,27 @@ public final class PopReceipts {
     due.stream().filter(receipt -> requests.reachesMajority(receipt.keys().getFirst())).forEach(this::redeem);
   }
 
-  /** If the pop was never applied, this takes an element and returns it. */
+  /** For a pop whose client has lost its connection, and so knows of the doubt. */
   void redeem(Receipt pop) {
-    runOnce(pop,
-        popped -> popped.events().stream().filter(it -> it.name().endsWith("pop")).findFirst().ifPresent(event -> {
+    redeem(pop, isResolved -> {});
+  }
+
+  /**
+   * If the pop was never applied, this takes an element and returns it.
+   *
+   * @param then learns whether it is certain that no element is lost
+   */
+  void redeem(Receipt pop, Consumer<Boolean> then) {
+    Action giveUp = () -> then.accept(false);
+    runOnce(pop, giveUp, popped -> popped.events().stream().filter(it -> it.name().endsWith("pop")).findFirst()
+        .ifPresentOrElse(event -> {
           var words = List.of(Bytes.of(event.name().replace("pop", "push")), event.key().name(),
               element(popped.reply(), event.key().name()));
-          runOnce(new Receipt(pop.id + 1, pop.deadlineMillis + VALID_MILLIS, pop.database, words),
-              pushed -> pushed.events().forEach(requests.events()::send));
-        }));
+          runOnce(new Receipt(pop.id + 1, pop.deadlineMillis + VALID_MILLIS, pop.database, words), giveUp, pushed -> {
+            pushed.events().forEach(requests.events()::send);
+            then.accept(!(ProgramReplies.of(pushed) instanceof RespValue.Error));
+          });
+        }, () -> then.accept(true)));
   }
 
   /** The reply is an array of the key and the element. */
@@ -150,7 +166,7 @@ public final class PopReceipts {
     return reply.slice(end + 1, reply.size() - 2);
   }
 
-  private void runOnce(Receipt command, Consumer<ProgramResult> then) {
+  private void runOnce(Receipt command, Action giveUp, Consumer<ProgramResult> then) {
     var program = new Program(RespVersion.RESP2, command.database, Program.UNRESTRICTED,
         new Program.Words(command.words));
     var request = new ProgramRequest(loop.wallMicros(), loop.random().nextLong(),
@@ -164,8 +180,10 @@ public final class PopReceipts {
         outcome -> {
           if (outcome instanceof Outcome.Executed executed) {
             ProgramResult.decode(executed.reply()).forEach(then);
-          } else if (loop.wallMillis() < command.deadlineMillis) {
-            loop.after(LOOK_NANOS, () -> runOnce(command, then));
+          } else if (loop.wallMillis() < command.deadlineMillis && !outcome.equals(KeptReply.LOST)) {
+            loop.after(LOOK_NANOS, () -> runOnce(command, giveUp, then));
+          } else {
+            giveUp.run();
           }
         });
   }

@@ -39,7 +39,8 @@ import java.util.Set;
  *
  * <p>
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
- * removed an element, the command ends with that error, unless {@link PopReceipts} returns the element.
+ * removed an element, the command ends with that error, unless {@link PopReceipts} returns the element. It gives no
+ * other reply while that is open.
  */
 public final class Waits {
   private static final long NANOS_OF_MILLI = 1_000_000;
@@ -94,6 +95,12 @@ public final class Waits {
     private final long startNanos = loop.nanos();
     /** Null until the command has registered. */
     private BlockedClients.Place place;
+    /** Null unless it is an XREAD that has registered. */
+    private StreamReaders.Reader reader;
+    /** The ids after which an XREAD has found nothing; empty before. */
+    private List<StreamId> lastIds = List.of();
+    /** The error of an attempt whose element is being returned; null if there is none. */
+    private RespValue doubt;
     private Action cancelTimer = () -> {};
     private boolean hasWaited;
     private boolean isTrying;
@@ -158,6 +165,25 @@ public final class Waits {
       place = blocked
           .ask(all -> all.enter(call.by().line(), keys, loop.wallMicros(), this));
       events.onAwaited(keys);
+      if (command instanceof StreamCommand.Read read && read.reader().isEmpty()) {
+        reader = blocked.ask(all -> all.readers().enter(keys, loop.wallMicros(), this::onDelivered));
+        events.onFollowed(keys, reader.number);
+      }
+    }
+
+    private void onDelivered() {
+      loop.later(() -> resume(() -> {
+        if (!hasEnded && !isTrying) {
+          delivered().ifPresent(this::finish);
+        }
+      }));
+    }
+
+    /** The reply from the entries that other nodes have sent. */
+    private Optional<RespValue> delivered() {
+      return lastIds.isEmpty() || reader == null
+          ? Optional.empty()
+          : blocked.ask(all -> reader.take((StreamCommand.Read) command, lastIds));
     }
 
     /** A pop that waits long enough can leave it to the first of its lines to check the keys. */
@@ -218,7 +244,7 @@ public final class Waits {
         }
       }
       if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
-        finish(answer);
+        finish(delivered().orElse(answer));
       } else {
         replaceIds(result.lastIds());
         onNothing();
@@ -231,16 +257,19 @@ public final class Waits {
 
     /** The {@code $} of XREAD stands for the last id at its first attempt. */
     private void replaceIds(List<StreamId> ids) {
+      lastIds = ids;
       for (int i = 0; i < ids.size(); i++) {
         words.set(words.size() - ids.size() + i, Bytes.of(ids.get(i).toString()));
       }
     }
 
     private void onError(Outcome error, Optional<PopReceipts.Receipt> receipt) {
-      receipt.ifPresent(error instanceof Outcome.Uncertain ? receipts::redeem : receipts::withdraw);
       if (receipt.isPresent() && error instanceof Outcome.Uncertain) {
-        onNothing();
-      } else if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
+        onDoubt(OutcomeReplies.error(error), receipt.get());
+        return;
+      }
+      receipt.ifPresent(receipts::withdraw);
+      if (error instanceof Outcome.Refused refused && refused.reason() != Outcome.Reason.UPGRADING
           && (hasWaited || refused.reason().isOfOneNode() || refused.reason() == Outcome.Reason.CONTENTION)) {
         onNothing();
       } else {
@@ -248,9 +277,36 @@ public final class Waits {
       }
     }
 
+    private void onDoubt(RespValue error, PopReceipts.Receipt receipt) {
+      doubt = error;
+      call.caller().onBlocked();
+      receipts.redeem(receipt, isResolved -> resume(() -> {
+        doubt = null;
+        if (!hasEnded && isResolved) {
+          onNothing();
+        } else if (!hasEnded) {
+          finish(error);
+        }
+      }));
+      endDoubtIfLeaving();
+    }
+
+    /** A connection that is about to close does not wait for the element. It is still returned, if that is possible. */
+    private void endDoubtIfLeaving() {
+      if (!hasEnded && doubt != null && !call.caller().mayWait()) {
+        finish(doubt);
+      }
+    }
+
     /** If the client has left, an element that it got later would be lost. */
     private void onNothing() {
       isTrying = false;
+      call.caller().onBlocked();
+      var entries = delivered();
+      if (entries.isPresent()) {
+        finish(entries.get());
+        return;
+      }
       first.keys().forEach(stocked::remove);
       if (last != null || !call.caller().mayWait()) {
         finish(last == null ? nothing() : last);
@@ -305,6 +361,7 @@ public final class Waits {
         if (!hasEnded && !isTrying) {
           finish(last);
         }
+        endDoubtIfLeaving();
       });
     }
 
@@ -315,6 +372,9 @@ public final class Waits {
 
     private void leave(Optional<Key> taken, boolean hasMore) {
       cancelTimer.run();
+      if (!hasEnded && reader != null) {
+        blocked.change(all -> reader.leave());
+      }
       if (!hasEnded && place != null) {
         blocked.change(all -> place.leave(taken, hasMore, first.keys()));
         if (hasPrecedence) {

@@ -13,9 +13,17 @@ public interface Caller {
     return false;
   }
 
+  /** Whether no command may begin, because the node has just been paused. {@link #afterOutput} waits for that too. */
+  default boolean isHeld() {
+    return false;
+  }
+
+  /** Its blocking command has found nothing. */
+  default void onBlocked() {}
+
   boolean isClosed();
 
-  /** Whether the client has left so long ago that its commands no longer begin. */
+  /** Whether the client has left so long ago, or at such a time, that its commands no longer begin. */
   boolean isAbandoned();
 
   /** Whether the socket takes no more replies. */

@@ -25,6 +25,12 @@ public interface KeyEvents {
   /** A client of this node waits for elements of these keys from now on. */
   void onAwaited(List<Key> keys);
 
+  /** A client of this node waits in XREAD for these streams. Without this notice, it only reads them again. */
+  default void onFollowed(List<Key> streams, long reader) {}
+
+  /** Sends them before the events of their program. */
+  default void onEntries(EntryDelivery delivery) {}
+
   /** Sends it to all other nodes. */
   void onOvertaken(Precedence precedence);
 

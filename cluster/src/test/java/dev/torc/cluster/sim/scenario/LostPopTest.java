@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.path.port.Witnesses;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.cluster.SimConnection;
@@ -18,7 +19,9 @@ class LostPopTest {
   private boolean hasFailed;
 
   private SimConnection master(int node, boolean hasWitnesses) {
-    schedule = new Schedule().begin(3, false, "none", "jobs").withQuickDisks();
+    schedule = new Schedule();
+    schedule.timeoutMillis = 2_000;
+    schedule.begin(3, false, "none", "jobs").withQuickDisks();
     hasFailed = false;
     var loops = IntStream.range(0, 3).mapToObj(schedule::connect).toList();
     schedule.call(loops.get(node), "RPUSH jobs a b c");
@@ -67,6 +70,30 @@ class LostPopTest {
   void withoutReceiptsAJobIsLost() {
     assertThat(IntStream.range(0, MOMENTS).anyMatch(millis -> afterFailureAt(millis, false).equals("false ab")))
         .isTrue();
+  }
+
+  /** The reply, and what is left, if the master is cut off for so long while the pop gets its votes. */
+  private String afterPartitionOf(long millis) {
+    var client = master(0, true);
+    var answers = schedule.hold((node, effect) -> effect instanceof Effect.Answer);
+    var replies = pop(client);
+    answers.awaitOne();
+    IntStream.of(1, 2).forEach(other -> schedule.part(0, other));
+    answers.drop();
+    schedule.pass(millis);
+    schedule.cluster.network().heal();
+    schedule.pass(10_000);
+    return replies.getFirst() + " " + schedule.call(schedule.connect(1), "LLEN jobs").getFirst();
+  }
+
+  @Test
+  void aDoubtThatIsResolvedCostsNeitherAJobNorAnError() {
+    assertThat(afterPartitionOf(5_000)).isIn("*-1 :3", "*2 $4 jobs $1 c :2");
+  }
+
+  @Test
+  void aDoubtThatIsNotResolvedInTimeIsAnError() {
+    assertThat(afterPartitionOf(25_000)).startsWith("-UNCERTAIN");
   }
 
   @Test

@@ -5,14 +5,16 @@ import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.path.order.BlockedClients;
+import dev.torc.cluster.path.order.StreamReaders;
+import dev.torc.cluster.path.port.EntryDelivery;
 import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.gossip.SharedView;
 import dev.torc.verticles.time.SystemClock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -52,12 +54,15 @@ public final class Arrivals {
     if (named.containsAll(awaited)) {
       return;
     }
-    var keys = awaited.stream().filter(named::add).toList();
+    name(PeerMessage.Subject.AWAITED, Bytes.EMPTY, awaited.stream().filter(named::add).toList());
+  }
+
+  private void name(PeerMessage.Subject subject, Bytes name, List<Key> keys) {
     for (int from = 0; from < keys.size(); from += KEYS_OF_NOTICE) {
       var some = keys.subList(from, Math.min(from + KEYS_OF_NOTICE, keys.size()));
       var text = new ByteWriter(64).i64(shared.current().self().id().value()).varint(some.size());
       some.forEach(text::put);
-      shared.postToAll(new Notice(PeerMessage.Subject.AWAITED, Bytes.EMPTY, Bytes.of(text.toArray())));
+      shared.postToAll(new Notice(subject, name, Bytes.of(text.toArray())));
     }
   }
 
@@ -65,11 +70,33 @@ public final class Arrivals {
   public void onAwaited(Notice notice) {
     var in = new ByteReader(notice.text().array());
     var node = new NodeId(in.i64());
-    var keys = new ArrayList<Key>();
-    for (int left = in.count(1); left > 0; left--) {
-      keys.add(Key.read(in));
-    }
+    var keys = in.all(Key::read);
     blocked.change(all -> all.onOthers(node, keys, SystemClock.now().steadyMillis()));
+  }
+
+  /** Asks the other nodes for the new entries of these streams, as {@link StreamReaders} describes. */
+  void follow(List<Key> streams, long lastReader) {
+    if (shared.current().format() > Format.FOURTH) {
+      name(PeerMessage.Subject.FOLLOWED, BigEndian.of(lastReader), streams);
+    }
+  }
+
+  public void onFollowed(Notice notice) {
+    var in = new ByteReader(notice.text().array());
+    var node = new NodeId(in.i64());
+    var keys = in.all(Key::read);
+    long lastReader = new ByteReader(notice.name().array()).i64();
+    blocked.change(all -> all.readers().onOthers(node, keys, lastReader, SystemClock.now().steadyMillis()));
+  }
+
+  void send(EntryDelivery delivery) {
+    shared.post(delivery.node(),
+        new Notice(PeerMessage.Subject.ENTRIES, Bytes.EMPTY, delivery.write(new ByteWriter(256)).finish()));
+  }
+
+  public void onEntries(Notice notice) {
+    var delivery = EntryDelivery.read(new ByteReader(notice.text().array()));
+    blocked.change(all -> all.readers().onDelivery(delivery));
   }
 
   void announce(Precedence precedence) {
@@ -106,6 +133,8 @@ public final class Arrivals {
     var keys = blocked.ask(all -> all.onSecond(SystemClock.now().steadyMillis()));
     named.clear();
     await(keys);
+    follow(blocked.ask(all -> all.readers().onSecond(SystemClock.now().steadyMillis())),
+        blocked.ask(all -> all.readers().lastReader()));
     for (int i = 0; i < Math.min(keys.size(), MOST_CHECKS); i++) {
       var key = keys.get(Math.floorMod(nextCheck++, keys.size()));
       blocked.change(all -> all.poll(key));

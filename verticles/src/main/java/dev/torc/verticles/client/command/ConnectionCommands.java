@@ -50,9 +50,9 @@ public final class ConnectionCommands {
       case ConnectionCommand.Quit quit -> RespValue.OK;
       case ConnectionCommand.Reset reset -> {
         session.reset();
-        connection.ignoreAll();
+        connection.messages().ignoreAll();
         connection.tracker().end();
-        connection.monitor(false);
+        connection.messages().monitor(false);
         connection.logout();
         yield RespValue.RESET;
       }
@@ -65,7 +65,7 @@ public final class ConnectionCommands {
       case ConnectionCommand.ReadWrite readWrite -> readOnly(session, false);
       case ConnectionCommand.Asking asking -> RespValue.OK;
       case ConnectionCommand.Monitor monitor -> {
-        connection.monitor(true);
+        connection.messages().monitor(true);
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientId id -> RespValue.integer(session.id);

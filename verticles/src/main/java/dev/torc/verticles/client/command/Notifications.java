@@ -5,6 +5,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.PeerMessage.Notice;
 import dev.torc.cluster.notification.ChangedKeys;
 import dev.torc.cluster.notification.KeyEvent;
+import dev.torc.cluster.path.port.EntryDelivery;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.storage.Expired;
@@ -57,6 +58,16 @@ public final class Notifications implements KeyEvents {
   @Override
   public void onOvertaken(Precedence precedence) {
     arrivals.announce(precedence);
+  }
+
+  @Override
+  public void onFollowed(List<Key> streams, long reader) {
+    arrivals.follow(streams, reader);
+  }
+
+  @Override
+  public void onEntries(EntryDelivery delivery) {
+    arrivals.send(delivery);
   }
 
   /** The clients that cache keys. */

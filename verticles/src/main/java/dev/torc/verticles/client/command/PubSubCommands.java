@@ -43,9 +43,10 @@ public final class PubSubCommands {
 
   public void run(PubSubCommand command, ClientConnection connection, Consumer<RespValue> reply) {
     switch (command) {
-      case PubSubCommand.Subscribe subscribe -> reply.accept(connection.listen(subscribe.kind(), subscribe.names()));
+      case PubSubCommand.Subscribe subscribe ->
+        reply.accept(connection.messages().listen(subscribe.kind(), subscribe.names()));
       case PubSubCommand.Unsubscribe unsubscribe ->
-        reply.accept(connection.ignore(unsubscribe.kind(), unsubscribe.names()));
+        reply.accept(connection.messages().ignore(unsubscribe.kind(), unsubscribe.names()));
       case PubSubCommand.Publish publish when publish.kind() == Kind.SHARD -> {
         // The count comes first, because a client may stop listening when it gets the message.
         var receivers = census.reply(publish, Optional.of(shared));

@@ -120,6 +120,11 @@ public final class RuntimeSettings {
     return Optional.empty();
   }
 
+  /** Whether one of the settings holds for all nodes. */
+  static boolean concernCluster(List<ServerCommand.Setting> settings) {
+    return settings.stream().anyMatch(setting -> setting.key().equals(EVENTS) || setting.key().equals(PASSWORD));
+  }
+
   /** The new password of the default user; empty if it stays as it is. */
   public Optional<Bytes> newPassword(List<ServerCommand.Setting> settings) {
     return settings.stream()

@@ -86,7 +86,7 @@ public final class Channels {
     deliveries.forEach(delivery -> byLoop.computeIfAbsent(delivery.to.loop(), loop -> new ArrayList<>())
         .add(delivery));
     byLoop.forEach((loop, its) -> loop.deliver(publish.message().size(), its.size(),
-        () -> its.forEach(it -> it.to.deliver(it.kind, it.name, it.message))));
+        () -> its.forEach(it -> it.to.messages().deliver(it.kind, it.name, it.message))));
     return deliveries.size();
   }
 

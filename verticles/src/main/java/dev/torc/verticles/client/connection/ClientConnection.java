@@ -8,7 +8,6 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.acl.Denial;
 import dev.torc.protocol.acl.User;
 import dev.torc.protocol.acl.UserTable;
-import dev.torc.protocol.command.PubSubCommand.Kind;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.resp.ProtocolException;
 import dev.torc.protocol.resp.ReplyPipeline;
@@ -19,7 +18,6 @@ import dev.torc.verticles.client.memory.Backlog;
 import dev.torc.verticles.client.memory.InputHold;
 import dev.torc.verticles.client.memory.ReplyHold;
 import dev.torc.verticles.client.memory.Reservation;
-import dev.torc.verticles.client.memory.SharedMessage;
 import dev.torc.verticles.client.memory.StrangerHold;
 import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.socket.ClientSocket;
@@ -28,8 +26,10 @@ import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetSocket;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SequencedSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +73,9 @@ public final class ClientConnection implements Caller {
   private final Listener listener;
   private final Tracker tracker;
   private final CommandDispatch commands;
+  private final ClientMessages messages;
+  /** The lines of ordered commands that wait for the client to read, or for the end of a pause. */
+  private final SequencedSet<Action> afterOutput = new LinkedHashSet<>(0);
   private final boolean isSentinel;
   private long partialSinceMillis;
   private long receivedNanos = SystemClock.nanos();
@@ -82,10 +85,9 @@ public final class ClientConnection implements Caller {
   private boolean readsAhead;
   private boolean givesWay;
   private boolean waitIsWatched;
+  /** Whether the end of the input waits behind commands for which there is no room yet. */
+  private boolean isEndUnread;
   private boolean closed;
-  private boolean isMonitor;
-  /** Null unless the line of ordered commands waits for the client to read. */
-  private Action afterOutput;
 
   ClientConnection(NetSocket socket, ClientLoop loop, boolean isSentinel) {
     this.isSentinel = isSentinel;
@@ -110,6 +112,7 @@ public final class ClientConnection implements Caller {
     this.input = new InputHold(memory, () -> loop.run(this::onInputGranted), () -> loop.run(this::onAheadGranted));
     this.replies = new ReplyHold(memory.replies(), memory.sizes(), () -> loop.run(this::onReplyGranted));
     this.output = new ClientOutput(pipeline, outlet, listener, tracker, replies, loop.meters().traffic());
+    this.messages = new ClientMessages(this, listener, pipeline, output);
     this.commands = new CommandDispatch(this, pipeline, input, replies, listener);
     socket.handler(this::onData);
     socket.closeHandler(nothing -> onClosed());
@@ -123,6 +126,10 @@ public final class ClientConnection implements Caller {
 
   public Tracker tracker() {
     return tracker;
+  }
+
+  public ClientMessages messages() {
+    return messages;
   }
 
   /** The client has logged in. */
@@ -148,43 +155,8 @@ public final class ClientConnection implements Caller {
           LOG.info("closing {}: the user {} is deleted or off, or may no longer listen to its channels",
               session.address, session.identity().user().name());
           end();
-          flushLater();
         });
   }
-
-  /** From now on, the client gets the messages to these channels. */
-  public RespValue listen(Kind kind, List<Bytes> names) {
-    var reply = listener.listen(kind, names);
-    // In a transaction, the confirmation is a part of the reply to EXEC.
-    listener.confirmBy(pipeline.lastTicket());
-    session.listensTo(listener);
-    return reply;
-  }
-
-  /** @param names empty for all of this kind */
-  public RespValue ignore(Kind kind, List<Bytes> names) {
-    var reply = listener.ignore(kind, names);
-    session.listensTo(listener);
-    return reply;
-  }
-
-  public void ignoreAll() {
-    listener.ignoreAll();
-    session.listensTo(listener);
-  }
-
-  /** Whether the client gets a line for each command of this node. */
-  public void monitor(boolean on) {
-    if (on) {
-      listener.confirmBy(pipeline.lastTicket());
-      loop.clients().monitors().add(this);
-    } else if (isMonitor) {
-      loop.clients().monitors().remove(this);
-    }
-    isMonitor = on;
-  }
-
-  boolean isMonitor() { return isMonitor; }
 
   /** Whether the port of the client looks like a Redis server without a cluster. */
   public boolean isStandalone() {
@@ -198,49 +170,6 @@ public final class ClientConnection implements Caller {
     return session.version() == RespVersion.RESP2 && listener.isActive();
   }
 
-  /** Sends a message that answers no command. On the event loop. */
-  public void push(RespValue message) {
-    push(loop.clients().channels().share(message).retain());
-  }
-
-  /** Sends a message of a channel, unless the client has stopped listening since it was published. */
-  void deliver(Kind kind, Bytes name, SharedMessage message) {
-    if (listener.has(kind, name)) {
-      // One turn of the loop may bring more messages than fit into the memory.
-      if (listener.bytes() > 0 && areMessagesOverLimit()) {
-        write();
-      }
-      push(message);
-    } else {
-      message.release();
-    }
-  }
-
-  /** Sends a message that answers no command, and releases it. On the event loop. */
-  void push(SharedMessage message) {
-    if (closed || closing.isBegun()) {
-      message.release();
-      return;
-    }
-    boolean isBehind = output.isBehindWithMessages();
-    listener.add(message, session.version());
-    if (isBehind && areMessagesOverLimit()) {
-      LOG.warn("closing {}: it is behind with its messages, and those of all listeners have more than {} bytes",
-          session.address, maxMessageBytes());
-      drop();
-    } else {
-      checkUnread();
-    }
-  }
-
-  private boolean areMessagesOverLimit() {
-    return loop.clients().channels().waitingBytes() > maxMessageBytes();
-  }
-
-  private long maxMessageBytes() {
-    return loop.limits().outputLimitBytes() + loop.limits().replyLimitBytes();
-  }
-
   ClientLoop loop() {
     return loop;
   }
@@ -250,7 +179,7 @@ public final class ClientConnection implements Caller {
   }
 
   public String line() {
-    return session.line(tracker, isMonitor, loop.clients().blocked().ask(all -> all.isWaiting(session.id)),
+    return session.line(tracker, messages.isMonitor(), loop.clients().blocked().ask(all -> all.isWaiting(session.id)),
         decoder.bufferedBytes(),
         outlet.unsentBytes(),
         SystemClock.wallMillis());
@@ -277,6 +206,13 @@ public final class ClientConnection implements Caller {
     });
   }
 
+  /** Whether the connection is closed, or closes as soon as everything is answered. */
+  boolean isClosing() {
+    return closed || closing.isBegun();
+  }
+
+  boolean isRetired() { return closing.isRetired(); }
+
   /** Whether the client has disconnected, or the connection closes as soon as everything is answered. */
   public boolean isLeaving() {
     return closing.isBegun() || hasHungUp();
@@ -292,7 +228,16 @@ public final class ClientConnection implements Caller {
 
   @Override
   public boolean mayHaveLeft() {
-    return loop.isWaking(SystemClock.nanos());
+    return loop.pauses().isWaking(SystemClock.nanos());
+  }
+
+  @Override
+  public boolean isHeld() { return !closed && loop.pauses().holdsCommands(SystemClock.nanos()); }
+
+  @Override
+  public void onBlocked() {
+    commands.onBlocked();
+    tracker.onBlocked();
   }
 
   @Override
@@ -306,25 +251,24 @@ public final class ClientConnection implements Caller {
 
   @Override
   public void afterOutput(Action task) {
-    afterOutput = task;
+    afterOutput.add(task);
   }
 
   private void onOutput() {
-    var task = afterOutput;
-    if (task != null && !isOutputFull()) {
-      afterOutput = null;
-      task.run();
+    for (int left = afterOutput.size(); left > 0 && !afterOutput.isEmpty() && !isOutputFull(); left--) {
+      afterOutput.removeFirst().run();
     }
   }
 
   /** Whether the client has closed its side of the connection. */
   boolean hasHungUp() {
-    return backlog.hasEnded();
+    return backlog.hasEnded() || isEndUnread;
   }
 
   /** Reads no more, and closes when everything is answered. */
   public void end() {
     closing.beginInOrder(backlog.hasEnded());
+    flushLater();
   }
 
   /** The node runs none of the next commands, so the client may repeat them at another node. */
@@ -343,10 +287,8 @@ public final class ClientConnection implements Caller {
     long idle = limits.idleTimeoutMillis();
     long patience = limits.commandTimeoutMillis();
     long unread = limits.unreadTimeoutMillis();
-    if (backlog.hasEnded()) {
-      unblock();
-    }
-    if (idle > 0 && !commands.isHeld() && !listener.isActive() && !isMonitor && pipeline.isEmpty()
+    checkHangUp();
+    if (idle > 0 && !commands.isHeld() && !listener.isActive() && !messages.isMonitor() && pipeline.isEmpty()
         && nowMillis - session.lastActiveMillis > idle) {
       LOG.debug("closing {}: idle", session.address);
       drop();
@@ -399,15 +341,29 @@ public final class ClientConnection implements Caller {
     }
     session.lastActiveMillis = loop.nowMillis();
     receivedNanos = SystemClock.nanos();
-    if (loop.isWakingMaster(receivedNanos) && !isClusterClient()) {
+    if (loop.pauses().isWakingMaster(receivedNanos) && !isClusterClient()) {
       abort();
       return;
     }
     backlog.add(data.getBytes());
     readCommands();
-    if (backlog.hasEnded()) {
+    checkHangUp();
+  }
+
+  private void checkHangUp() {
+    isEndUnread |= paused && commands.isWaiting() && client.hasInputEnded();
+    if (hasHungUp()) {
       unblock();
+      commands.onHungUp();
     }
+  }
+
+  /** The node has been paused, and has read what its clients sent meanwhile. */
+  void onAwake() {
+    isEndUnread |= client.hasInputEnded();
+    commands.onAwake();
+    readOn();
+    flushLater();
   }
 
   private void readAhead() {
@@ -523,7 +479,6 @@ public final class ClientConnection implements Caller {
     readsAhead = false;
     if (backlog.isAtEnd()) {
       end();
-      flushLater();
       return;
     }
     boolean partial = decoder.bufferedBytes() > 0;
@@ -614,6 +569,7 @@ public final class ClientConnection implements Caller {
   }
 
   void onPauseEnd() {
+    checkHangUp();
     if (!closed && commands.onPauseEnd()) {
       readCommands();
     }
@@ -677,7 +633,7 @@ public final class ClientConnection implements Caller {
     }
   }
 
-  private void checkUnread() {
+  void checkUnread() {
     if (unsentBytes() > outputLimitBytes()) {
       LOG.warn("closing {}: more than {} bytes of replies wait to be read (client.output-limit)", session.address,
           outputLimitBytes());
@@ -709,7 +665,7 @@ public final class ClientConnection implements Caller {
   }
 
   /** False if the connection has ended. */
-  private boolean write() {
+  boolean write() {
     if (closed) {
       return false;
     }
@@ -757,7 +713,7 @@ public final class ClientConnection implements Caller {
   private void endPushes() {
     listener.close();
     tracker.end();
-    monitor(false);
+    messages.monitor(false);
   }
 
   private void onClosed() {

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** The clients of one event loop, and what their connections share. */
 public final class ClientLoop {
@@ -40,10 +41,6 @@ public final class ClientLoop {
 
   /** A connection that is not answered by then is closed. */
   private static final Duration LONGEST_END = Duration.ofSeconds(10);
-  /** So much time between two ticks is a pause, after which clients may have given up. */
-  private static final long PAUSE_NANOS = 2_500_000_000L;
-  /** The loop reads what its sockets hold within this time. */
-  private static final long WAKING_NANOS = 200_000_000;
 
   private final List<ClientDoor> doors;
   private final String host;
@@ -61,12 +58,11 @@ public final class ClientLoop {
   private final NodeMemory memory;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
   private long nowMillis = SystemClock.wallMillis();
-  private long tickNanos = SystemClock.nanos();
-  private long awakeNanos = tickNanos;
-  private boolean wasMaster;
+  private final LoopPauses pauses = new LoopPauses(this);
   private UserTable users;
   private BooleanSupplier cutOff = () -> false;
   private BooleanSupplier named = () -> false;
+  private BooleanSupplier peers = () -> false;
   /** Encodes the replies of one connection after the other. So an idle connection holds no buffer. */
   private final RespBuffer buffer = RespBuffer.inPieces();
   private final SplittableRandom random = new SplittableRandom();
@@ -92,27 +88,36 @@ public final class ClientLoop {
     this.undelivered = new LoopBacklog(2 * memory.commands().limitBytes());
   }
 
-  /** The first says whether this loop is cut off from its peers, the second whether Sentinels send clients here. */
-  public void follow(BooleanSupplier isCutOff, BooleanSupplier isNamed) {
+  /**
+   * @param isCutOff whether this loop is cut off from its peers
+   * @param isNamed whether Sentinels send clients here
+   * @param hasPeers whether the cluster has further members
+   */
+  public void follow(BooleanSupplier isCutOff, BooleanSupplier isNamed, BooleanSupplier hasPeers) {
+    peers = hasPeers;
     cutOff = isCutOff;
     named = isNamed;
   }
 
-  boolean isLosingMaster() { return cutOff.getAsBoolean() && named.getAsBoolean(); }
+  boolean isCutOff() { return cutOff.getAsBoolean(); }
 
-  /** Whether a pause has just ended. Any event may be the first one after it. */
-  boolean isWaking(long nanos) {
-    if (nanos - tickNanos > PAUSE_NANOS) {
-      tickNanos = nanos;
-      awakeNanos = nanos + WAKING_NANOS;
-      wasMaster = named.getAsBoolean();
-    }
-    return nanos - awakeNanos < 0;
+  boolean isNamed() { return named.getAsBoolean(); }
+
+  boolean hasPeers() {
+    return peers.getAsBoolean();
   }
 
-  /** Its clients have gone on at another master. Their old commands would undo newer ones. */
-  boolean isWakingMaster(long nanos) {
-    return isWaking(nanos) && wasMaster;
+  LoopPauses pauses() {
+    return pauses;
+  }
+
+  /** Called at least ten times a second. */
+  public void onPulse() {
+    pauses.onBeat(SystemClock.nanos());
+  }
+
+  void forEach(Consumer<ClientConnection> each) {
+    List.copyOf(connections).forEach(each);
   }
 
   /** Listens on all ports for clients. */
@@ -144,17 +149,15 @@ public final class ClientLoop {
 
   /** Called about once a second. */
   public void onTick() {
-    long nanos = SystemClock.nanos();
-    tickNanos = isWaking(nanos) ? tickNanos : nanos;
     nowMillis = SystemClock.wallMillis();
-    List.copyOf(connections).forEach(connection -> connection.onTick(nowMillis));
+    forEach(connection -> connection.onTick(nowMillis));
   }
 
   /** Each client keeps its user. If that user is gone or off, the connection ends. */
   public void onUsers(UserTable latest) {
     if (!latest.equals(users)) {
       users = latest;
-      List.copyOf(connections).forEach(connection -> connection.onUsers(latest));
+      forEach(connection -> connection.onUsers(latest));
     }
   }
 

@@ -36,6 +36,7 @@ import dev.torc.verticles.client.meter.SlowCommand;
 import dev.torc.verticles.loop.Scopes;
 import dev.torc.verticles.loop.TimeShare;
 import dev.torc.verticles.time.SystemClock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
@@ -73,6 +74,14 @@ final class CommandDispatch {
   private List<Bytes> held;
   /** The command whose reply comes before the next command is read; null if there is none. */
   private Running awaited;
+  /** Whether the awaited command has found nothing, and so has blocked its client. */
+  private boolean hasBlocked;
+  /** Whether the client has closed its side while it was blocked. */
+  private boolean hasLeftBlocked;
+  /** The commands whose turn has come while the loop is waking from a pause. */
+  private final List<Running> unstarted = new ArrayList<>(0);
+  /** Whether the client has left during a pause of this node. */
+  private boolean isDropped;
   private boolean isClosed;
   private long closedNanos;
 
@@ -95,24 +104,59 @@ final class CommandDispatch {
     isClosed = true;
     closedNanos = SystemClock.nanos();
     kept.close();
+    startHeld();
   }
 
-  /** A client may send writes and leave without their replies. They still begin for the time of one request. */
+  /**
+   * A client may send writes and leave without their replies. They still begin for the time of one request, but not
+   * after a {@linkplain LoopPauses pause}.
+   */
   boolean isAbandoned() {
-    return isClosed && SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis();
+    return isDropped || (isClosed && (loop.pauses().hasHeldSince(closedNanos)
+        || SystemClock.nanos() - closedNanos > 1_000_000 * loop.clients().requestMillis()));
+  }
+
+  /** The loop has woken from a pause. */
+  void onAwake() {
+    if (connection.hasHungUp()) {
+      isDropped = true;
+      connection.end();
+    }
+    startHeld();
+  }
+
+  private void startHeld() {
+    var due = List.copyOf(unstarted);
+    unstarted.clear();
+    due.forEach(it -> it.resume(it::run));
+  }
+
+  /** CLIENT PAUSE blocks a client, so its command and the later ones do not run. */
+  void onHungUp() {
+    if (held != null) {
+      held = null;
+      connection.end();
+    }
+  }
+
+  void onBlocked() {
+    hasBlocked = true;
   }
 
   /** Whether the next command may be read now. If not, an earlier one must first be answered, or a pause must end. */
   boolean mayTakeNext() {
     return held == null && awaited == null && !pipeline.isFull() && keysInProgress < loop.limits().maxPipelined()
-        && !input.isFull() && !time.isUsedUp();
+        && !input.isFull() && !time.isUsedUp() && !loop.pauses().holdsCommands();
   }
 
   /**
-   * Whether the next command waits for one that may take long. Meanwhile the connection reads on, so that it notices
-   * when the client closes it.
+   * Whether the next command waits for one that may take long, or for the end of a pause. Meanwhile the connection
+   * reads on, so that it notices when the client closes it.
    */
-  boolean isWaiting() { return awaited != null && CommandHandler.mayWaitLong(awaited.command); }
+  boolean isWaiting() {
+    return held != null || loop.pauses().holdsCommands()
+        || (awaited != null && CommandHandler.mayWaitLong(awaited.command));
+  }
 
   /** Whether a command waits for the end of CLIENT PAUSE. */
   boolean isHeld() { return held != null; }
@@ -131,6 +175,11 @@ final class CommandDispatch {
   /** @param startNanos when the connection began to read this command and those that came with it */
   void onCommand(List<Bytes> sent, long startNanos) {
     var spec = CommandTable.find(sent);
+    if (hasLeftBlocked && !endsSession(parse(sent, spec))) {
+      // As in Redis. The command could take a job, or rely on a lock that was never granted.
+      connection.end();
+      return;
+    }
     // Rights, limits and figures are those of the command in KV.ONCE.
     var once = spec == OnceRules.SPEC && parse(sent, spec) instanceof KvCommand.Once it ? it : null;
     var words = once == null ? sent : once.words();
@@ -176,6 +225,11 @@ final class CommandDispatch {
   /** Whether the table has a command with these words. The parser refuses all others, whatever the user and port. */
   private static boolean isWellFormed(List<Bytes> words, CommandSpec spec) {
     return spec != null && spec.accepts(words.size());
+  }
+
+  /** The Java client cancels a wait by closing its side, and still needs the token of its session. */
+  private static boolean endsSession(Command command) {
+    return command instanceof KvCommand.SessionToken || command instanceof KvCommand.SessionEnd;
   }
 
   private Command parse(List<Bytes> words, CommandSpec spec) {
@@ -335,7 +389,7 @@ final class CommandDispatch {
         listener.confirmBy(ticket);
       }
       if (tracker.isOn()) {
-        tracker.onTicket(ticket, CommandHandler.mayWaitLong(command));
+        tracker.onTicket(ticket, command);
       }
     }
 
@@ -362,7 +416,11 @@ final class CommandDispatch {
         answer(OutcomeReplies.CLIENT_HAS_LEFT);
         return;
       }
-      if (awaited == this && isWaiting()) {
+      if (!unstarted.isEmpty() || (!command.onlyReads() && connection.isHeld())) {
+        unstarted.add(this);
+        return;
+      }
+      if (awaited == this && CommandHandler.mayWaitLong(command)) {
         kept.charge(InputHold.bytesOf(words));
         keptBytes = InputHold.bytesOf(words);
         arguments.release();
@@ -426,6 +484,8 @@ final class CommandDispatch {
       }
       hasEnded = true;
       try {
+        hasLeftBlocked |= awaited == this && connection.hasHungUp()
+            && (hasBlocked || CommandHandler.hasWaited(command, reply));
         release();
         if (SentinelRules.endsConnection(reply, connection)) {
           connection.reset();
@@ -444,6 +504,7 @@ final class CommandDispatch {
       keysInProgress -= keys;
       if (awaited == this) {
         awaited = null;
+        hasBlocked = false;
       }
       if (keptBytes > 0) {
         kept.resize(Math.max(0, kept.bytes() - keptBytes));

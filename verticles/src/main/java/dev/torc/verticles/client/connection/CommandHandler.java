@@ -58,6 +58,18 @@ public interface CommandHandler {
         || command instanceof KeyspaceCommand.WaitAof || command instanceof ConnectionCommand.Sync;
   }
 
+  /** Whether the reply to WAIT or WAITAOF counts fewer replicas than the client has waited for. */
+  static boolean hasWaited(Command command, RespValue reply) {
+    if (command instanceof KeyspaceCommand.WaitAof wait && reply instanceof RespValue.Array(var counts)) {
+      return isBelow(counts.getFirst(), wait.local() ? 1 : 0) || isBelow(counts.getLast(), wait.replicas());
+    }
+    return command instanceof KeyspaceCommand.Wait wait && isBelow(reply, wait.replicas());
+  }
+
+  private static boolean isBelow(RespValue count, long wanted) {
+    return count instanceof RespValue.Int(var value) && value < wanted;
+  }
+
   /**
    * Whether the command concerns only the connection itself. Such commands run at once, in the order in which they were
    * sent.

@@ -52,8 +52,8 @@ final class Monitors {
     for (var client : clients) {
       message.retain();
       client.loop().run(() -> {
-        if (client.isMonitor() && maySee(client.session().identity(), shown)) {
-          client.push(message);
+        if (client.messages().isMonitor() && maySee(client.session().identity(), shown)) {
+          client.messages().push(message);
         } else {
           message.release();
         }

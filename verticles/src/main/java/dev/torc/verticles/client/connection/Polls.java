@@ -42,22 +42,29 @@ public final class Polls {
 
   /** The result is completed on any thread, and never fails. */
   public CompletableFuture<List<Bytes>> ask(PeerMessage.Subject subject, Bytes question, SharedView shared) {
-    return open(subject, question, shared, shared::postToAll);
+    return open(subject, question, shared, PATIENCE_MILLIS, shared::postToAll);
   }
 
   /** @param result the next step of the current command. It learns whether the node has answered */
   public void askOne(NodeId node, PeerMessage.Subject subject, SharedView shared, Vertx vertx,
       Consumer<Boolean> result) {
     var back = Scopes.backOn(vertx.getOrCreateContext());
-    var unused = open(subject, Bytes.EMPTY, shared, notice -> {
+    var unused = askOne(node, subject, Bytes.EMPTY, shared, PATIENCE_MILLIS)
+        .thenAccept(answers -> back.execute(() -> result.accept(!answers.isEmpty())));
+  }
+
+  /** The result is completed on any thread, and never fails. It is empty if the node has not answered in time. */
+  public CompletableFuture<List<Bytes>> askOne(NodeId node, PeerMessage.Subject subject, Bytes question,
+      SharedView shared, long timeoutMillis) {
+    return open(subject, question, shared, timeoutMillis, notice -> {
       shared.post(node, notice);
       return 1;
-    }).thenAccept(answers -> back.execute(() -> result.accept(!answers.isEmpty())));
+    });
   }
 
   /** @param post returns the number of receivers */
   private synchronized CompletableFuture<List<Bytes>> open(PeerMessage.Subject subject, Bytes question,
-      SharedView shared, ToIntFunction<PeerMessage.Notice> post) {
+      SharedView shared, long timeoutMillis, ToIntFunction<PeerMessage.Notice> post) {
     var poll = new Poll();
     long id = ++lastId;
     open.put(id, poll);
@@ -66,7 +73,7 @@ public final class Polls {
     if (poll.unanswered == 0) {
       poll.ended.complete(null);
     }
-    return poll.ended.completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS).thenApply(nothing -> end(id));
+    return poll.ended.completeOnTimeout(null, timeoutMillis, TimeUnit.MILLISECONDS).thenApply(nothing -> end(id));
   }
 
   /** Answers the question of another node. */

@@ -44,6 +44,7 @@ final class SentinelRules {
   static boolean endsConnection(RespValue reply, ClientConnection connection) {
     return reply instanceof RespValue.Error error
         && OF_CLUSTER.stream().anyMatch(code -> error.text().startsWith(code + " "))
-        && !connection.isClusterClient() && connection.loop().isLosingMaster();
+        && !connection.isClusterClient() && connection.loop().isNamed()
+        && (connection.loop().isCutOff() || connection.isRetired());
   }
 }

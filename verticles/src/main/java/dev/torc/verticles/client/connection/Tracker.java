@@ -34,7 +34,8 @@ import java.util.stream.Stream;
  *
  * <p>
  * A read that is in progress may still return the old value of a key. If the invalidation passed that reply, the client
- * would cache the old value for good. So each invalidation waits for the replies to all earlier commands.
+ * would cache the old value for good. So each invalidation waits for the replies to all earlier commands, except for
+ * one that blocks. Only the change that such a command makes itself follows its reply.
  */
 public final class Tracker {
   private static final int MOST_PREFIXES = 256;
@@ -56,7 +57,9 @@ public final class Tracker {
   private volatile ClientTracking options;
   /** That of the last command that does not wait for long. */
   private volatile long lastTicket = NO_TICKET;
-  private long lastTicketOfAny = NO_TICKET;
+  /** The last command, if it may block. It may change only these keys. */
+  private long blockingTicket = NO_TICKET;
+  private List<Bytes> blockingKeys = List.of();
   /** Whether CLIENT CACHING has reversed the mode for the next command. */
   private boolean isReversed;
   private boolean isBroken;
@@ -91,7 +94,8 @@ public final class Tracker {
     }
     prefixes.addAll(added);
     options = asked;
-    onTicket(replies.lastTicket(), false);
+    lastTicket = replies.lastTicket();
+    blockingKeys = List.of();
     isBroken = false;
     isReversed = false;
     return RespValue.OK;
@@ -230,11 +234,24 @@ public final class Tracker {
     };
   }
 
-  /** @param mayWaitLong whether invalidations must not wait for its reply */
-  void onTicket(long ticket, boolean mayWaitLong) {
-    lastTicketOfAny = ticket;
-    if (!mayWaitLong) {
+  void onTicket(long ticket, Command command) {
+    if (CommandHandler.mayWaitLong(command)) {
+      blockingTicket = ticket;
+      blockingKeys = command.keys();
+    } else {
       lastTicket = ticket;
+      blockingKeys = List.of();
+    }
+  }
+
+  /** The last command has found nothing. So the changes of its keys were those of earlier commands. */
+  synchronized void onBlocked() {
+    for (int left = waiting.size(); left > 0; left--) {
+      var next = waiting.poll();
+      waiting.add(new Invalid(next.name, next.prefix, Math.min(next.ticket, lastTicket)));
+    }
+    if (!waiting.isEmpty()) {
+      connection.flushLater();
     }
   }
 
@@ -267,7 +284,8 @@ public final class Tracker {
     if (waiting.size() == MOST_WAITING) {
       onEverything();
     } else {
-      add(new Invalid(Optional.of(name), prefix, writer == connection.session().id ? lastTicketOfAny : lastTicket));
+      boolean isOfBlocking = writer == connection.session().id && blockingKeys.contains(name);
+      add(new Invalid(Optional.of(name), prefix, isOfBlocking ? blockingTicket : lastTicket));
     }
   }
 
@@ -318,7 +336,7 @@ public final class Tracker {
     if (id > 0) {
       target(id).ifPresentOrElse(other -> other.loop().run(() -> sendAt(other, names)), () -> onBroken(id));
     } else if (connection.session().version() == RespVersion.RESP3) {
-      connection.push(new RespValue.Push(List.of(INVALIDATE, names)));
+      connection.messages().push(new RespValue.Push(List.of(INVALIDATE, names)));
     }
   }
 
@@ -329,9 +347,9 @@ public final class Tracker {
     if (other.isLeaving()) {
       connection.loop().run(() -> onBroken(other.session().id));
     } else if (other.session().version() == RespVersion.RESP3) {
-      other.push(new RespValue.Push(List.of(INVALIDATE, names)));
+      other.messages().push(new RespValue.Push(List.of(INVALIDATE, names)));
     } else if (other.mayOnlyListen()) {
-      other.push(Channels.push(PubSubCommand.Kind.CHANNEL, "message", CHANNEL, names));
+      other.messages().push(Channels.push(PubSubCommand.Kind.CHANNEL, "message", CHANNEL, names));
     }
   }
 
@@ -339,7 +357,8 @@ public final class Tracker {
     if (redirect() == id) {
       isBroken = true;
       if (connection.session().version() == RespVersion.RESP3) {
-        connection.push(new RespValue.Push(List.of(RespValue.bulk("tracking-redir-broken"), RespValue.integer(id))));
+        connection.messages()
+            .push(new RespValue.Push(List.of(RespValue.bulk("tracking-redir-broken"), RespValue.integer(id))));
       }
     }
   }

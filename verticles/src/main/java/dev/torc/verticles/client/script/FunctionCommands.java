@@ -33,7 +33,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * FUNCTION and its relatives. The cluster keeps all libraries in one record that no client sees, and each change is a
- * compare-and-set. Each node reads the record once a second, and before it says that a function does not exist.
+ * compare-and-set. Each node reads the record after a change, once a second, and before it says that a function does
+ * not exist.
  */
 final class FunctionCommands {
   private static final Key RECORD = Key.of(Key.LAST_DATABASE, Bytes.of("functions"));
@@ -82,9 +83,8 @@ final class FunctionCommands {
     }
   }
 
-  /** Called once a second on one event loop. */
-  void onSecond() {
-    refresh(error -> {}, record -> {});
+  void readStored(Runnable then) {
+    refresh(error -> then.run(), record -> then.run());
   }
 
   /** Finds the function of a call that is allowed. */
@@ -114,14 +114,15 @@ final class FunctionCommands {
 
   /** @param next gets the record when this node knows its libraries */
   private void refresh(Consumer<RespValue> failed, Consumer<StoredRecord> next) {
+    long read = functions.nextRead();
     requests.request(requirements.read(RECORD, Level.QUORUM, Selected.NONE), outcome -> {
       if (!(outcome instanceof Outcome.Found found)) {
         failed.accept(OutcomeReplies.error(outcome));
-      } else if (stored(found.record()).equals(functions.known().stored())) {
+      } else if (functions.confirms(stored(found.record()), read)) {
         next.accept(found.record());
       } else {
         threads.submit(context, () -> {
-          functions.learn(stored(found.record()), maxBytes);
+          functions.learn(stored(found.record()), read, maxBytes);
           return () -> next.accept(found.record());
         }, () -> failed.accept(BUSY));
       }

@@ -22,6 +22,9 @@ public final class Functions {
   private static final long MOST_LOADING_NANOS = 5_000_000_000L;
 
   private final long scriptBytes;
+  private long reads;
+  /** The number of the read that has found the known libraries. An earlier read may end later. */
+  private long knownRead;
   private volatile Known known = new Known(Bytes.EMPTY, FunctionLibraries.NONE);
 
   /** @param stored the same libraries in the form of FUNCTION DUMP, as the cluster keeps them; empty if it has none */
@@ -67,18 +70,37 @@ public final class Functions {
     return known.libraries.all().stream().filter(library -> library.sha1().equals(sha1)).findFirst();
   }
 
+  /** The number of a read of the stored libraries that begins now. */
+  synchronized long nextRead() {
+    return ++reads;
+  }
+
+  /** Whether the read has found the known libraries. */
+  synchronized boolean confirms(Bytes stored, long read) {
+    boolean isKnown = stored.equals(known.stored);
+    knownRead = isKnown ? Math.max(knownRead, read) : knownRead;
+    return isKnown;
+  }
+
+  private synchronized void take(Known found, long read) {
+    if (read > knownRead) {
+      knownRead = read;
+      known = found;
+    }
+  }
+
   /** Takes over what the cluster has stored. */
-  void learn(Bytes stored, int maxBytes) {
+  void learn(Bytes stored, long read, int maxBytes) {
     var libraries = FunctionLibraries.NONE;
     try {
       for (var text : stored.size() == 0 ? List.<Bytes>of() : DumpPayload.readLibraries(stored, maxBytes)) {
         libraries = libraries.with(find(Sha1.of(text.array())).orElseGet(() -> load(text)), false);
       }
-      known = new Known(stored, libraries);
+      take(new Known(stored, libraries), read);
     } catch (ScriptException | IllegalArgumentException ofAnotherRelease) {
       LOG.warn("this release cannot read the libraries of functions, and keeps those that it has: {}",
           ofAnotherRelease.getMessage());
-      known = new Known(stored, known.libraries);
+      take(new Known(stored, known.libraries), read);
     }
   }
 }

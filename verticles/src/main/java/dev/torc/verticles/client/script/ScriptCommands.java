@@ -89,9 +89,12 @@ public final class ScriptCommands {
     }, place::answer));
   }
 
-  /** Called once a second on one event loop of the node. */
-  public void onSecond() {
-    functions.onSecond();
-    scripts.onSecond();
+  /**
+   * Learns what other nodes have changed. Called once a second on one event loop of the node, and after such a change.
+   *
+   * @param then also follows if a read fails
+   */
+  public void readStored(Runnable then) {
+    functions.readStored(() -> scripts.readMark(then));
   }
 }

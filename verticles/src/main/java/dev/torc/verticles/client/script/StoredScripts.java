@@ -33,8 +33,8 @@ import java.util.stream.IntStream;
  * sees. A node reads the record when it lacks the script in its cache.
  *
  * <p>
- * SCRIPT FLUSH deletes these records, and then writes a mark. Each node reads the mark once a second, and empties its
- * cache if the mark is new.
+ * SCRIPT FLUSH deletes these records, and then writes a mark. Each node reads the mark then and once a second, and
+ * empties its cache if the mark is new.
  */
 final class StoredScripts {
   private static final int DATABASE = Key.LAST_DATABASE - 1;
@@ -162,12 +162,12 @@ final class StoredScripts {
     });
   }
 
-  /** Called once a second on one event loop of the node. */
-  void onSecond() {
+  void readMark(Runnable then) {
     requests.request(requirements.read(MARK, Level.QUORUM, Selected.NONE), outcome -> {
       if (outcome instanceof Outcome.Found found) {
         scripts.clear(found.record().version().greatestHlc());
       }
+      then.run();
     });
   }
 

@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
  * and whether the client reads.
  */
 public final class ClientSocket {
+  /** The state of an open connection in Linux. */
+  private static final int ESTABLISHED = 1;
+
   private final NetSocket socket;
   private final ChannelHandlerContext context;
   private boolean isEnding;
@@ -105,6 +108,15 @@ public final class ClientSocket {
       return channel() instanceof EpollSocketChannel epoll && epoll.tcpInfo().backoff() > 0;
     } catch (ChannelException closed) {
       return false;
+    }
+  }
+
+  /** Whether the system has got the end of the input, perhaps behind unread data. False if it cannot tell. */
+  public boolean hasInputEnded() {
+    try {
+      return channel() instanceof EpollSocketChannel epoll && epoll.tcpInfo().state() != ESTABLISHED;
+    } catch (ChannelException closed) {
+      return true;
     }
   }
 
