@@ -236,6 +236,22 @@ class OrderAsInRedisTest {
 
   @ParameterizedTest
   @EnumSource
+  void eachNewKeyOfALongMsetSendsItsEvent(Server server) {
+    var listener = connect(server, 2);
+    listener.call("SUBSCRIBE", "__keyevent@0__:new");
+    var writer = connect(server, 0);
+    var keys = IntStream.range(0, 200).mapToObj(i -> "order:new:" + i).toList();
+    writer.call("CONFIG", "SET", "notify-keyspace-events", "En");
+    try {
+      call(writer, "MSET " + String.join(" v ", keys) + " v");
+      assertThat(read(listener, keys.size())).map(message -> ((List<?>) message).getLast().toString()).isEqualTo(keys);
+    } finally {
+      writer.call("CONFIG", "SET", "notify-keyspace-events", "");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void noNodeRunsFormerCodeAfterItsChange(Server server) {
     var nodes = connectAll(server);
     for (long round = 0; round < ROUNDS; round++) {

@@ -19,6 +19,7 @@ import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.BlockingCommand;
 import dev.torc.protocol.command.Command;
+import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.error.Errors;
@@ -106,7 +107,9 @@ public final class KeyCommands {
       return;
     }
     lines.enter(call.caller(), by, call.reply(), place -> place.send(work, result -> {
-      if (result.isTooLarge() || result.rest().isPresent()) {
+      if (result.isTooLarge() && path == CommandPath.Ordered.ELSE_PLAIN && command instanceof DataCommand.MSet) {
+        onError(call, path, new Outcome.Refused(Outcome.Reason.TOO_LARGE, "it exceeds a batch"), place);
+      } else if (result.isTooLarge() || result.rest().isPresent()) {
         large.goOn(new LargeCommands.Call(call.words(), command, work, by, place), result);
       } else {
         place.answer(ProgramReplies.of(result));
