@@ -230,6 +230,20 @@ record Architecture(String root) {
         }));
   }
 
+  /**
+   * One machine's time of day may jump. So a node takes the confirmed time for data and dates, and a steady clock for
+   * timeouts. The exceptions show the machine's time, need it before a time is confirmed, or run in the command line.
+   */
+  ArchRule aNodeDecidesNothingByItsOwnTimeOfDay() {
+    var showing = "NodeState|InfoReport|RingReplies|ClusterReplies|Monitors|FileTime|Warnings";
+    var early = "NodeClock|SystemClock|NodeLife|StartFiles|Restore|OwnRestore|BackupArchive|Datagrams|Certificates";
+    return noClasses().that().resideInAPackage(root + ".verticles..").and()
+        .resideOutsideOfPackage(root + ".verticles.transfer..").and()
+        .haveNameNotMatching(".*\\.(" + showing + "|" + early + ")(\\$.*)?").should()
+        .accessTargetWhere(target("the time of day of this machine",
+            (owner, name) -> owner.endsWith(".SystemClock") && name.startsWith("wall")));
+  }
+
   /** Vert.x looks up a host name only once, or keeps it for as long as the name server allows. */
   ArchRule onlyHostNamesGivesNamesToSockets() {
     return noClasses().that().doNotHaveFullyQualifiedName(root + ".verticles.gossip.HostNames")

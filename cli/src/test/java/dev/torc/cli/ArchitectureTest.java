@@ -77,6 +77,8 @@ class ArchitectureTest {
             "ReadsSeveralKeys"),
         law("only SystemClock reads time", Architecture::onlyTheSystemClockReadsTime, "ReadsTheClock",
             "ReadsTheClockToo"),
+        law("a node decides nothing by its own time of day", Architecture::aNodeDecidesNothingByItsOwnTimeOfDay,
+            "TrustsItsOwnClock"),
         law("only HostNames gives names to sockets", Architecture::onlyHostNamesGivesNamesToSockets,
             "ConnectsByName"),
         law("names say what things are", Architecture::namesSayWhatThingsAre, "ShellManager"),

@@ -11,6 +11,7 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.slot.SlotStates;
 import dev.torc.cluster.storage.slot.Trees;
+import dev.torc.cluster.time.Moment;
 import dev.torc.engine.config.DiskState;
 import dev.torc.engine.config.EngineConfig;
 import dev.torc.engine.config.EngineException;
@@ -201,6 +202,11 @@ public final class RocksEngine implements AutoCloseable {
     } catch (IOException cause) {
       throw new EngineException("the metadata " + name + " cannot be read: " + cause, cause);
     }
+  }
+
+  /** The time of its host. */
+  public Moment now() {
+    return database.now();
   }
 
   public DiskWorker disks() {

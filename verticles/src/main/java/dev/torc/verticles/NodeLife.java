@@ -40,6 +40,7 @@ public final class NodeLife {
   private final Consumer<End> exit;
   private final Start start;
   private final StartFiles files;
+  private final OwnRestore restore;
   private final BlockingQueue<Supplier<List<StartEffect>>> events = new ArrayBlockingQueue<>(MAX_EVENTS);
   /** It belongs to no event loop, because a failed start ends all event loops before it reports the failure. */
   private final Promise<NodeLife> serving = Promise.promise();
@@ -62,6 +63,7 @@ public final class NodeLife {
     this.config = config;
     this.start = new Start(NodeSettings.start(config), new SecureRandom());
     this.files = new StartFiles(config.data());
+    this.restore = new OwnRestore(config);
   }
 
   /**
@@ -74,7 +76,6 @@ public final class NodeLife {
 
   /** @param exit called when the node has ended by itself, in a process that continues without it */
   public static Future<NodeLife> start(NodeConfig config, Consumer<End> exit) {
-    new OwnRestore(config).runIfDue();
     var life = new NodeLife(config, exit);
     Thread.ofPlatform().daemon().name("torc-start").start(life::run);
     return life.serving.future();
@@ -82,6 +83,7 @@ public final class NodeLife {
 
   private void run() {
     try {
+      restore.goOn();
       inquiry = new Inquiry(config);
       while (!isStopping) {
         perform(state().map(NodeState::view).map(view -> start.onTick(view.members(), view::isAlive, SystemClock.now()))
@@ -115,6 +117,13 @@ public final class NodeLife {
         var self = NodeSettings.self(config, files.next(Role.MEMBER), 0);
         return start.onJoinAnswer(self.id(), inquiry.join(join.member(), self), SystemClock.now());
       }
+      case StartEffect.ChooseBackup choose -> {
+        return start.onBackup(restore.choose(choose.cluster()));
+      }
+      case StartEffect.PrepareRestored prepare -> {
+        restore.prepare();
+        return List.of();
+      }
       default -> {
         var next = performLocally(effect);
         if (effect instanceof StartEffect.Open) {
@@ -147,6 +156,7 @@ public final class NodeLife {
       case StartEffect.KeepClaim it -> files.keep(it.claim());
       case StartEffect.RestoreIdentity it -> files.restoreIdentity(it.self());
       case StartEffect.TakeOver it -> files.takeOver(it.former(), it.state());
+      case StartEffect.InstallRestored install -> restore.install(inquiry.key());
       case StartEffect.Supersede it ->
         RocksEngine.follow(it.verdict(), config.data(), SystemClock.wallMillis(), FileTime.now());
       case StartEffect.Abandon abandon -> {
@@ -171,6 +181,8 @@ public final class NodeLife {
         serving.tryFail(new StartException("this node was removed from the cluster. torc join adds a new node here"));
         serving.future().onSuccess(served -> exit.accept(End.LEFT));
       }
+      case StartEffect.ChooseBackup choose -> throw new IllegalArgumentException("it waits for the target");
+      case StartEffect.PrepareRestored prepare -> throw new IllegalArgumentException("it waits for the target");
       case StartEffect.Ask ask -> throw new IllegalArgumentException("it waits for other nodes");
       case StartEffect.Join join -> throw new IllegalArgumentException("it waits for other nodes");
     }

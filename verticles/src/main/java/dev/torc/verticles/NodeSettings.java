@@ -50,7 +50,7 @@ final class NodeSettings {
   static StartConfig start(NodeConfig config) {
     return new StartConfig(config.cluster().name(), config.name(),
         new Address(config.announceHost().orElse(config.bind()), config.peer().port()), Inquiry.seeds(config),
-        config.topology().join());
+        config.topology().join(), new OwnRestore(config).others());
   }
 
   static List<Address> seeds(NodeConfig config) {

@@ -1,18 +1,23 @@
 package dev.torc.verticles;
 
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.Founding;
 import dev.torc.cluster.membership.start.Directory;
-import dev.torc.cluster.message.Member;
+import dev.torc.cluster.membership.start.Start;
+import dev.torc.cluster.membership.start.StartEffect;
 import dev.torc.engine.config.EngineException;
+import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.NodeIdentity;
 import dev.torc.engine.files.SyncedFile;
-import dev.torc.engine.table.Tables;
+import dev.torc.verticles.admission.KeySearch;
 import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.BackupDownload;
 import dev.torc.verticles.backup.BackupException;
 import dev.torc.verticles.backup.BackupManifest;
 import dev.torc.verticles.config.NodeConfig;
 import dev.torc.verticles.config.Seed;
-import dev.torc.verticles.start.Inquiry;
+import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.start.StartException;
 import dev.torc.verticles.start.StartFiles;
 import dev.torc.verticles.time.SystemClock;
@@ -23,73 +28,145 @@ import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fills the empty data directory of a founder from {@code backup.restore}. The founders do not talk to each other. They
- * derive the same new cluster from the backup's id and from the seeds, and each writes only its own part.
+ * Fills the empty data directory of a founder from {@code backup.restore}, when {@link Start} says so. All founders
+ * derive the same new cluster from the backup's id and from the seeds, and each writes only its own part. All methods
+ * block.
  */
-record OwnRestore(NodeConfig config) {
+final class OwnRestore {
   private static final Logger LOG = LoggerFactory.getLogger(OwnRestore.class);
-  private static final String SCRATCH = ".restore";
 
-  /** Blocks. A restore that was interrupted begins again. */
-  void runIfDue() {
-    var scratch = config.data().resolve(SCRATCH);
-    if (config.backup().restore().isEmpty() || config.topology().join() || NodeIdentity.isIn(config.data())
-        || (Files.exists(config.data().resolve(Tables.DIRECTORY)) && !Files.exists(scratch))) {
-      return;
+  private final NodeConfig config;
+  private final Path scratch;
+  /** Holds the files that are not moved to the data directory yet. From its creation on, the restore is decided. */
+  private final Path decided;
+  private BackupManifest manifest;
+  private Restore.Restored prepared;
+
+  private interface Step<T> {
+    T run() throws IOException;
+  }
+
+  OwnRestore(NodeConfig config) {
+    this.config = config;
+    this.scratch = config.data().resolve(".restore");
+    this.decided = scratch.resolve("decided");
+  }
+
+  /** The other founders; empty if this node restores no backup. */
+  Optional<List<Address>> others() {
+    return config.restores()
+        ? Optional.of(founders().stream().filter(it -> !isSelf(it)).map(it -> new Address(it.host(), it.peerPort()))
+            .toList())
+        : Optional.empty();
+  }
+
+  /** As {@link StartEffect.ChooseBackup}. Returns the id of the cluster that the backup gives. */
+  OptionalLong choose(long cluster) {
+    if (founders().size() != config.cluster().expect() || founders().stream().noneMatch(this::isSelf)) {
+      throw new StartException("torc.backup.restore needs all " + config.cluster().expect()
+          + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port());
     }
-    var running = new Inquiry(config).runningCluster();
-    if (!running.isEmpty() && running.stream().allMatch(member -> member.generation() > 0)) {
-      LOG.info("this node restores no backup, because its cluster runs");
-      return;
-    }
-    try (var archive = new BackupArchive(config.backup().target(), config.backup())) {
-      var manifest = running.isEmpty()
-          ? Optional.of(archive.named(config.backup().restore()))
-          : archive.list().stream().filter(it -> awaits(running, it)).findFirst();
-      if (manifest.isPresent()) {
-        restore(archive, manifest.get(), scratch);
+    manifest = perform(() -> {
+      try (var archive = archive()) {
+        return cluster == 0
+            ? archive.named(config.backup().restore())
+            : archive.list().stream().filter(it -> clusterOf(it) == cluster).findFirst().orElse(null);
       }
+    });
+    return manifest == null ? OptionalLong.empty() : OptionalLong.of(clusterOf(manifest));
+  }
+
+  /** It continues a download that was interrupted. */
+  void prepare() {
+    prepared = perform(() -> {
+      DirectoryTree.delete(scratch.resolve("nodes"));
+      try (var archive = archive()) {
+        LOG.info("restoring the backup {} from {}, {} bytes", manifest, archive, manifest.bytes());
+        try (var download = BackupDownload.of(archive, manifest, scratch, LOG::warn)) {
+          return new Restore(download.copies(), founders(), scratch.resolve("nodes"), false, secret(manifest),
+              this::isSelf).run().getFirst();
+        }
+      }
+    });
+  }
+
+  /** @param key on which the founders have agreed. A cluster that demands none makes its own later */
+  void install(ClusterKey key) {
+    perform(() -> {
+      var restored = prepared.directory();
+      if (!ClusterKey.read(restored, Optional.empty()).isDemanded() && !KeySearch.isGuarded(config)) {
+        key.open();
+      }
+      key.keepIn(config.data());
+      Files.delete(restored.resolve(ClusterKey.FILE));
+      // Like any founder, this node may only lack its volume. So the members of an older cluster can claim it.
+      new StartFiles(restored).keep(new Directory.Origin(SystemClock.wallMillis(), true));
+      new StartFiles(config.data()).forgetWaiting();
+      Files.move(restored, decided, StandardCopyOption.ATOMIC_MOVE);
+      SyncedFile.sync(scratch);
+      return decided;
+    });
+    goOn();
+    LOG.info("restored {} keys of the backup {}", prepared.keys(), manifest);
+  }
+
+  /** Completes a restore that is decided. A member deletes what a restore has left. */
+  void goOn() {
+    if (!Files.exists(scratch)) {
+      return;
+    }
+    perform(() -> {
+      if (Files.exists(decided)) {
+        var lock = DirectoryLock.take(config.data());
+        try {
+          moveDecided();
+        } finally {
+          lock.close();
+        }
+      }
+      if (NodeIdentity.isIn(config.data())) {
+        DirectoryTree.delete(scratch);
+      }
+      return scratch;
+    });
+  }
+
+  /** The identity comes last, and marks the directory as complete. */
+  private void moveDecided() throws IOException {
+    try (var files = Files.list(decided)) {
+      for (var file : files.filter(it -> !it.endsWith(DirectoryLock.FILE))
+          .sorted(Comparator.comparing(it -> it.endsWith(NodeIdentity.FILE))).toList()) {
+        DirectoryTree.delete(config.data().resolve(file.getFileName()));
+        Files.move(file, config.data().resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
+        SyncedFile.sync(config.data());
+      }
+    }
+  }
+
+  private <T> T perform(Step<T> step) {
+    try {
+      return step.run();
     } catch (IOException | BackupException | EngineException failed) {
       throw new StartException(
           "the backup " + config.backup().restore() + " cannot be restored: " + failed.getMessage(), failed);
     }
   }
 
-  /** Whether the other founders have begun from this backup, and this node has never run. */
-  private boolean awaits(List<Member> running, BackupManifest manifest) {
-    var id = Restore.idOf(founders().indexOf(self()), secret(manifest));
-    return running.stream().filter(member -> member.id().equals(id)).mapToLong(Member::generation).max()
-        .orElse(-1) == 0;
+  private BackupArchive archive() {
+    return new BackupArchive(config.backup().target(), config.backup()).retrying(LOG::warn);
   }
 
-  private void restore(BackupArchive archive, BackupManifest manifest, Path scratch) throws IOException {
-    var self = self();
-    LOG.info("restoring the backup {} from {}, {} bytes", manifest, archive, manifest.bytes());
-    DirectoryTree.delete(scratch);
-    var copies = archive.download(manifest, scratch.resolve("copies"), LOG::warn);
-    var restored = new Restore(copies, founders(), scratch.resolve("nodes"), false, secret(manifest), self::equals)
-        .run().getFirst();
-    DirectoryTree.delete(scratch.resolve("copies"));
-    // Like any founder, this node may only lack its volume. So the members of an older cluster can claim it.
-    new StartFiles(restored.directory()).keep(new Directory.Origin(SystemClock.wallMillis(), true));
-    try (var files = Files.list(restored.directory())) {
-      // The identity comes last, and marks the directory as complete.
-      for (var file : files.sorted(Comparator.comparing(it -> it.endsWith(NodeIdentity.FILE))).toList()) {
-        DirectoryTree.delete(config.data().resolve(file.getFileName()));
-        Files.move(file, config.data().resolve(file.getFileName()), StandardCopyOption.ATOMIC_MOVE);
-        SyncedFile.sync(config.data());
-      }
-    }
-    DirectoryTree.delete(scratch);
-    LOG.info("restored {} keys of the backup {}", restored.keys(), manifest);
+  private long clusterOf(BackupManifest backup) {
+    return Founding.digest(Restore.founders(founders(), secret(backup)));
   }
 
-  private String secret(BackupManifest manifest) {
-    return manifest.id() + founders().stream().map(it -> it.host() + ":" + it.port()).toList();
+  private String secret(BackupManifest backup) {
+    return backup.id() + founders().stream().map(it -> it.host() + ":" + it.port()).toList();
   }
 
   private String host() {
@@ -104,12 +181,7 @@ record OwnRestore(NodeConfig config) {
   }
 
   /** A seed may have a shorter name of the host. */
-  private Seed self() {
-    return founders().stream()
-        .filter(it -> founders().size() == config.cluster().expect() && it.peerPort() == config.peer().port()
-            && (host() + ".").startsWith(it.host() + "."))
-        .findFirst()
-        .orElseThrow(() -> new StartException("torc.backup.restore needs all " + config.cluster().expect()
-            + " founders in torc.cluster.seeds, and this node as " + host() + ":" + config.client().port()));
+  private boolean isSelf(Seed seed) {
+    return seed.peerPort() == config.peer().port() && (host() + ".").startsWith(seed.host() + ".");
   }
 }

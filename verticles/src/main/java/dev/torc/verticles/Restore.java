@@ -61,7 +61,7 @@ import java.util.stream.Stream;
  * @param nodes the addresses of the new nodes
  * @param target gets a directory for each new node
  * @param isForced whether to restore although acknowledged writes may be missing
- * @param secret random. The ids and the cluster key follow from it
+ * @param secret the ids follow from it
  * @param isWritten which of the nodes get a directory
  */
 public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean isForced, String secret,
@@ -85,12 +85,16 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     this(copies, nodes, target, isForced, ClusterKey.drawn(), node -> true);
   }
 
-  static NodeId idOf(int node, String secret) {
-    return new NodeId(HexFormat.fromHexDigitsToLong(derived("node " + node, secret), 0, 16));
-  }
-
-  private static String derived(String purpose, String secret) {
-    return BackupArchive.hash((purpose + " " + secret).getBytes(StandardCharsets.UTF_8));
+  /** The new nodes, before they have formed their cluster. */
+  static List<Member> founders(List<Seed> nodes, String secret) {
+    var founders = new ArrayList<Member>();
+    for (var address : nodes) {
+      var hash = BackupArchive.hash(("node " + founders.size() + " " + secret).getBytes(StandardCharsets.UTF_8));
+      founders
+          .add(Member.founding(new NodeId(HexFormat.fromHexDigitsToLong(hash, 0, 16)), "n" + (founders.size() + 1), 0,
+              address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
+    }
+    return founders;
   }
 
   /**
@@ -153,7 +157,7 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
         }
         fill(reader, former, plan, made);
         var key = ClusterKey.none(Optional.empty());
-        key.take(derived("key", secret),
+        key.take(ClusterKey.drawn(),
             Credential.isNeeded(plan.topology.users().table()) ? Stage.CLOSED : Stage.OPEN);
         for (var node : made) {
           save(node, plan);
@@ -206,15 +210,8 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
   }
 
   private Plan plan(BackupReader reader, FormerCluster former, PolicyTable policies) {
-    var founders = new ArrayList<Member>();
-    for (var address : nodes) {
-      var name = "n" + (founders.size() + 1);
-      var id = idOf(founders.size(), secret);
-      founders
-          .add(Member.founding(id, name, 0, address.host(), address.port(), address.peerPort(), DEFAULT, DEFAULT, 1));
-    }
     var old = former.topologies().stream().max(Comparator.comparing(Topology::epoch)).orElseThrow();
-    var members = Founding.formed(founders, old.terms().replicas());
+    var members = Founding.formed(founders(nodes, secret), old.terms().replicas());
     var ring = Ring.of(members.stream().map(Member::ringMember).toList(), old.terms().replicas());
     var first = Topology.first(ring);
     var users = old.users().table();

@@ -19,6 +19,7 @@ import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.engine.config.EngineHost;
 import dev.torc.engine.config.OpenFiles;
+import dev.torc.engine.files.NodeIdentity;
 import dev.torc.verticles.admission.KeyKeeping;
 import dev.torc.verticles.admission.PeerCall;
 import dev.torc.verticles.client.command.NodeState;
@@ -194,7 +195,7 @@ public final class TorcNode {
       RocksEngine engine) {
     var random = new SecureRandom();
     var start = new StartFiles(config.data());
-    var identity = start.next(open.role());
+    var identity = open.id().map(id -> new NodeIdentity(id, 1)).orElseGet(() -> start.next(open.role()));
     var self = NodeSettings.self(config, identity, random.nextLong());
     var files = new ClusterFiles(engine, identity.id(), ConfiguredPlace.of(config),
         new ConfiguredUsers(config.access().users()), () -> start.keep(identity));

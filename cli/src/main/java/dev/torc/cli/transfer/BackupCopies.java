@@ -2,11 +2,10 @@ package dev.torc.cli.transfer;
 
 import dev.torc.cli.remote.TargetOptions;
 import dev.torc.engine.Backup;
-import dev.torc.engine.files.DirectoryTree;
 import dev.torc.verticles.backup.BackupArchive;
+import dev.torc.verticles.backup.BackupDownload;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +13,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The copies of one backup, as directories. Those from a target are downloaded, and deleted at the end. */
-public record BackupCopies(List<Path> directories, Optional<Path> downloaded) implements AutoCloseable {
+public record BackupCopies(List<Path> directories, Optional<BackupDownload> downloaded) implements AutoCloseable {
   /** Whether the source is a target, a copy, or a directory of copies. */
   static boolean areIn(String source) {
     return isTarget(source) || (!source.contains("://") && !copiesIn(Path.of(source)).isEmpty());
@@ -41,22 +40,19 @@ public record BackupCopies(List<Path> directories, Optional<Path> downloaded) im
       return new BackupCopies(sources.stream().map(Path::of)
           .flatMap(it -> copiesIn(it).isEmpty() ? Stream.of(it) : copiesIn(it).stream()).toList(), Optional.empty());
     }
-    var directory = Files.createTempDirectory(Files.createDirectories(scratch), "backup-");
-    try (var archive = options.open(sources.getFirst())) {
+    Consumer<String> warnings = warning -> notes.accept("Warning: " + warning);
+    try (var archive = options.open(sources.getFirst()).retrying(warnings)) {
       var manifest = archive.named(name);
       notes.accept("Downloading the backup " + manifest + ", " + manifest.bytes() + " bytes.");
-      return new BackupCopies(archive.download(manifest, directory, warning -> notes.accept("Warning: " + warning)),
-          Optional.of(directory));
-    } catch (IOException | RuntimeException failed) {
-      DirectoryTree.delete(directory);
-      throw failed;
+      var download = BackupDownload.of(archive, manifest, scratch, warnings);
+      return new BackupCopies(download.copies(), Optional.of(download));
     }
   }
 
   @Override
   public void close() throws IOException {
     if (downloaded.isPresent()) {
-      DirectoryTree.delete(downloaded.get());
+      downloaded.get().close();
     }
   }
 }

@@ -40,6 +40,13 @@ public record KeySpread(Member self, List<Member> others) {
 
     /** Close, with the configured secret as the only key. */
     record UseSecret() implements Step {}
+
+    /** This step and the following ones are those of a {@link KeyRenewal}. */
+    record MakeNext() implements Step {}
+
+    record OfferNext(List<Member> to) implements Step {}
+
+    record UseNext() implements Step {}
   }
 
   /** @param members may contain an older entry of this node */

@@ -136,7 +136,7 @@ class KeySpreadTest {
       }
       case Step.Wait() -> {
       }
-      case Step.UseSecret() -> throw new AssertionError("no member has a secret");
+      default -> throw new AssertionError("no member has a secret, and none renews its key");
     }
   }
 }

@@ -21,7 +21,8 @@ import java.util.stream.IntStream;
 
 /**
  * A run of {@link Tenant}s, which draw from the whole command table. It has the faults of {@link Simulation} that take
- * no acknowledged write. In some seeds slots move and the cluster's N changes, and some wait until deletions are reaped.
+ * no acknowledged write. In some seeds slots move and the cluster's N changes, and some wait until deletions are
+ * reaped.
  */
 public final class RequirementSimulation {
   private static final long ACTIVE_MILLIS = 4_000;

@@ -24,7 +24,8 @@ class RequirementSimulationTest {
     long compared = 0;
     for (long seed : Seeds.of(100).toArray()) {
       var result = RequirementSimulation.run(seed, Mutant.NONE, false);
-      result.broken().forEach((invariant, first) -> System.out.println("Seed " + seed + ": " + invariant + " " + first));
+      result.broken()
+          .forEach((invariant, first) -> System.out.println("Seed " + seed + ": " + invariant + " " + first));
       if (!result.broken().isEmpty()) {
         failed.add(seed);
       }

@@ -18,7 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * file twice that is locked by this process.
  */
 public final class DirectoryLock implements AutoCloseable {
-  private static final String FILE = "torc.lock";
+  public static final String FILE = "torc.lock";
   /** The files that this process has locked, by the identity that the file system gives them. */
   private static final Set<Object> HELD = ConcurrentHashMap.newKeySet();
 

@@ -163,7 +163,12 @@ public record User(Bytes name, boolean isOn, boolean isFree, List<Bytes> passwor
 
   /** Whether the user may read each key and use each channel. */
   public boolean maySeeAll() {
-    return all().stream().anyMatch(Permissions::mayReadAll) && all().stream().anyMatch(Permissions::hasAllChannels);
+    return mayReadAll() && all().stream().anyMatch(Permissions::hasAllChannels);
+  }
+
+  /** Whether a key pattern of the user allows reads of each key. */
+  public boolean mayReadAll() {
+    return all().stream().anyMatch(Permissions::mayReadAll);
   }
 
   /** Whether the user may read all keys, and use all channels, that the command of another client names. */

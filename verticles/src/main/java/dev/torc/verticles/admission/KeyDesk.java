@@ -36,7 +36,7 @@ public record KeyDesk(ClusterKey key, String cluster, Member self, List<Member> 
       case CALL -> key.accepted();
       case LOGIN -> users.find(Bytes.of(subject)).filter(user -> user.isOn() && key.isDemanded())
           .map(Credential::hashes).orElse(List.of());
-      case OFFER -> key.isDemanded() ? List.of() : List.of("");
+      case OFFER -> key.isOutdated() ? key.accepted() : key.isDemanded() ? List.of() : List.of("");
     };
   }
 
@@ -60,7 +60,9 @@ public record KeyDesk(ClusterKey key, String cluster, Member self, List<Member> 
       return Answer.refused("the hash of the password of " + name + " is not enough. " + KeySearch.HOW_TO_LOG_IN);
     }
     if (key.made().isEmpty()) {
-      return Answer.refused("the cluster has a torc.cluster.secret. Give this node the same one");
+      return Answer.refused(key.isDemanded()
+          ? "the cluster has a torc.cluster.secret. Give this node the same one"
+          : "it has just dropped its provisional key, because the cluster demands none");
     }
     // The stage is read first, because the key changes no more once it is final.
     boolean isFinal = key.stage() == Stage.CLOSED;
@@ -69,6 +71,10 @@ public record KeyDesk(ClusterKey key, String cluster, Member self, List<Member> 
 
   /** Takes the key only if gossip names it as that of the members. May write to the disk. */
   public Answer onOffer(KeyRequest request) {
+    if (key.isOutdated() && key.renewal(self, members).takes(ClusterKey.digest(request.key()))) {
+      key.takeNext(request.key());
+      return new Answer("", "", false);
+    }
     var now = self.withAccess(self.access().with(key.state()));
     if (!request.cluster().equals(cluster) || !KeySpread.of(now, members).takes(ClusterKey.digest(request.key()))) {
       return Answer.refused("no member is known to have this key");

@@ -23,7 +23,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Performs the steps of {@link KeySpread} for this node. For one thread at a time, which may wait for the disk. */
+/** Performs the steps of {@link KeySpread} and of a renewal. For one thread at a time, which may wait for the disk. */
 public final class KeyKeeping {
   private static final Logger LOG = LoggerFactory.getLogger(KeyKeeping.class);
   private static final int OFFER_MILLIS = 3_000;
@@ -72,7 +72,10 @@ public final class KeyKeeping {
   }
 
   private Step next(Member self, List<Member> members) {
-    return KeySpread.of(self.withAccess(self.access().with(key.state())), members).next(key.isWanted());
+    var step = KeySpread.of(self.withAccess(self.access().with(key.state())), members).next(key.isWanted());
+    return step instanceof Step.Wait && (key.isOutdated() || key.former().isPresent())
+        ? key.renewal(self, members).next()
+        : step;
   }
 
   /** Returns whether another step may follow at once. */
@@ -81,32 +84,46 @@ public final class KeyKeeping {
       case Step.Wait() -> {
       }
       case Step.Make() -> key.take(Stage.OPEN, ClusterKey.drawn(), Stage.OPEN);
-      case Step.Offer(List<Member> to) -> offer(to.stream().filter(it -> isUp.test(it.id())).toList());
+      case Step.Offer(List<Member> to) -> offer(key.made().orElseThrow(), "", to, isUp);
       case Step.Close() -> key.close();
       case Step.UseSecret() -> key.useSecret(Stage.CLOSED);
+      case Step.MakeNext() -> key.takeNext(ClusterKey.drawn());
+      case Step.OfferNext(List<Member> to) -> offerNext(to, isUp);
+      case Step.UseNext() -> key.useNext();
     }
     return step instanceof Step.Make;
   }
 
-  /** All members that have the key offer it, each to some random ones. */
-  private void offer(List<Member> lacking) {
+  /** The receivers prove the outdated key. */
+  private void offerNext(List<Member> to, Predicate<NodeId> isUp) {
+    var next = key.next().or(key::made).orElseThrow();
+    key.former().or(key::made).ifPresent(outdated -> offer(next, outdated, to, isUp));
+  }
+
+  /**
+   * All members that have the key offer it, each to some random ones.
+   *
+   * @param secret that a receiver must prove
+   */
+  private void offer(String offered, String secret, List<Member> members, Predicate<NodeId> isUp) {
+    var lacking = members.stream().filter(it -> isUp.test(it.id())).toList();
     long now = SystemClock.now().steadyMillis();
     if (lacking.isEmpty() || now < nextOfferMillis) {
       return;
     }
     nextOfferMillis = now + OFFER_EVERY_MILLIS;
-    var request = new KeyRequest(cluster, "", key.made().orElseThrow());
+    var request = new KeyRequest(cluster, "", offered);
     int first = ThreadLocalRandom.current().nextInt(lacking.size());
     for (int i = 0; i < lacking.size() && offers.get() < MOST_OFFERS; i++) {
       var to = lacking.get((first + i) % lacking.size());
       offers.incrementAndGet();
-      Thread.ofVirtual().name("torc-key-offer").start(() -> offer(request, to));
+      Thread.ofVirtual().name("torc-key-offer").start(() -> offer(request, secret, to));
     }
   }
 
-  private void offer(KeyRequest request, Member to) {
+  private void offer(KeyRequest request, String secret, Member to) {
     try {
-      call.askSealed(new Address(to.host(), to.peerPort()), Purpose.OFFER, "", "", request.encode(), OFFER_MILLIS);
+      call.askSealed(new Address(to.host(), to.peerPort()), Purpose.OFFER, "", secret, request.encode(), OFFER_MILLIS);
     } catch (IOException | MalformedException failed) {
       LOG.debug("{} has not taken the cluster key: {}", to.name(), failed.toString());
     } finally {

@@ -75,11 +75,16 @@ public final class KeySearch {
     this.call = new PeerCall(config.peer(), key);
   }
 
+  /** Whether the configuration alone makes a cluster demand its key. */
+  public static boolean isGuarded(NodeConfig config) {
+    return config.tls().secrets().isPresent() || config.access().isProtected()
+        || Credential.isNeeded(config.access().table());
+  }
+
   /** Runs before a node that is no member talks to others. Returns why the cluster of its seeds refuses it. */
   public Optional<String> beginAsNew(List<Address> seeds) {
-    boolean isGuarded = key.hasSecret() || config.access().isProtected()
-        || Credential.isNeeded(config.access().table());
-    if (!isGuarded) {
+    // A backup may bring passwords. So its founders agree on a key before they have its data.
+    if (!isGuarded(config) && !config.restores()) {
       key.open();
     } else if (key.stage() != Stage.CLOSED && key.hasSecret()) {
       key.useSecret(Stage.PROVISIONAL);
@@ -114,6 +119,10 @@ public final class KeySearch {
     var others = members.stream().filter(it -> !it.id().equals(self.id()) && it.state() != MemberState.LEFT)
         .map(it -> new Address(it.host(), it.peerPort())).toList();
     founders = self.founders();
+    if (key.isOutdated()) {
+      // The directory may be a copy from before the renewal of the key. A refusal may come from another cluster.
+      ask(others, true);
+    }
     var refusal = key.own().isEmpty() ? refusal(ask(others, true)) : Optional.<String>empty();
     if (refusal.isPresent() || !self.access().key().isClosed()) {
       return refusal;
@@ -208,7 +217,7 @@ public final class KeySearch {
     var refusal = Optional.<String>empty();
     var logins = logins(node, isMember);
     for (var login : logins) {
-      var answer = logIn(node, login, offered(login));
+      var answer = logIn(node, login, isMember ? "" : offered(login));
       if (answer.isPresent() && answer.get().refusal().isEmpty()) {
         if (isMember && !isOfOwnCluster(node, answer.get().key())) {
           throw new IOException("it belongs to another cluster");

@@ -81,7 +81,14 @@ public final class PeerCall {
 
   Optional<byte[]> askWithKey(Address node, byte[] question, int timeoutMillis) throws IOException {
     var own = key.own().orElseThrow(() -> new NoProofException(node + " demands the cluster key"));
-    return askSealed(node, Purpose.CALL, "", own, question, timeoutMillis);
+    try {
+      return askSealed(node, Purpose.CALL, "", own, question, timeoutMillis);
+    } catch (NoProofException refused) {
+      var answer = askSealed(node, Purpose.CALL, "", key.next().orElseThrow(() -> refused), question, timeoutMillis);
+      // The cluster has completed the renewal of its key while this node was away.
+      answer.ifPresent(proved -> key.useNext());
+      return answer;
+    }
   }
 
   /** The question leaves only after the other node has proved the secret. */

@@ -4,7 +4,9 @@ import dev.torc.protocol.command.parse.server.BackupParsing;
 import dev.torc.verticles.backup.BackupManifest.Copy;
 import dev.torc.verticles.config.BackupSettings;
 import dev.torc.verticles.config.file.ConfigException;
+import dev.torc.verticles.time.SystemClock;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -36,12 +39,15 @@ public final class BackupArchive implements AutoCloseable {
   public static final String LATEST = "latest";
 
   static final String DRAFT = ".draft";
+  /** The names of files that are being written. */
+  static final String DRAFTS = "torc-\\d+\\" + DRAFT;
 
   private static final String MANIFESTS = "manifests/";
   private static final String PIECES = "pieces/";
   private static final Pattern MANIFEST = Pattern.compile(MANIFESTS + "([\\w.-]+)\\.json");
   private static final Pattern PIECE = Pattern
-      .compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|torc-\\d+\\" + DRAFT + ")");
+      .compile(PIECES + "(\\p{XDigit}{16})/(\\p{XDigit}{64}|" + DRAFTS + ")");
+  private static final long RETRY_MILLIS = 300_000;
 
   final BackupTarget target;
 
@@ -49,10 +55,18 @@ public final class BackupArchive implements AutoCloseable {
 
   /** @param address as {@link BackupSettings#checkedTarget} returns it */
   public BackupArchive(String address, BackupSettings settings) {
+    this(address,
+        address.startsWith("/") ? new DirectoryTarget(Path.of(address)) : new S3Target(address, settings.s3()));
+  }
+
+  BackupArchive(String address, BackupTarget target) {
     this.address = address;
-    this.target = address.startsWith("/")
-        ? new DirectoryTarget(Path.of(address))
-        : new S3Target(address, settings.s3());
+    this.target = target;
+  }
+
+  /** The same archive for a restore: its reads outlast an outage of some minutes. Closing one closes both. */
+  public BackupArchive retrying(Consumer<String> warnings) {
+    return new BackupArchive(address, new RetryingTarget(target, RETRY_MILLIS, warnings));
   }
 
   public static boolean isIn(Path directory) {
@@ -107,7 +121,23 @@ public final class BackupArchive implements AutoCloseable {
 
   /** @param name or {@link #LATEST} */
   public BackupManifest named(String name) {
-    return (name.equals(LATEST) ? list().stream().findFirst() : find(name)).orElseThrow(() -> absent(name));
+    return (name.equals(LATEST) ? latest() : find(name)).orElseThrow(() -> absent(name));
+  }
+
+  /** Only an operator can choose between clusters, or say how old a backup with a wrong date is. */
+  private Optional<BackupManifest> latest() {
+    var all = list();
+    var clusters = new LinkedHashMap<String, BackupManifest>();
+    all.forEach(it -> clusters.putIfAbsent(it.cluster(), it));
+    var doubt = clusters.size() > 1
+        ? Optional.of("it has backups of " + clusters.size() + " clusters. The newest ones are " + clusters.values()
+            .stream().map(it -> it + " (cluster " + it.cluster() + ", " + it.time() + ")")
+            .collect(Collectors.joining(", ")))
+        : all.stream().findFirst().flatMap(it -> it.misdating(SystemClock.wallMillis()));
+    if (doubt.isPresent()) {
+      throw new BackupException(LATEST + " is ambiguous at " + address + ": " + doubt.get() + ". Name the backup");
+    }
+    return all.stream().findFirst();
   }
 
   private BackupException absent(String name) {
@@ -171,11 +201,14 @@ public final class BackupArchive implements AutoCloseable {
   }
 
   /**
-   * Returns a directory for each copy, as {@code torc backup NAME} makes it. One that fails is left out, with a
-   * warning.
+   * Returns a directory for each copy, as {@code torc backup NAME} makes it. A damaged one is left out, with a warning.
+   * Pieces that an earlier download has left in the directory are not read from the target again.
    */
   public List<Path> download(BackupManifest manifest, Path directory, Consumer<String> warnings) throws IOException {
     long freeBytes = Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
+    try (var files = Files.walk(directory)) {
+      freeBytes += files.filter(Files::isRegularFile).mapToLong(it -> it.toFile().length()).sum();
+    }
     if (freeBytes < manifest.bytes()) {
       throw new BackupException("the backup " + manifest + " has " + manifest.bytes() + " bytes, and " + directory
           + " has room for " + freeBytes);
@@ -185,6 +218,10 @@ public final class BackupArchive implements AutoCloseable {
       try {
         copies.add(download(copy, directory.resolve(copy.node()).toAbsolutePath().normalize()));
       } catch (BackupException failed) {
+        if (failed.isTransient()) {
+          throw new BackupException(failed.getMessage() + ". The next attempt continues the download in " + directory,
+              failed, true);
+        }
         warnings.accept("the copy of " + copy.name() + " is left out: " + failed.getMessage());
       }
     }
@@ -201,13 +238,24 @@ public final class BackupArchive implements AutoCloseable {
         throw new BackupException("its file " + line.getFirst() + " lies outside of its directory");
       }
       Files.createDirectories(file.getParent());
-      try (var out = Files.newOutputStream(file)) {
-        for (var hash : line.subList(1, line.size())) {
+      download(copy, line.subList(1, line.size()), file);
+    }
+    return directory;
+  }
+
+  private void download(Copy copy, List<String> hashes, Path file) throws IOException {
+    try (var out = new RandomAccessFile(file.toFile(), "rw")) {
+      for (var hash : hashes) {
+        long position = out.getFilePointer();
+        var present = new byte[Math.clamp(out.length() - position, 0, PieceUpload.PIECE_BYTES)];
+        out.readFully(present);
+        if (!hash(present).equals(hash)) {
+          out.seek(position);
           out.write(piece(copy, hash));
         }
       }
+      out.setLength(out.getFilePointer());
     }
-    return directory;
   }
 
   // ---- retention
@@ -220,9 +268,13 @@ public final class BackupArchive implements AutoCloseable {
     target.delete(manifestOf(name));
   }
 
-  /** Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. */
-  void retain(String cluster, int count) {
-    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed()).skip(count)
+  /**
+   * Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. A backup that is
+   * dated in the future stays too, and displaces no other.
+   */
+  void retain(String cluster, int count, long nowMillis) {
+    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed())
+        .filter(it -> it.misdating(nowMillis).isEmpty()).skip(count)
         .forEach(it -> target.delete(manifestOf(it.name())));
   }
 

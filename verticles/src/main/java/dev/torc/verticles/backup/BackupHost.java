@@ -1,6 +1,7 @@
 package dev.torc.verticles.backup;
 
 import dev.torc.cluster.policy.PolicyTable;
+import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.wire.gossip.PolicyCodec;
 import dev.torc.engine.BackupSteps;
 import dev.torc.protocol.Bytes;
@@ -14,11 +15,17 @@ import java.util.function.Supplier;
 /**
  * What backups need of their node.
  *
+ * @param time the confirmed one, so that a jump of one clock dates no backup
  * @param commands counts those of clients
  * @param others sends an order to all other nodes that are up, and waits a second at most for their answers
  */
-public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, LongSupplier commands,
+public record BackupHost(BackupSettings settings, Supplier<ClusterView> view, BackupSteps steps, Supplier<Moment> time,
+    LongSupplier commands,
     Function<Bytes, List<Bytes>> others) {
+  long wallMillis() {
+    return time.get().wallMillis();
+  }
+
   String cluster() {
     return Long.toHexString(view.get().ring().cluster());
   }

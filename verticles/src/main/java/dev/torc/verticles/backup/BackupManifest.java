@@ -6,17 +6,19 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One complete backup.
  *
- * @param id random. A restored cluster derives its key from it, so it is never shown
+ * @param id random. A cluster that restores itself derives the ids of its nodes from it
  * @param cluster its id
  * @param isNamed whether an operator has named it. Then no retention deletes it
  */
 public record BackupManifest(String name, String id, String cluster, long takenMillis, boolean isNamed,
     List<Copy> copies) {
   private static final String FORMAT = "torc-manifest-1";
+  private static final long CLOCK_TOLERANCE_MILLIS = 60_000;
 
   /**
    * The files of one node.
@@ -58,6 +60,22 @@ public record BackupManifest(String name, String id, String cluster, long takenM
             "named", isNamed,
             "copies", new JsonArray(copies.stream().map(Copy::json).toList()))
         .encodePrettily().getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Whether only a wrong clock can have shown this time. It then says nothing about the age of a backup. */
+  static boolean isAhead(long takenMillis, long nowMillis) {
+    return takenMillis > nowMillis + CLOCK_TOLERANCE_MILLIS;
+  }
+
+  /** For the operator, if its time {@link #isAhead}. */
+  Optional<String> misdating(long nowMillis) {
+    return isAhead(takenMillis, nowMillis)
+        ? Optional.of("the backup " + name + " is dated in the future, at " + time() + ", so a clock is or was wrong")
+        : Optional.empty();
+  }
+
+  Instant time() {
+    return Instant.ofEpochSecond(takenMillis / 1_000);
   }
 
   public long bytes() {

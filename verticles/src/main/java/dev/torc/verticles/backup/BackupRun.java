@@ -60,7 +60,7 @@ final class BackupRun {
         Thread.sleep(1_000);
         lease.renew();
       }
-      long takenMillis = SystemClock.wallMillis();
+      long takenMillis = host.wallMillis();
       archive.complete(new BackupManifest(name, id, host.cluster(), takenMillis, isNamed, enough(lead(lease))), lease);
       completeMillis = takenMillis;
     } finally {
@@ -125,7 +125,7 @@ final class BackupRun {
   private void tidy(boolean isComplete) {
     try {
       if (isComplete) {
-        archive.retain(host.cluster(), host.settings().keep());
+        archive.retain(host.cluster(), host.settings().keep(), host.wallMillis());
       }
       archive.sweep(isComplete ? 0 : RESUME_MILLIS);
     } catch (BackupException failed) {

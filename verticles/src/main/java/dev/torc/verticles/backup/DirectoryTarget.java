@@ -4,6 +4,7 @@ import dev.torc.engine.files.SyncedFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -12,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A mounted directory. It must exist, so that a missing mount is noticed. */
+/** A mounted directory. It must exist, so that a missing mount is noticed. No link below it is listed or followed. */
 record DirectoryTarget(Path root) implements BackupTarget {
   /** A twentieth of the disk stays free, up to this size. A node may have its data there. */
   private static final long MOST_RESERVE_BYTES = 4L << 30;
@@ -34,17 +35,29 @@ record DirectoryTarget(Path root) implements BackupTarget {
     }
   }
 
+  private Path resolve(String name) {
+    var path = root.resolve(name);
+    for (var part = path; !part.equals(root); part = part.getParent()) {
+      if (Files.isSymbolicLink(part)) {
+        throw new BackupException(part + " is a symbolic link. Backups follow no link below their target; remove it");
+      }
+    }
+    return path;
+  }
+
   @Override
   public List<Listed> list(String folder) {
-    return perform(() -> collect(root.resolve(folder), new ArrayList<>()));
+    return perform(() -> collect(resolve(folder), new ArrayList<>()));
   }
 
   private List<Listed> collect(Path path, List<Listed> found) throws IOException {
     try {
-      var attributes = Files.readAttributes(path, BasicFileAttributes.class);
-      if (!attributes.isDirectory()) {
+      var attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+      if (attributes.isRegularFile()) {
         found.add(
             new Listed(root.relativize(path).toString(), attributes.size(), attributes.lastModifiedTime().toMillis()));
+      }
+      if (!attributes.isDirectory()) {
         return found;
       }
       try (var children = Files.list(path)) {
@@ -61,16 +74,17 @@ record DirectoryTarget(Path root) implements BackupTarget {
   @Override
   public List<String> folders(String folder) {
     return perform(() -> {
-      try (var children = Files.list(Files.createDirectories(root.resolve(folder)))) {
-        return children.filter(Files::isDirectory).map(it -> it.getFileName().toString()).toList();
+      try (var children = Files.list(Files.createDirectories(resolve(folder)))) {
+        return children.filter(it -> Files.isDirectory(it, LinkOption.NOFOLLOW_LINKS))
+            .map(it -> it.getFileName().toString()).toList();
       }
     });
   }
 
   @Override
   public Optional<byte[]> read(String name) {
-    return perform(() -> SyncedFile.exists(root.resolve(name))
-        ? Optional.of(Files.readAllBytes(root.resolve(name)))
+    return perform(() -> SyncedFile.exists(resolve(name))
+        ? Optional.of(Files.readAllBytes(resolve(name)))
         : Optional.empty());
   }
 
@@ -84,11 +98,11 @@ record DirectoryTarget(Path root) implements BackupTarget {
         throw new BackupException(root + " is full: " + disk.getUsableSpace() + " bytes are free, and " + reserveBytes
             + " must stay. Add space, or delete backups");
       }
-      var draft = Files.createTempFile(Files.createDirectories(root.resolve(name).getParent()), "torc-",
+      var draft = Files.createTempFile(Files.createDirectories(resolve(name).getParent()), "torc-",
           BackupArchive.DRAFT);
       try {
         SyncedFile.sync(Files.write(draft, content));
-        Files.move(draft, root.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(draft, resolve(name), StandardCopyOption.ATOMIC_MOVE);
         for (var folder = draft.getParent(); folder.startsWith(root); folder = folder.getParent()) {
           SyncedFile.sync(folder);
         }
@@ -101,6 +115,6 @@ record DirectoryTarget(Path root) implements BackupTarget {
 
   @Override
   public void delete(String name) {
-    perform(() -> Files.deleteIfExists(root.resolve(name)));
+    perform(() -> Files.deleteIfExists(resolve(name)));
   }
 }

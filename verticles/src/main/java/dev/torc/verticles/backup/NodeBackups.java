@@ -2,10 +2,10 @@ package dev.torc.verticles.backup;
 
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.restore.BackupRound.Step;
+import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.backup.BackupOrder.Progress;
 import dev.torc.verticles.config.BackupSettings;
-import dev.torc.verticles.time.SystemClock;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,13 +35,17 @@ public final class NodeBackups implements AutoCloseable {
   private final AtomicBoolean isLeading = new AtomicBoolean();
   /** When the newest backup was taken; 0 if none is known. */
   private final AtomicLong newestMillis = new AtomicLong();
-  private final long startedMillis = SystemClock.wallMillis();
+  /** Steady time. */
+  private final long startedMillis;
   private volatile String trouble = "";
+  /** Names a backup that is dated in the future. */
+  private volatile Optional<String> misdating = Optional.empty();
   /** The last one; null before the first. */
   private CopyUpload upload;
 
   public NodeBackups(BackupHost host) {
     this.host = host;
+    this.startedMillis = host.time().get().steadyMillis();
   }
 
   public void start() {
@@ -49,6 +53,11 @@ public final class NodeBackups implements AutoCloseable {
     if (!host.settings().target().isEmpty()) {
       threads.execute(this::followSchedule);
     }
+  }
+
+  /** @param target as a client has named it */
+  public boolean isConfigured(String target) {
+    return List.of("", host.settings().target(), host.settings().target() + "/").contains(target);
   }
 
   /** For the steps of a backup that stays on the nodes. */
@@ -63,27 +72,29 @@ public final class NodeBackups implements AutoCloseable {
   public OptionalLong ageSeconds() {
     return newestMillis.get() == 0
         ? OptionalLong.empty()
-        : OptionalLong.of(Math.max(0, SystemClock.wallMillis() - newestMillis.get()) / 1_000);
+        : OptionalLong.of(Math.max(0, host.wallMillis() - newestMillis.get()) / 1_000);
   }
 
   /** Whether a scheduled backup is half an interval late. */
   public boolean isOverdue() {
     long everyMillis = host.settings().schedule().everyMillis();
     return !host.settings().target().isEmpty() && everyMillis > 0
-        && SystemClock.wallMillis() - coveredMillis() > everyMillis * 3 / 2;
+        && host.wallMillis() - coveredMillis() > everyMillis * 3 / 2;
   }
 
   public Optional<String> warning() {
     return Optional.of(trouble).filter(it -> !it.isEmpty()).map(it -> "backups fail: " + it.replaceAll("\\s+", " "))
         .or(() -> Optional.of("the scheduled backup is overdue; the logs of the nodes say why")
-            .filter(it -> isOverdue()));
+            .filter(it -> isOverdue()))
+        .or(() -> misdating);
   }
 
   /**
    * A new cluster waits for its first time. It may have been founded empty by mistake, and must not become "latest".
    */
   private long coveredMillis() {
-    return newestMillis.get() == 0 ? startedMillis : newestMillis.get();
+    var now = host.time().get();
+    return newestMillis.get() == 0 ? now.wallMillis() - (now.steadyMillis() - startedMillis) : newestMillis.get();
   }
 
   // ---- the part of this node
@@ -123,7 +134,7 @@ public final class NodeBackups implements AutoCloseable {
     threads.execute(() -> {
       try {
         var address = target.isEmpty() ? host.settings().target() : BackupSettings.checkedTarget("the target", target);
-        result.complete(lead(address, name.isEmpty() ? nameOf(SystemClock.wallMillis()) : name, !name.isEmpty()));
+        result.complete(lead(address, name.isEmpty() ? nameOf(host.wallMillis()) : name, !name.isEmpty()));
       } catch (InterruptedException | RuntimeException failed) {
         result.completeExceptionally(failed);
       }
@@ -155,20 +166,26 @@ public final class NodeBackups implements AutoCloseable {
   }
 
   private void followSchedule() {
-    long lookedMillis = 0;
+    long nextLookMillis = startedMillis;
     long triedMillis = 0;
     while (!threads.isShutdown()) {
       try {
         Thread.sleep(TICK_MILLIS);
-        long nowMillis = SystemClock.wallMillis();
-        if (host.view().get().isFormed() && (nowMillis - lookedMillis > LOOK_MILLIS || due(triedMillis).isPresent())) {
-          long before = triedMillis;
-          triedMillis = due(before).isPresent() ? nowMillis : before;
-          lookedMillis = nowMillis;
+        var now = host.time().get();
+        // The time steps back if the clock of a single node was wrong. A leader of format 4 may report a wrong time.
+        long before = triedMillis > now.wallMillis() ? 0 : triedMillis;
+        triedMillis = before;
+        if (BackupManifest.isAhead(newestMillis.get(), now.wallMillis())) {
+          newestMillis.set(0);
+          nextLookMillis = now.steadyMillis();
+        }
+        if (host.view().get().isFormed() && (now.steadyMillis() >= nextLookMillis || due(before, now).isPresent())) {
+          triedMillis = due(before, now).isPresent() ? now.wallMillis() : before;
+          nextLookMillis = now.steadyMillis() + LOOK_MILLIS;
           look();
-          var due = due(before);
+          var due = due(before, host.time().get());
           if (due.isPresent()) {
-            triedMillis = nowMillis;
+            triedMillis = now.wallMillis();
             lead(host.settings().target(), nameOf(due.getAsLong()), false);
           }
         }
@@ -181,19 +198,25 @@ public final class NodeBackups implements AutoCloseable {
     }
   }
 
-  private OptionalLong due(long triedMillis) {
+  /** Without a confirmed time for long, the own clock counts. A backup matters more than its date. */
+  private OptionalLong due(long triedMillis, Moment now) {
     var view = host.view().get();
-    return isUploading() || isLeading.get()
+    return isUploading() || isLeading.get() || !now.isConfirmed() && now.steadyMillis() - startedMillis < LOOK_MILLIS
         ? OptionalLong.empty()
         : host.settings().schedule().due(view.serving().indexOf(view.self().id()), coveredMillis(), triedMillis,
-            SystemClock.wallMillis());
+            now.wallMillis());
   }
 
   private void look() {
     try (var archive = new BackupArchive(host.settings().target(), host.settings())) {
-      newestMillis.set(archive.list(unreadable -> LOG.warn(unreadable.getMessage())).stream()
-          .filter(it -> it.cluster().equals(host.cluster()))
+      var own = archive.list(unreadable -> LOG.warn(unreadable.getMessage())).stream()
+          .filter(it -> it.cluster().equals(host.cluster())).toList();
+      long nowMillis = host.wallMillis();
+      newestMillis.set(own.stream().filter(it -> it.misdating(nowMillis).isEmpty())
           .mapToLong(BackupManifest::takenMillis).max().orElse(0));
+      misdating = own.stream().findFirst().flatMap(it -> it.misdating(nowMillis))
+          .map(it -> it + ". The schedule ignores it, and torc backups --delete removes it");
+      misdating.ifPresent(LOG::warn);
     }
   }
 

@@ -2,18 +2,23 @@ package dev.torc.verticles.backup;
 
 import dev.torc.verticles.config.BackupSettings;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLException;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.ApiCallTimeoutException;
 import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.exception.SdkServiceException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
@@ -59,8 +64,19 @@ final class S3Target implements BackupTarget {
     try {
       return call.get();
     } catch (SdkException | UncheckedIOException failed) {
-      throw new BackupException(described + " cannot be used: " + failed.getMessage(), failed);
+      throw new BackupException(described + " cannot be used: " + failed.getMessage(), failed, isTransient(failed));
     }
+  }
+
+  private static boolean isTransient(Throwable failure) {
+    return switch (failure) {
+      case null -> false;
+      case SdkServiceException it -> it.statusCode() >= 500 || it.statusCode() == 408 || it.isThrottlingException();
+      case SSLException it -> !(it.getCause() instanceof CertificateException);
+      case ApiCallTimeoutException late -> true;
+      case IOException unreached -> true;
+      default -> isTransient(failure.getCause());
+    };
   }
 
   @Override

@@ -3,16 +3,29 @@ package dev.torc.verticles.backup;
 import dev.torc.verticles.time.SystemClock;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps uploads and the deletion of pieces apart. Each side writes its mark, and then looks for marks of the other
  * side. So at least one of them sees the other. Only the target's clock judges the age of a mark.
+ *
+ * <p>
+ * A target may refuse deletions. Then a mark ends by another content.
  */
 final class TargetLease implements AutoCloseable {
   /** The mark of a process that has died counts for so long. Its holder trusts it for half of that time. */
   static final long MILLIS = 600_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(TargetLease.class);
   private static final String FOLDER = "leases/";
+  /** Other names in the folder are not of Torc. */
+  private static final Pattern MARK = Pattern
+      .compile(
+          FOLDER + "((UPLOAD|DELETE)-\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}|" + BackupArchive.DRAFTS + ")");
+  private static final int ENDED_BYTES = 2;
   private static final long RENEWAL_MILLIS = 30_000;
 
   enum Use {
@@ -38,13 +51,18 @@ final class TargetLease implements AutoCloseable {
 
   /** The time at the target; empty while the other side works. */
   OptionalLong admission() {
-    var marks = target.list(FOLDER);
+    var marks = target.list(FOLDER).stream().filter(it -> MARK.matcher(it.name()).matches()).toList();
     long nowMillis = marks.stream().filter(it -> it.name().equals(name)).findFirst()
         .orElseThrow(() -> new BackupException("the target does not list " + name + ", which was just written"))
         .modifiedMillis();
     var other = FOLDER + (use == Use.UPLOAD ? Use.DELETE : Use.UPLOAD);
-    marks.stream().filter(it -> nowMillis - it.modifiedMillis() > MILLIS).forEach(it -> target.delete(it.name()));
-    return marks.stream().anyMatch(it -> it.name().startsWith(other) && nowMillis - it.modifiedMillis() <= MILLIS)
+    var isOld = marks.stream().collect(Collectors.partitioningBy(it -> nowMillis - it.modifiedMillis() > MILLIS));
+    try {
+      isOld.get(true).forEach(it -> target.delete(it.name()));
+    } catch (BackupException refused) {
+      LOG.debug("old leases stay at the target: {}", refused.getMessage());
+    }
+    return isOld.get(false).stream().anyMatch(it -> it.name().startsWith(other) && it.bytes() != ENDED_BYTES)
         ? OptionalLong.empty()
         : OptionalLong.of(nowMillis);
   }
@@ -61,8 +79,17 @@ final class TargetLease implements AutoCloseable {
     }
   }
 
+  /** It does not fail, because the work under the lease is done. */
   @Override
   public void close() {
-    target.delete(name);
+    try {
+      target.delete(name);
+    } catch (BackupException refused) {
+      try {
+        target.write(name, new byte[ENDED_BYTES]);
+      } catch (BackupException failed) {
+        LOG.warn("the lease {} stays for {} minutes: {}", name, MILLIS / 60_000, failed.getMessage());
+      }
+    }
   }
 }

@@ -96,7 +96,7 @@ public final class CommandRunner implements CommandHandler {
     this.ring = new RingReplies(node::view);
     this.kv = new KvCommands(requests);
     this.explains = new ExplainCommand(shell, requests.requirements(), node::view);
-    this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis());
+    this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis(), node::wallMillis);
     this.keyspace = new KeyspaceCommands(requests, config.client().outputLimitBytes());
     this.policies = new PolicyCommands(requests, node.shared(), config.cluster(), context);
     this.topology = new TopologyCommands(node.shared(), context, config.topology().maxBytesPerSecond(), shell::isLive,
@@ -183,7 +183,7 @@ public final class CommandRunner implements CommandHandler {
         reply.accept(ring.reply(request.version(), connection.localEnd()));
       }
       case KvCommand.Topology request -> topology.run(request, reply);
-      case KvCommand.Backup request -> backups.run(request, reply);
+      case KvCommand.Backup request -> backups.run(request, connection.session().identity().user(), reply);
       case KvCommand.PolicyGet request -> reply.accept(policies.get(request));
       case KvCommand.PolicyList request -> reply.accept(policies.list());
       case KvCommand.PolicySet request -> policies.set(request, reply);

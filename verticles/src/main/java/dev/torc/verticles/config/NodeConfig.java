@@ -165,4 +165,9 @@ public record NodeConfig(String name, String bind, Optional<String> announceHost
   public long scriptRequestMillis() {
     return Math.min(3 * request.scriptMillis(), reaping.graceMillis() / 2);
   }
+
+  /** Whether the node begins from a backup if it and all other founders are empty. */
+  public boolean restores() {
+    return !backup.restore().isEmpty() && !topology.join();
+  }
 }

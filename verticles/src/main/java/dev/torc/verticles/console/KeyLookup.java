@@ -11,7 +11,6 @@ import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.command.NodeState;
-import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -44,13 +43,13 @@ public record KeyLookup(NodeState node, Context loop, Requests requests) {
   private JsonObject copy(Outcome.Explained.Copy copy) {
     return JsonObject.of("id", copy.node().toString(), "name", node.view().name(copy.node()), "error", copy.error(),
         "isInSync", copy.inSync(), "siblings", copy.record()
-            .map(held -> new JsonArray(held.ranked().reversed().stream().map(KeyLookup::sibling).toList()))
+            .map(held -> new JsonArray(held.ranked().reversed().stream().map(this::sibling).toList()))
             .orElse(null));
   }
 
-  private static JsonObject sibling(Sibling sibling) {
+  private JsonObject sibling(Sibling sibling) {
     var content = sibling.content();
-    long now = SystemClock.wallMillis();
+    long now = node.wallMillis();
     boolean isLive = content.isLive(now);
     var type = content.isCount() ? "counter" : content.collection().type().word();
     return JsonObject.of("type", isLive ? type : content.isExpired(now) ? "expired" : "deleted",

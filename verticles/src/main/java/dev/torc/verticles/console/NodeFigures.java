@@ -38,7 +38,7 @@ public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, 
         meters.processed(), meters.errors(), repairs,
         node.hints().tally().owners().stream().mapToLong(Owed::hints).sum(),
         node.clients().open(), List.copyOf(meters.allDurations().entrySet()),
-        meters.hotKeys().hottest(SystemClock.wallMillis()), troubles(node));
+        meters.hotKeys().hottest(SystemClock.steadyWallMillis()), troubles(node));
   }
 
   private static List<String> troubles(NodeState node) {

@@ -43,7 +43,7 @@ record HttpAccess(NodeState node) {
     if (user.isEmpty()) {
       sent.ifPresent(
           it -> node.clients().denials().add(AclLog.Reason.AUTH, AclLog.Moment.TOPLEVEL, Bytes.of("HTTP"), it.user,
-              "addr=" + ClientSession.text(request.remoteAddress()), SystemClock.wallMillis()));
+              "addr=" + ClientSession.text(request.remoteAddress()), SystemClock.steadyWallMillis()));
       return new Refusal(401, "the name and the password of a user are needed");
     }
     return user.get().denial(CommandTable.find(INFO), INFO).isPresent()

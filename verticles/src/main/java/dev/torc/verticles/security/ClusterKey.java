@@ -1,5 +1,8 @@
 package dev.torc.verticles.security;
 
+import dev.torc.cluster.membership.KeyRenewal;
+import dev.torc.cluster.membership.KeySpread;
+import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberAccess.KeyState;
 import dev.torc.verticles.time.SystemClock;
 import java.nio.ByteBuffer;
@@ -10,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The key by which the nodes of a cluster recognise each other, and whether this node demands it. The key is
@@ -21,7 +25,9 @@ import java.util.Optional;
  */
 public final class ClusterKey {
   public static final String FILE = "torc.key";
-  private static final int KEY_BYTES = 32;
+  private static final int KEY_BYTES = 40;
+  /** The length by which a key from before format 5 is recognised. */
+  private static final int OUTDATED_CHARS = 64;
   /** Members do not change to the secret at the same moment. So the former key is accepted for this time. */
   private static final long FORMER_MILLIS = 60_000;
   /** In this time after a change, datagrams of the earlier stage are no reason for a warning. */
@@ -130,16 +136,52 @@ public final class ClusterKey {
     if (!now.key().isEmpty() && !(now.isSecret() && hasSecret())) {
       keys.add(now.stage() == Stage.OPEN ? keys.size() : 0, now.key());
     }
-    var last = former;
-    if (!last.key.isEmpty() && SystemClock.now().steadyMillis() < last.untilMillis) {
-      keys.add(last.key);
-    }
+    next().ifPresent(keys::add);
+    former().ifPresent(keys::add);
     return keys;
+  }
+
+  /** The key that this node has proved until a short time ago. */
+  public Optional<String> former() {
+    return Optional.of(former).filter(it -> !it.key.isEmpty() && SystemClock.now().steadyMillis() < it.untilMillis)
+        .map(Former::key);
+  }
+
+  /** Whether this node is closed with a key that needs a {@link KeyRenewal}. */
+  public boolean isOutdated() {
+    return stage() == Stage.CLOSED && made().filter(it -> it.length() == OUTDATED_CHARS).isPresent();
+  }
+
+  /** The renewal as this node sees it. */
+  public synchronized KeyRenewal renewal(Member self, List<Member> members) {
+    return new KeyRenewal(KeySpread.of(self.withAccess(self.access().with(state())), members),
+        isOutdated() ? digest(kept.key()) : 0);
+  }
+
+  /** The key that this node accepts, and will prove when all members have it. */
+  public Optional<String> next() {
+    return Optional.of(kept.next()).filter(it -> !it.isEmpty());
+  }
+
+  public synchronized void takeNext(String next) {
+    if (isOutdated()) {
+      become(new KeyFile(Stage.CLOSED, kept.key(), false, next));
+    }
+  }
+
+  /** Proves the next key from now on, if there is one. */
+  public synchronized void useNext() {
+    next().ifPresent(next -> {
+      former = new Former(kept.key(), SystemClock.now().steadyMillis() + FORMER_MILLIS);
+      become(new KeyFile(Stage.CLOSED, next, false));
+      LoggerFactory.getLogger(ClusterKey.class).info("all members have a new cluster key, and this node uses it now");
+    });
   }
 
   /** What gossip says about it. A secret has no digest, because a digest would allow guesses. */
   public KeyState state() {
-    return new KeyState(made().map(this::knownDigest).orElse(0L), hasSecret(), isDemanded());
+    var next = next().map(it -> KeyRenewal.pending(knownDigest(it)));
+    return new KeyState(next.or(() -> made().map(this::knownDigest)).orElse(0L), hasSecret(), isDemanded());
   }
 
   /** Gossip asks at each tick. */
@@ -184,7 +226,7 @@ public final class ClusterKey {
     if (kept.key().isEmpty()) {
       useSecret(Stage.CLOSED);
     } else {
-      become(new KeyFile(Stage.CLOSED, kept.key(), kept.isSecret()));
+      become(new KeyFile(Stage.CLOSED, kept.key(), kept.isSecret(), kept.next()));
     }
   }
 

@@ -52,7 +52,7 @@ public final class Handshake {
     CALL,
     /** A node asks for the cluster key. The subject is a user, and the secret is the hash of its password. */
     LOGIN,
-    /** A member of a cluster that is not closed hands its key over. The secret is empty. */
+    /** A member hands a key over. The secret is empty until the cluster is closed, and then the key that is renewed. */
     OFFER
   }
 

@@ -18,11 +18,16 @@ import org.slf4j.LoggerFactory;
  *
  * @param key empty if the node has none
  * @param isSecret whether the key came from {@code cluster.secret}
+ * @param next follows the key in the line during a renewal, from format 5 on; otherwise empty
  */
-record KeyFile(Stage stage, String key, boolean isSecret) {
+record KeyFile(Stage stage, String key, boolean isSecret, String next) {
   static final KeyFile NONE = new KeyFile(Stage.OPEN, "", false);
   private static final String FORMAT = "torc-key-1";
   private static final int SUM_BYTES = 4;
+
+  KeyFile(Stage stage, String key, boolean isSecret) {
+    this(stage, key, isSecret, "");
+  }
 
   /**
    * A damaged file counts as a missing one. The members that the directory lists say whether the node demands a key.
@@ -36,9 +41,10 @@ record KeyFile(Stage stage, String key, boolean isSecret) {
       }
       var text = Files.readString(file, StandardCharsets.ISO_8859_1);
       var words = text.split(" ");
-      if (words.length == 5) {
+      if (words.length == 5 || words.length == 6) {
         var read = new KeyFile(Stage.valueOf(words[1]),
-            new String(HexFormat.of().parseHex(words[3]), StandardCharsets.UTF_8), words[2].equals("secret"));
+            new String(HexFormat.of().parseHex(words[3]), StandardCharsets.UTF_8), words[2].equals("secret"),
+            words.length == 6 ? new String(HexFormat.of().parseHex(words[4]), StandardCharsets.UTF_8) : "");
         if (read.line().equals(text)) {
           return Optional.of(read);
         }
@@ -67,7 +73,8 @@ record KeyFile(Stage stage, String key, boolean isSecret) {
 
   private String line() {
     var body = String.join(" ", FORMAT, stage.name(), isSecret ? "secret" : "made",
-        HexFormat.of().formatHex(key.getBytes(StandardCharsets.UTF_8)));
+        HexFormat.of().formatHex(key.getBytes(StandardCharsets.UTF_8)),
+        HexFormat.of().formatHex(next.getBytes(StandardCharsets.UTF_8))).strip();
     var sum = Arrays.copyOf(Cpace.sha512(body.getBytes(StandardCharsets.US_ASCII)), SUM_BYTES);
     return body + " " + HexFormat.of().formatHex(sum) + "\n";
   }

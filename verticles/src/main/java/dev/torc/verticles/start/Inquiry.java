@@ -91,19 +91,6 @@ public final class Inquiry {
     return new Answers(answers);
   }
 
-  /**
-   * The members of a formed cluster that the seeds of a new node know; empty if none runs.
-   *
-   * @throws StartException if the cluster demands a key that this node cannot get
-   */
-  public List<Member> runningCluster() {
-    search.beginAsNew(seeds(config)).ifPresent(why -> {
-      throw new StartException("the cluster does not take this node in: " + why);
-    });
-    return ask(seeds(config)).all().stream().flatMap(answer -> answer.state().entries().stream())
-        .filter(Member::isInRing).toList();
-  }
-
   private Optional<Answer> ask(Address node) {
     try {
       var answer = call.ask(node, new StateRequest(config.cluster().name(), Format.CURRENT).encode(), TIMEOUT_MILLIS);

@@ -13,6 +13,7 @@ import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DirectoryLock;
 import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.DisksFile;
+import dev.torc.engine.files.ForgottenMark;
 import dev.torc.engine.files.LeftFiles;
 import dev.torc.engine.files.MetadataBackup;
 import dev.torc.engine.files.NodeIdentity;
@@ -143,6 +144,19 @@ public record StartFiles(Path directory) {
     });
     LOG.warn("{} is empty, but {} was a member with this name and address. This node takes over its identity and"
         + " fetches its records from the other replicas", directory, former.id());
+  }
+
+  /** Deletes the marks of a node that has waited without writes. A restored database takes its place. */
+  public void forgetWaiting() {
+    change(() -> {
+      DirectoryTree.delete(directory.resolve(FOUNDER));
+      Files.deleteIfExists(directory.resolve(DisksFile.FILE));
+      ForgottenMark.remove(directory);
+      var metadata = new MetadataBackup(directory);
+      for (var name : metadata.names()) {
+        metadata.delete(name);
+      }
+    });
   }
 
   /** The members go last, because they show that the directory belongs to the abandoned cluster. */

@@ -7,6 +7,8 @@ import java.time.Instant;
 
 /** The only class that reads the clocks of the machine. Decisions about data use the {@link NodeClock}. */
 public final class SystemClock {
+  private static final long START_OFFSET_MILLIS = wallMillis() - nanos() / 1_000_000;
+
   private SystemClock() {}
 
   /** Steady time in nanoseconds, for durations. */
@@ -29,6 +31,12 @@ public final class SystemClock {
     private static final ThreadMXBean ALL = ManagementFactory.getThreadMXBean();
   }
 
+  /** The time of day at the start of the process, plus the steady time since. For timeouts and ages. */
+  public static long steadyWallMillis() {
+    return START_OFFSET_MILLIS + nanos() / 1_000_000;
+  }
+
+  /** It may jump. ArchitectureTest lists the classes that may read it. */
   public static long wallMillis() {
     return System.currentTimeMillis();
   }

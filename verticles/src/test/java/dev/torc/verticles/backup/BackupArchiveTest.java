@@ -12,7 +12,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,7 +74,7 @@ class BackupArchiveTest {
     backUp("old", "c", false);
     backUp("new", "c", false);
     var note = Files.createFile(root.resolve("pieces/" + NODE + "/note"));
-    archive.retain("c", 1);
+    archive.retain("c", 1, millis);
     assertThat(archive.sweep(0)).isTrue();
     assertThat(archive.list()).hasSize(3).containsAll(kept).allSatisfy(it -> archive.verify(it.copies().getFirst()));
     assertThat(archive.pieces(NODE)).hasSize(3 * 2 + 1);
@@ -134,5 +136,49 @@ class BackupArchiveTest {
       assertThatThrownBy(() -> NodeConfig.of(Map.of("torc.backup." + key, "s3://id:hidden@bucket")))
           .hasMessageContaining("torc.backup." + key).hasMessageNotContaining("id:hidden");
     }
+  }
+
+  @Test
+  void latestIsRefusedAmongSeveralClusters() throws IOException {
+    backUp("paid", "production", false);
+    backUp("trial", "drill", false);
+
+    assertThatThrownBy(() -> archive.named("latest")).hasMessageContainingAll("is ambiguous",
+        "paid (cluster production", "trial (cluster drill");
+    archive.delete("trial");
+    assertThat(archive.named("latest").name()).isEqualTo("paid");
+  }
+
+  @Test
+  void aBackupFromTheFutureIsNotTheLatestAndDisplacesNoOther() throws IOException {
+    millis = Long.MAX_VALUE >> 20;
+    backUp("misdated", "c", false);
+    millis = 0;
+    backUp("old", "c", false);
+    backUp("new", "c", false);
+
+    archive.retain("c", 1, millis);
+
+    assertThat(archive.list()).map(BackupManifest::name).containsExactly("misdated", "new");
+    assertThatThrownBy(() -> archive.named("latest")).hasMessageContaining("misdated is dated in the future");
+  }
+
+  @Test
+  void onlyOwnNamesAreDeletedAndNoLinkIsFollowed() throws IOException {
+    var mark = "UPLOAD-" + new UUID(1, 2);
+    var leases = Files.createDirectories(root.resolve("leases"));
+    var foreign = List.of(leases.resolve("flat-12.pdf"), restored.resolve(mark), restored.resolve("0".repeat(64)));
+    for (var file : Stream.concat(foreign.stream(), Stream.of(leases.resolve(mark))).toList()) {
+      Files.setLastModifiedTime(Files.writeString(file, "precious"), FileTime.fromMillis(0));
+    }
+    Files.createSymbolicLink(leases.resolve("link"), restored);
+    Files.createSymbolicLink(Files.createDirectories(root.resolve("pieces")).resolve(NODE), restored);
+
+    assertThat(archive.sweep(0)).isTrue();
+
+    assertThat(foreign).allMatch(Files::exists);
+    assertThat(leases.toFile().list()).containsExactlyInAnyOrder("flat-12.pdf", "link");
+    assertThatThrownBy(() -> copy("data")).hasMessageContaining("is a symbolic link");
+    assertThat(restored.toFile().list()).hasSize(2);
   }
 }

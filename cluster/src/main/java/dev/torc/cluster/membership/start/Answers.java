@@ -39,6 +39,11 @@ public record Answers(List<Answer> all) {
       return state.disks().map(DiskReport::from).filter(node::equals).isPresent();
     }
 
+    /** Whether the node has no cluster. A member that starts has none at first, but has had an earlier generation. */
+    boolean isNew() {
+      return cluster() == 0 && state.entries().size() == 1 && state.entries().getFirst().generation() <= 1;
+    }
+
     long epoch() {
       return state.topology().map(Topology::epoch).orElse(0L);
     }

@@ -45,7 +45,8 @@ import java.util.stream.Stream;
  * </ol>
  *
  * <p>
- * {@link DiskVerdict} decides whether a directory is the latest of its node. {@code Founding} forms a new cluster.
+ * {@link DiskVerdict} decides whether a directory is the latest of its node. {@code Founding} forms a new cluster, and
+ * {@link Restoring} one that begins from a backup.
  */
 public final class Start {
   /** The pause between two rounds. The shell ticks at least so often. */
@@ -62,6 +63,7 @@ public final class Start {
 
   private final StartConfig config;
   private final RandomGenerator random;
+  private final Optional<Restoring> restoring;
   /** The nodes to ask beside the seeds and the members of the directory. */
   private final SequencedSet<Address> heardOf = new LinkedHashSet<>();
   private final List<StartEffect> effects = new ArrayList<>();
@@ -91,6 +93,7 @@ public final class Start {
   public Start(StartConfig config, RandomGenerator random) {
     this.config = config;
     this.random = random;
+    this.restoring = config.restoresWith().map(Restoring::new);
   }
 
   /**
@@ -213,7 +216,10 @@ public final class Start {
     }
     var knowing = members.clusters().stream().filter(it -> former(members.of(it)).isPresent()).toList();
     var latest = members.latest().filter(answer -> answer.epoch() > 0);
-    if (knowing.size() == 1) {
+    if (refusal.isEmpty() && directory.claim().isEmpty() && directory.label().isEmpty()
+        && restoring.filter(it -> it.isPossible(members)).isPresent()) {
+      restore(restoring.get().next(all));
+    } else if (knowing.size() == 1) {
       resume(members.of(knowing.getFirst()), now);
     } else if (refusal.isPresent()) {
       if (latest.isPresent() || ++refusedRounds >= ROUNDS_AFTER_REFUSAL) {
@@ -228,6 +234,32 @@ public final class Start {
     } else {
       begin(now);
     }
+  }
+
+  private void restore(StartEffect step) {
+    switch (step) {
+      case StartEffect.Wait it -> hold(it.why());
+      case StartEffect.PrepareRestored prepare -> {
+        if (!restoring.orElseThrow().isAlone()) {
+          hold("it restores its part of the backup");
+        }
+        add(prepare, new StartEffect.Read());
+      }
+      case StartEffect.InstallRestored install -> {
+        close();
+        add(install, new StartEffect.Read());
+      }
+      default -> effects.add(step);
+    }
+  }
+
+  /** @param cluster the id that the chosen backup gives; empty if none gives the wanted one */
+  public List<StartEffect> onBackup(OptionalLong cluster) {
+    if (restoring.orElseThrow().onChosen(cluster)) {
+      close();
+    }
+    effects.add(new StartEffect.Read());
+    return taken();
   }
 
   /** The member that this node has been. */
@@ -311,7 +343,7 @@ public final class Start {
     report(why);
     if (!role.equals(Optional.of(Role.WAITING))) {
       close();
-      open(new StartEffect.Open(Role.WAITING));
+      open(new StartEffect.Open(Role.WAITING, Optional.empty(), List.of(), restoring.flatMap(Restoring::identity)));
     }
   }
 

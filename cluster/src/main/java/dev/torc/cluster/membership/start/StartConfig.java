@@ -3,6 +3,7 @@ package dev.torc.cluster.membership.start;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.Member;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What the configuration says about a start.
@@ -10,10 +11,16 @@ import java.util.List;
  * @param cluster the cluster's name
  * @param address at which other nodes reach this one
  * @param joins whether a node that is no member asks its seeds to take it in. Otherwise it founds a cluster
+ * @param restoresWith the other founders, if this one is to begin from a backup
  */
-public record StartConfig(String cluster, String name, Address address, List<Address> seeds, boolean joins) {
+public record StartConfig(String cluster, String name, Address address, List<Address> seeds, boolean joins,
+    Optional<List<Address>> restoresWith) {
   public StartConfig {
     seeds = List.copyOf(seeds);
+  }
+
+  public StartConfig(String cluster, String name, Address address, List<Address> seeds, boolean joins) {
+    this(cluster, name, address, seeds, joins, Optional.empty());
   }
 
   /** No other node can be such a member, because no other node can listen at that address. */

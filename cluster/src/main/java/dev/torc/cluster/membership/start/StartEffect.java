@@ -4,6 +4,7 @@ import dev.torc.cluster.copies.DiskVerdict;
 import dev.torc.cluster.membership.Address;
 import dev.torc.cluster.message.GossipMessage.State;
 import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.wire.gossip.MemberClaim;
 import java.util.List;
@@ -45,6 +46,19 @@ public sealed interface StartEffect {
   /** Set the database aside, and make the directory an empty disk of this member. Its claim is settled then. */
   record TakeOver(Member former, State state) implements StartEffect {}
 
+  /**
+   * Find a backup at the target, and call {@link Start#onBackup}.
+   *
+   * @param cluster that it must give; 0 for the backup that the configuration names
+   */
+  record ChooseBackup(long cluster) implements StartEffect {}
+
+  /** Download the chosen backup, and write the part of this node beside its database. The node may run meanwhile. */
+  record PrepareRestored() implements StartEffect {}
+
+  /** Make that part the content of the directory. The next process completes this before its first round. */
+  record InstallRestored() implements StartEffect {}
+
   /** Set the database aside as the verdict says. */
   record Supersede(DiskVerdict verdict) implements StartEffect {}
 
@@ -59,8 +73,14 @@ public sealed interface StartEffect {
    *
    * @param topology the latest one that has this node, if another member has sent one
    * @param members those of the cluster that the node has just joined; otherwise empty
+   * @param id under which it waits; empty for a random one, and in all other roles
    */
-  record Open(Role role, Optional<Topology> topology, List<Member> members) implements StartEffect {
+  record Open(Role role, Optional<Topology> topology, List<Member> members,
+      Optional<NodeId> id) implements StartEffect {
+    Open(Role role, Optional<Topology> topology, List<Member> members) {
+      this(role, topology, members, Optional.empty());
+    }
+
     Open(Role role) {
       this(role, Optional.empty(), List.of());
     }

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,6 +39,8 @@ class StartTest {
   private Start start = start(false);
   private boolean holdsWrites;
   private long millis;
+  /** The cluster that the latest backup gives. */
+  private long latest = CLUSTER;
 
   private static Member member(int number, long generation) {
     return at(number, generation, "host" + number);
@@ -115,7 +118,16 @@ class StartTest {
           directory = new Directory(directory.label(), directory.founder(), directory.members(),
               directory.topology(), directory.origin(), Optional.of(it.claim()), false);
         case StartEffect.KeepOrigin it -> holds(directory.members(), it.origin());
-        case StartEffect.Open open -> done.add(open.role().name());
+        case StartEffect.ChooseBackup it -> {
+          done.add("Choose " + it.cluster());
+          effects.addAll(start.onBackup(LongStream.of(latest, CLUSTER)
+              .filter(cluster -> it.cluster() == 0 || it.cluster() == cluster).findFirst()));
+        }
+        case StartEffect.InstallRestored install -> {
+          done.add("Install");
+          return done;
+        }
+        case StartEffect.Open open -> done.add(open.role() + open.id().map(id -> " as " + id.value()).orElse(""));
         case StartEffect.TakeOver it -> done.add("TakeOver " + it.former().generation());
         case StartEffect.Fail it -> done.add("Fail: " + it.reason());
         case StartEffect other -> done.add(other.getClass().getSimpleName());
@@ -357,5 +369,70 @@ class StartTest {
     round();
 
     assertThat(perform(start.onClaim(claim(SELF, 0)))).isEmpty();
+  }
+
+  private void restoresWith(Member... others) {
+    var addresses = Stream.of(others).map(Address::of).toList();
+    start = new Start(new StartConfig("torc", "n1", Address.of(SELF), addresses, false, Optional.of(addresses)),
+        new SplittableRandom(1));
+  }
+
+  private void waitsAs(Member node, long id, long generation) {
+    answers.removeIf(it -> it.from().equals(Address.of(node)));
+    answers.add(new Answer(Address.of(node), new State("torc",
+        List.of(Member.founding(new NodeId(id), node.name(), generation, node.host(), 7_001, 17_001, "", "", 1)),
+        List.of())));
+  }
+
+  @Test
+  void aSingleFounderRestoresAtOnce() {
+    restoresWith();
+
+    assertThat(round()).containsExactly("Choose 0", "PrepareRestored", "Install");
+  }
+
+  @Test
+  void anEmptyNodeRestoresNothingWhileAFounderIsSilentAndReturnsToItsCluster() {
+    var third = member(3, 1);
+    restoresWith(PEER, third);
+    waitsAs(third, 99, 1);
+    assertThat(round()).containsExactly("Wait", "WAITING");
+    waitsAs(PEER, 2, 5);
+    assertThat(Stream.generate(this::round).limit(100)).as("beside a member that starts").allMatch(List::isEmpty);
+
+    answer(1, PEER, SELF, third);
+
+    assertThat(round()).containsExactly("Close", "TakeOver 3", "MEMBER");
+  }
+
+  @Test
+  void foundersRestoreOnlyWhenAllHaveChosenTheSameBackup() {
+    restoresWith(PEER);
+    waitsAs(PEER, 99, 1);
+    assertThat(round()).containsExactly("Choose 0", "Wait", "WAITING as 17");
+    assertThat(round()).isEmpty();
+
+    latest = 18;
+    waitsAs(PEER, latest, 1);
+
+    assertThat(round()).containsExactly("Choose 0", "Close", "Wait", "WAITING as 18", "PrepareRestored", "Close",
+        "Install");
+  }
+
+  @Test
+  void aLateFounderRestoresTheBackupOfTheOthersAlthoughThereIsALaterOne() {
+    restoresWith(PEER);
+    latest = 18;
+    answer(1, PEER, member(1, 0));
+
+    assertThat(round()).containsExactly("Choose 17", "Wait", "WAITING as 17", "PrepareRestored", "Close", "Install");
+  }
+
+  @Test
+  void aClusterThatNoBackupGivesIsJoinedAsWithoutTheSetting() {
+    restoresWith(PEER);
+    answer(1, Stream.of(PEER, member(1, 0)).map(StartTest::foreign).toArray(Member[]::new));
+
+    assertThat(round()).containsExactly("Choose 18", "TakeOver 0", "MEMBER");
   }
 }

@@ -309,10 +309,13 @@ public final class ClientOracle {
    */
   private boolean hasMissedAMove(SimNode node, Key key) {
     return cluster.moves() && cluster.nodes().stream().anyMatch(
-        other -> node.ring().preferenceList(key.slot()).isOwner(other.id()) && cluster.isUnawareFormerOwner(other, key));
+        other -> node.ring().preferenceList(key.slot()).isOwner(other.id())
+            && cluster.isUnawareFormerOwner(other, key));
   }
 
-  /** Whether a node has the write that has lost the slot, and could not learn that yet. It passes the write on later. */
+  /**
+   * Whether a node has the write that has lost the slot, and could not learn that yet. It passes the write on later.
+   */
   private boolean isAtFormerOwner(Key key, KeyHistory history, int number) {
     return cluster.moves() && cluster.nodes().stream().anyMatch(
         node -> node.isUp() && history.seen(node.index()).get(number) && cluster.isUnawareFormerOwner(node, key));

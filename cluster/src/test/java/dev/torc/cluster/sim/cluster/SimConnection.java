@@ -77,7 +77,8 @@ public final class SimConnection implements Caller {
     this.requests = new SimRequests(node, line, loop);
     this.waiters = node.waiters();
     var levels = cluster.requirements();
-    this.ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring, cluster.config().reaping().graceMillis(),
+    this.ofKeys = new KeyRequests(loop, requests, requests, levels, node::ring,
+        cluster.config().reaping().graceMillis(),
         waiters);
     this.keys = new KeyCommands(ofKeys, waiters, SimPrograms.LIMITS, true);
     this.kv = new KvCommands(ofKeys);
@@ -142,7 +143,8 @@ public final class SimConnection implements Caller {
     if (command instanceof Command.Refused refused) {
       cluster.kernel().after(0, () -> reply.accept(new SimReply("-" + refused.error())));
     } else {
-      new Running(SimPrograms.text(new Program.Words(sent)), SimPrograms.step(words), command, by, result -> {}, reply).submit(CommandTable.find(words));
+      new Running(SimPrograms.text(new Program.Words(sent)), SimPrograms.step(words), command, by, result -> {}, reply)
+          .submit(CommandTable.find(words));
     }
   }
 

@@ -58,7 +58,9 @@ public enum Invariant {
 
   /** Each answer to a session covers everything that the session has seen of the key. */
   SESSIONS_SEE_WHAT_THEY_SAW,
-  /** A command of any kind has the reply and the effect of one server, if its level meets those of all earlier writes. */
+  /**
+   * A command of any kind has the reply and the effect of one server, if its level meets those of all earlier writes.
+   */
   COMMANDS_SEE_WRITES,
   /** No command at the level ALL succeeds while a replica of its key is down. */
   ALL_ASKS_EVERY_REPLICA,

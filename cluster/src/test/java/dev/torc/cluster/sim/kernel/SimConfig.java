@@ -125,7 +125,8 @@ public record SimConfig(int nodes, int replicas, Sync sync, double loss, double 
 
   /** The same without the faults that {@link #mayLoseWrites}. */
   public SimConfig keepingWrites() {
-    return new SimConfig(nodes, replicas, Sync.ALWAYS, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts, pauses,
+    return new SimConfig(nodes, replicas, Sync.ALWAYS, loss, doubled, tail, crashes, powerCuts, diskErrors, cuts,
+        pauses,
         clockJumps, clients, thinkMillis, keys, centers, partitions, clogs, noticeMillis, storms, false, false,
         activeMillis);
   }

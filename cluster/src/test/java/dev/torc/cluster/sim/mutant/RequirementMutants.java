@@ -59,7 +59,8 @@ final class RequirementMutants {
     @Override
     public Request asked(SimNode node, long id, Request request) {
       return request instanceof Request.Scan it
-          ? new Request.Scan(it.database(), it.ranges(), it.from(), it.limit(), Optional.of(Glob.of("none")), it.level())
+          ? new Request.Scan(it.database(), it.ranges(), it.from(), it.limit(), Optional.of(Glob.of("none")),
+              it.level())
           : request;
     }
   }

@@ -161,6 +161,9 @@ final class Machine {
         Law.NO_WRITE_IS_ABANDONED.require(volume.store.records().isEmpty(), this + " abandons records");
         volume.abandon().reversed().forEach(steps::addFirst);
       }
+      case StartEffect.ChooseBackup choose -> throw new AssertionError("no machine restores a backup");
+      case StartEffect.PrepareRestored prepare -> throw new AssertionError("no machine restores a backup");
+      case StartEffect.InstallRestored install -> throw new AssertionError("no machine restores a backup");
       case StartEffect.Remove remove -> remove();
       case StartEffect.Open open -> open(open);
       case StartEffect.Confirm confirm -> node.confirm();

@@ -43,7 +43,8 @@ final class Habits {
     var table = PolicyTable.EMPTY;
     for (var prefix : PREFIXES.subList(1, PREFIXES.size())) {
       var policy = new Policy(perhaps(List.of(KvCommand.Conflict.values()), random), perhaps(READ_LEVELS, random),
-          perhaps(WRITE_LEVELS, random), random.nextInt(4) > 0 ? OptionalInt.of(random.nextInt(1, 6)) : OptionalInt.empty(),
+          perhaps(WRITE_LEVELS, random),
+          random.nextInt(4) > 0 ? OptionalInt.of(random.nextInt(1, 6)) : OptionalInt.empty(),
           perhaps(List.of(KvCommand.Mode.values()), random));
       if (policy.contradiction(3, Level.SLOPPY, Level.SLOPPY).isEmpty()) {
         table = table.with(Bytes.of(prefix), Optional.of(policy));

@@ -88,13 +88,15 @@ final class KeyspaceJudge {
     var keys = such(moved, replies.keys());
     return reply -> {
       keys.removeIf(moved.negate());
-      check(keys.isEmpty() || reply.text().startsWith("-"), () -> "'" + prefix + "' gets N " + replicas + " beside " + keys);
+      check(keys.isEmpty() || reply.text().startsWith("-"),
+          () -> "'" + prefix + "' gets N " + replicas + " beside " + keys);
     };
   }
 
   private boolean isResult(String line, SimReply reply) {
     boolean isResult = !reply.text().startsWith("-");
-    cluster.violations().check(isResult || !cluster.isHealthy() || Replies.isBadLevel(reply), Invariant.RECOVERS, () -> line + " answers " + reply);
+    cluster.violations().check(isResult || !cluster.isHealthy() || Replies.isBadLevel(reply), Invariant.RECOVERS,
+        () -> line + " answers " + reply);
     return isResult;
   }
 

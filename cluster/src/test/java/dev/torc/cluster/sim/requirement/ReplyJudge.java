@@ -232,7 +232,8 @@ final class ReplyJudge implements SimRequests.Observer {
       check(!isExact || (isSwapped ? mayMatch : !mustMatch), Invariant.SWAPS_MATCH_THEIR_CONTEXT, "is wrong");
       if (isSwapped) {
         check(context.size() == 0
-            || Replies.parsed(context, key).isCoveredBy(Replies.parsed(Replies.context(reply).orElseThrow(), key).version()),
+            || Replies.parsed(context, key)
+                .isCoveredBy(Replies.parsed(Replies.context(reply).orElseThrow(), key).version()),
             Invariant.SWAPS_MATCH_THEIR_CONTEXT, "swaps at replicas that lack a write of its context");
         run(issued.setting().database(), issued.work(), issued.setting().node());
         key.writes.clear();
@@ -252,7 +253,7 @@ final class ReplyJudge implements SimRequests.Observer {
       if (issued.keys().size() == 1 && issued.words().stream().noneMatch(word -> word.isWord("FIELD"))) {
         Replies.context(reply).ifPresent(
             text -> key.contexts.add(new KeyModel.Seen(text, model.fingerprint(key.name()), isExact ? key.written : -1,
-            issued.onlyReads() || issued.first() instanceof StrongCommand.KvCas)));
+                issued.onlyReads() || issued.first() instanceof StrongCommand.KvCas)));
       }
       if (isExact && issued.onlyReads() && session != Setting.NO_SESSION) {
         repeatable.add(repetition());

@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Test;
 class TableFormsTest {
   /** The shell finds the code of a script. Then it is the program that {@link Issued#work} makes. */
   private static final List<String> SCRIPTS = List.of("eval", "eval_ro", "evalsha", "evalsha_ro", "fcall", "fcall_ro");
-  /** KV.EXPLAIN and OBJECT HELP have no level, and SWAPDB is refused. WATCH needs a second writer, so CommandWorkload sends it. */
+  /**
+   * KV.EXPLAIN and OBJECT HELP have no level, and SWAPDB is refused. WATCH needs a second writer, so CommandWorkload
+   * sends it.
+   */
   private static final List<String> EXEMPT = List.of("kv.explain", "object|help", "swapdb", "watch");
 
   @Test
@@ -23,7 +26,8 @@ class TableFormsTest {
     drawn.addAll(EXEMPT);
     var forms = new TableForms(new SplittableRandom(1), TableForms.KINDS);
     Stream.concat(Stream.generate(forms::next).limit(20_000),
-        Stream.of(TableForms.LISTINGS, List.of(TableForms.WHOLE_SCAN), TableForms.FLUSHES).flatMap(List::stream).map(line -> List.of(line.split(" "))))
+        Stream.of(TableForms.LISTINGS, List.of(TableForms.WHOLE_SCAN), TableForms.FLUSHES).flatMap(List::stream)
+            .map(line -> List.of(line.split(" "))))
         .forEach(words -> drawn.add(CommandTable.find(words.stream().map(Bytes::of).toList()).name()));
 
     assertThat(CommandTable.withSubcommands().stream().filter(TableFormsTest::isOnKeys).map(CommandSpec::name)

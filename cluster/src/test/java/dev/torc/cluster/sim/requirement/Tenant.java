@@ -312,7 +312,8 @@ public final class Tenant {
 
   private void flush(String line, Setting setting, Runnable then) {
     connect(setting).send(line, keyspace.beginFlush(line, setting).andThen(reply -> {
-      names.values().removeIf(name -> judge.keys().stream().anyMatch(it -> !it.isKnown && it.key.bytes().text().equals(name)));
+      names.values()
+          .removeIf(name -> judge.keys().stream().anyMatch(it -> !it.isKnown && it.key.bytes().text().equals(name)));
       then.run();
     }));
   }

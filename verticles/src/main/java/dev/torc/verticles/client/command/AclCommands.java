@@ -113,7 +113,7 @@ public final class AclCommands {
   }
 
   private RespValue log(int count) {
-    long now = SystemClock.wallMillis();
+    long now = SystemClock.steadyWallMillis();
     return RespValue.array(denials.latest(count).stream().map(entry -> describe(entry, now)).toList());
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.engine.BackupSteps;
+import dev.torc.protocol.acl.User;
 import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
@@ -21,7 +22,13 @@ import org.slf4j.LoggerFactory;
 public record BackupCommands(Vertx vertx, NodeBackups backups, Supplier<Optional<String>> unproven) {
   private static final Logger LOG = LoggerFactory.getLogger(BackupCommands.class);
 
-  public void run(KvCommand.Backup command, Consumer<RespValue> reply) {
+  /** A user that chooses the target gets all data. */
+  public void run(KvCommand.Backup command, User user, Consumer<RespValue> reply) {
+    if (command instanceof KvCommand.BackupUpload it && !backups.isConfigured(it.target()) && !user.mayReadAll()) {
+      reply.accept(
+          RespValue.error("NOPERM a target other than torc.backup.target needs the right to read all keys, %R~*"));
+      return;
+    }
     Future<RespValue> result = switch (command) {
       case KvCommand.BackupPrepare prepare -> unproven.get().map(Future::<RespValue>failedFuture)
           .orElseGet(() -> step(steps -> steps.prepare(prepare.name())));

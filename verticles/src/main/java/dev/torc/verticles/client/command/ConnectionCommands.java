@@ -82,7 +82,7 @@ public final class ConnectionCommands {
       case ConnectionCommand.ClientList list -> list(list);
       case ConnectionCommand.ClientKill kill -> kill(kill, connection);
       case ConnectionCommand.ClientPause pause -> {
-        clients.pause(SystemClock.wallMillis(), pause.millis(), pause.all());
+        clients.pause(SystemClock.steadyWallMillis(), pause.millis(), pause.all());
         yield RespValue.OK;
       }
       case ConnectionCommand.ClientUnblock unblock -> clients.blocked().ask(all -> all.end(unblock.id(),
@@ -220,7 +220,7 @@ public final class ConnectionCommands {
     if (unknown.isPresent()) {
       return RespValue.error(Errors.unknownUser(unknown.get()));
     }
-    long now = SystemClock.wallMillis();
+    long now = SystemClock.steadyWallMillis();
     Predicate<ClientConnection> spared = client -> kill.skipMe() && client == asking;
     List<ClientConnection> killed = clients.all().stream().filter(spared.negate())
         .filter(client -> isMeant(kill, client.session(), now)).toList();

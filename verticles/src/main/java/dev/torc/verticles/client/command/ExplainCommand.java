@@ -20,7 +20,6 @@ import dev.torc.verticles.client.reply.LocalEnd;
 import dev.torc.verticles.client.reply.NodeNames;
 import dev.torc.verticles.gossip.ClusterView;
 import dev.torc.verticles.loop.CoordinatorShell;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -53,7 +52,7 @@ public final class ExplainCommand {
       }
       var current = view.get();
       int wanted = terms.replicas() == 0 ? current.ring().replicas() : terms.replicas();
-      long now = SystemClock.wallMillis();
+      long now = shell.turn().wallMillis();
       reply.accept(RespValue.map(bulk("slot"), RespValue.integer(key.slot()),
           bulk("n"), RespValue.integer(wanted),
           bulk("epoch"), bulk(String.format("%016x", current.ring().digest())),

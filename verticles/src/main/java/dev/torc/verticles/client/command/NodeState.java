@@ -35,15 +35,21 @@ public record NodeState(NodeConfig config, SharedView shared, RocksEngine engine
   /** Of a node that starts now. */
   public static NodeState of(NodeConfig config, SharedView shared, RocksEngine engine, NodeMemory memory,
       ClientRegistry clients, CommandMeters meters, String runId) {
-    var backups = new NodeBackups(new BackupHost(config.backup(), shared::current, engine.backup(), meters::processed,
-        order -> clients.polls().ask(PeerMessage.Subject.BACKUP, order, shared).join()));
+    var backups = new NodeBackups(
+        new BackupHost(config.backup(), shared::current, engine.backup(), engine::now, meters::processed,
+            order -> clients.polls().ask(PeerMessage.Subject.BACKUP, order, shared).join()));
     var notifications = new Notifications(shared, clients.channels(), new Arrivals(shared, clients.blocked()),
-        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()));
+        new Invalidations(shared, clients.trackers(), config.request().timeoutMillis()), engine::now);
     return new NodeState(config, shared, engine, memory, clients,
         new NodeSentinel(shared, clients, config.sentinel().names()), backups,
         new RuntimeSettings(config, clients, meters.slowLog(), shared::current), notifications, meters,
         new EventCounts(), new ReplicaRounds(), new PendingHints(), new UpkeepFigures(), runId,
         SystemClock.wallMillis());
+  }
+
+  /** The confirmed time of day. */
+  public long wallMillis() {
+    return engine.now().wallMillis();
   }
 
   public ClusterView view() {

@@ -9,6 +9,7 @@ import dev.torc.cluster.path.port.EntryDelivery;
 import dev.torc.cluster.path.port.KeyEvents;
 import dev.torc.cluster.path.port.Precedence;
 import dev.torc.cluster.storage.Expired;
+import dev.torc.cluster.time.Moment;
 import dev.torc.commands.run.KeyspaceEvent;
 import dev.torc.protocol.BigEndian;
 import dev.torc.protocol.Bytes;
@@ -17,10 +18,10 @@ import dev.torc.protocol.command.PubSubCommand;
 import dev.torc.protocol.command.option.EventClasses;
 import dev.torc.verticles.client.connection.Channels;
 import dev.torc.verticles.gossip.SharedView;
-import dev.torc.verticles.time.SystemClock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Supplier;
 
 /**
  * Passes events of keys to the clients of all nodes, if {@code notify-keyspace-events} wants their class, and to
@@ -31,11 +32,14 @@ public final class Notifications implements KeyEvents {
 
   private final SharedView shared;
   private final Channels channels;
+  private final Supplier<Moment> clock;
   private final Arrivals arrivals;
   private final Invalidations invalidations;
   private final LinkedBlockingQueue<Expired> expiredAtOthers = new LinkedBlockingQueue<>(MOST_EXPIRED);
 
-  public Notifications(SharedView shared, Channels channels, Arrivals arrivals, Invalidations invalidations) {
+  public Notifications(SharedView shared, Channels channels, Arrivals arrivals, Invalidations invalidations,
+      Supplier<Moment> clock) {
+    this.clock = clock;
     this.invalidations = invalidations;
     this.arrivals = arrivals;
     this.shared = shared;
@@ -125,8 +129,8 @@ public final class Notifications implements KeyEvents {
     }
   }
 
-  private static long wallMillis() {
-    return SystemClock.now().wallMillis();
+  private long wallMillis() {
+    return clock.get().wallMillis();
   }
 
   /**

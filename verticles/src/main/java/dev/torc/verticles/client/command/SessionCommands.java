@@ -7,8 +7,8 @@ import dev.torc.protocol.command.KvCommand;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.verticles.client.connection.ClientSession;
-import dev.torc.verticles.time.SystemClock;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /** KV.SESSION. */
 public final class SessionCommands {
@@ -16,8 +16,10 @@ public final class SessionCommands {
 
   private final long maxAgeMillis;
   private final long maxSkewMillis;
+  private final LongSupplier wallMillis;
 
-  public SessionCommands(long maxAgeMillis, long maxSkewMillis) {
+  public SessionCommands(long maxAgeMillis, long maxSkewMillis, LongSupplier wallMillis) {
+    this.wallMillis = wallMillis;
     this.maxAgeMillis = maxAgeMillis;
     this.maxSkewMillis = maxSkewMillis;
   }
@@ -30,13 +32,13 @@ public final class SessionCommands {
 
   /** @param by the terms of the command; earlier commands have been answered, so the token covers them */
   public RespValue token(ConnectionTerms by, int format) {
-    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, SystemClock.wallMillis(), format)))
+    return by.session().map(session -> RespValue.bulk(SessionToken.write(session, wallMillis.getAsLong(), format)))
         .orElse(NONE_OPEN);
   }
 
   /** If a session is open, it then covers what both have seen. */
   public RespValue resume(KvCommand.SessionResume resume, ClientSession client) {
-    long now = SystemClock.wallMillis();
+    long now = wallMillis.getAsLong();
     return switch (SessionToken.read(resume.token(), now, maxAgeMillis, maxSkewMillis)) {
       case SessionToken.Bad bad -> ErrorCode.BADCONTEXT.error(bad.error());
       case SessionToken.Good good -> {

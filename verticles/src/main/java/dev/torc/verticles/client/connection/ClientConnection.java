@@ -97,7 +97,8 @@ public final class ClientConnection implements Caller {
     this.closing = new GracefulClose(client, loop, this::onHalfClosed);
     this.watched = Reservation.forWatches(loop.memory());
     this.session = new ClientSession(loop.clients().nextId(), ClientSession.text(socket.remoteAddress()),
-        ClientSession.text(socket.localAddress()), Identity.first(loop.users()), watched, SystemClock.wallMillis());
+        ClientSession.text(socket.localAddress()), Identity.first(loop.users()), watched,
+        SystemClock.steadyWallMillis());
     this.decoder = new RespDecoder(loop.respLimits());
     this.decoder.authenticated(session.identity().isKnown());
     this.pipeline = new ReplyPipeline(loop.limits().maxPipelined());
@@ -182,7 +183,7 @@ public final class ClientConnection implements Caller {
     return session.line(tracker, messages.isMonitor(), loop.clients().blocked().ask(all -> all.isWaiting(session.id)),
         decoder.bufferedBytes(),
         outlet.unsentBytes(),
-        SystemClock.wallMillis());
+        SystemClock.steadyWallMillis());
   }
 
   /** From any thread. */
@@ -560,7 +561,7 @@ public final class ClientConnection implements Caller {
 
   /** For ACL LOG. */
   public void log(AclLog.Reason reason, AclLog.Moment moment, Bytes object, Bytes user) {
-    loop.clients().denials().add(reason, moment, object, user, line(), SystemClock.wallMillis());
+    loop.clients().denials().add(reason, moment, object, user, line(), SystemClock.steadyWallMillis());
   }
 
   /** From any thread. */

@@ -57,7 +57,7 @@ public final class ClientLoop {
   private final LoopTurn turn;
   private final NodeMemory memory;
   private final Set<ClientConnection> connections = new LinkedHashSet<>();
-  private long nowMillis = SystemClock.wallMillis();
+  private long nowMillis = SystemClock.steadyWallMillis();
   private final LoopPauses pauses = new LoopPauses(this);
   private UserTable users;
   private BooleanSupplier cutOff = () -> false;
@@ -149,7 +149,7 @@ public final class ClientLoop {
 
   /** Called about once a second. */
   public void onTick() {
-    nowMillis = SystemClock.wallMillis();
+    nowMillis = SystemClock.steadyWallMillis();
     forEach(connection -> connection.onTick(nowMillis));
   }
 

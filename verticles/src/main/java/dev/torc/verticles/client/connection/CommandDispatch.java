@@ -196,7 +196,7 @@ final class CommandDispatch {
       parsed = refusal;
     }
     if (once != null) {
-      parsed = OnceRules.checked(once, spec, parsed, transaction.isOpen(), SystemClock.wallMillis());
+      parsed = OnceRules.checked(once, spec, parsed, transaction.isOpen(), loop.turn().wallMillis());
       refusal = parsed instanceof Command.Refused ? parsed : refusal;
     }
     if (hold(sent, spec, parsed)) {
@@ -277,7 +277,7 @@ final class CommandDispatch {
 
   private boolean hold(List<Bytes> words, CommandSpec spec, Command command) {
     long millis = loop.clients().mayBePaused()
-        ? loop.clients().pausedMillis(spec, command, SystemClock.wallMillis())
+        ? loop.clients().pausedMillis(spec, command, SystemClock.steadyWallMillis())
         : 0;
     if (millis > 0) {
       held = words;
@@ -546,7 +546,7 @@ final class CommandDispatch {
         boolean usesReplicas = isSent || command.access() != Access.NONE && !(command instanceof ServerCommand);
         loop.meters().slowLog().add(calls.name(), words,
             SlowCommand.Times.of(nanos / 1_000, waitedNanos / 1_000, spent, usesReplicas), session.address,
-            session.name(), SystemClock.wallMillis(), startNanos + nanos);
+            session.name(), loop.turn().wallMillis(), startNanos + nanos);
       }
     }
   }

@@ -267,7 +267,7 @@ public final class InfoReport {
   /** The name comes last, because it may contain commas. */
   private void hotKeys(StringBuilder text) {
     int number = 0;
-    for (var key : node.meters().hotKeys().hottest(SystemClock.wallMillis())) {
+    for (var key : node.meters().hotKeys().hottest(SystemClock.steadyWallMillis())) {
       line(text, "hotkey" + number++, String.format(Locale.ROOT, "requests_per_second=%.0f,share=%.1f,db=%d,key=%s%s",
           key.requestsPerSecond(), key.share() * 100, key.database(), QuotedWord.of(key.name()),
           key.isCut() ? "..." : ""));
@@ -305,7 +305,7 @@ public final class InfoReport {
       if (keys > 0) {
         var expiries = node.engine().expiries(database, slots);
         line(text, "db" + database, "keys=" + keys + ",expires=" + expiries.keys() + ",avg_ttl="
-            + expiries.averageTtlMillis(SystemClock.wallMillis()));
+            + expiries.averageTtlMillis(node.wallMillis()));
       }
     }
   }
@@ -386,7 +386,7 @@ public final class InfoReport {
     return state.pending() == 0
         ? "no"
         : state.pending() + " of " + state.slots() + " slots left after "
-            + Math.max(0, SystemClock.wallMillis() - state.sinceMillis()) / 1000 + " s, " + state.records()
+            + Math.max(0, node.wallMillis() - state.sinceMillis()) / 1000 + " s, " + state.records()
             + " records so far"
             + (state.isWaiting() ? ", waiting: " + whyWaiting() : "");
   }

@@ -15,6 +15,7 @@ import dev.torc.verticles.client.command.RuntimeSettings;
 import dev.torc.verticles.client.connection.ClientConnection;
 import dev.torc.verticles.client.reply.ClusterReplies;
 import dev.torc.verticles.loop.Scopes;
+import dev.torc.verticles.time.NodeClock;
 import dev.torc.verticles.time.SystemClock;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class ServerCommands {
     var back = Scopes.backOn(vertx.getOrCreateContext());
     vertx.executeBlocking(node.engine()::sync).onComplete(synced -> back.execute(() -> {
       if (synced.succeeded() && synced.result()) {
-        node.meters().process().onSaved(SystemClock.wallMillis());
+        node.meters().process().onSaved(node.wallMillis());
         reply.accept(RespValue.simple(command.status()));
       } else {
         reply.accept(ErrorCode.ERR.error("the disk of this node has failed the sync; see its log"));
@@ -144,7 +145,7 @@ public final class ServerCommands {
       case ServerCommand.Info wanted when wanted.sections().isEmpty() && connection.session().isReadyCheck() ->
         info.withoutRole(connection.isStandalone());
       case ServerCommand.Info wanted -> info.reply(wanted.sections(), connection.isStandalone());
-      case ServerCommand.Time time -> ServerCommand.Time.reply(SystemClock.wallMicros());
+      case ServerCommand.Time time -> ServerCommand.Time.reply(NodeClock.of(vertx).wallMicros());
       case ServerCommand.LastSave save -> RespValue.integer(info.savedAtSeconds());
       case ServerCommand.ConfigGet get -> settings.matching(get.patterns(), connection.isStandalone());
 

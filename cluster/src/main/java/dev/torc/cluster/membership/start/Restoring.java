@@ -1,0 +1,99 @@
+package dev.torc.cluster.membership.start;
+
+import dev.torc.cluster.membership.Address;
+import dev.torc.cluster.membership.start.Answers.Answer;
+import dev.torc.cluster.message.Member;
+import dev.torc.cluster.ring.NodeId;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Decides when an empty founder restores a backup. A backup and the addresses of the founders determine the id of the
+ * new cluster. So each founder can write its own part.
+ *
+ * <p>
+ * The difficulty is that an empty directory may be one lost disk of a cluster that is down. So all founders must
+ * answer, and each must be empty or a member of this same new cluster:
+ * <ol>
+ * <li>When all are empty, a founder chooses the backup. It then waits under the id of the new cluster as its own id.
+ * <li>When all answer with this id, it downloads the backup and writes its part beside its database.
+ * <li>When all still do, that part becomes its data directory.
+ * </ol>
+ *
+ * <p>
+ * Only nodes with the same cluster key get answers. So the founders have agreed on a random key by then.
+ */
+final class Restoring {
+  private final List<Address> others;
+  /** The id of the cluster that the chosen backup gives. */
+  private OptionalLong cluster = OptionalLong.empty();
+  private boolean isPrepared;
+  /** The ids under which the others answered when the backup was chosen. */
+  private List<Long> chosenBeside = List.of();
+  /** A cluster that awaits this node, but that no backup at the target gives; else 0. */
+  private long foreign;
+  private long wanted;
+
+  /** @param others the founders without this node */
+  Restoring(List<Address> others) {
+    this.others = others;
+  }
+
+  boolean isAlone() { return others.isEmpty(); }
+
+  /** The id under which this node waits; empty for a random one. */
+  Optional<NodeId> identity() {
+    return cluster.stream().mapToObj(NodeId::new).findFirst();
+  }
+
+  /**
+   * Whether no cluster answers, or only one in which this node has never run.
+   *
+   * @param members the answers of all nodes that have a cluster
+   */
+  boolean isPossible(Answers members) {
+    var clusters = members.clusters();
+    return clusters.isEmpty() || clusters.size() == 1 && clusters.getFirst() != foreign && members.entries()
+        .filter(it -> !others.contains(Address.of(it))).mapToLong(Member::generation).max().orElse(-1) == 0;
+  }
+
+  /** A {@link StartEffect.Wait}, or the next step of the restore. */
+  StartEffect next(Answers all) {
+    var answers = all.where(it -> others.contains(it.from()) && (it.cluster() != 0 || it.isNew())).all();
+    var silent = others.stream().filter(node -> answers.stream().noneMatch(it -> it.from().equals(node))).toList();
+    if (!silent.isEmpty()) {
+      return new StartEffect.Wait("torc.backup.restore needs all founders, and none answers as an empty node at "
+          + silent + " (the port for other nodes). Start them. If they have their data, this node returns to them");
+    }
+    var ids = answers.stream().map(Restoring::idOf).toList();
+    var differing = answers.stream().filter(it -> !cluster.equals(OptionalLong.of(idOf(it)))).map(Answer::from)
+        .toList();
+    if (cluster.isEmpty() || !differing.isEmpty() && !ids.equals(chosenBeside)) {
+      // Another founder may have found a later backup.
+      chosenBeside = ids;
+      wanted = all.clusters().stream().findFirst().orElse(0L);
+      return new StartEffect.ChooseBackup(wanted);
+    }
+    if (!differing.isEmpty()) {
+      return new StartEffect.Wait("the founders at " + differing + " have not chosen the same backup yet. All need the"
+          + " same torc.backup.restore, torc.backup.target and torc.cluster.seeds");
+    }
+    boolean wasPrepared = isPrepared;
+    isPrepared = true;
+    return wasPrepared ? new StartEffect.InstallRestored() : new StartEffect.PrepareRestored();
+  }
+
+  /** Returns whether the {@link #identity} has changed. */
+  boolean onChosen(OptionalLong chosen) {
+    boolean hasChanged = !chosen.equals(cluster);
+    foreign = chosen.isEmpty() ? wanted : 0;
+    isPrepared &= !hasChanged;
+    cluster = chosen;
+    return hasChanged;
+  }
+
+  private static long idOf(Answer answer) {
+    return answer.cluster() != 0 ? answer.cluster() : answer.state().entries().getFirst().id().value();
+  }
+}

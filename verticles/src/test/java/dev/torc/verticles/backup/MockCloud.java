@@ -1,0 +1,100 @@
+package dev.torc.verticles.backup;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** A bucket of S3 and the token service STS, on the loopback address. */
+final class MockCloud implements AutoCloseable {
+  static final String SESSION_KEY = "key-of-the-session";
+
+  final NavigableMap<String, byte[]> objects = new ConcurrentSkipListMap<>();
+  /** The names of the objects that were sent. */
+  final List<String> sent = new CopyOnWriteArrayList<>();
+  final List<String> authorizations = new CopyOnWriteArrayList<>();
+  final List<String> logins = new CopyOnWriteArrayList<>();
+  volatile boolean refusesDeletions;
+  /** Whether a read of this object gets the status 503. */
+  volatile Predicate<String> isUnavailable = name -> false;
+
+  private final HttpServer server;
+
+  MockCloud() throws IOException {
+    server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    server.createContext("/bucket", this::onBucket);
+    server.createContext("/", this::onLogin);
+    server.start();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + server.getAddress().getPort();
+  }
+
+  private void onLogin(HttpExchange exchange) throws IOException {
+    logins.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+    answer(exchange, 200,
+        "<AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials><AccessKeyId>"
+            + SESSION_KEY + "</AccessKeyId><SecretAccessKey>mock</SecretAccessKey><SessionToken>mock</SessionToken>"
+            + "<Expiration>2100-01-01T00:00:00Z</Expiration></Credentials><AssumedRoleUser>"
+            + "<Arn>arn:aws:sts::000000000000:assumed-role/mock/mock</Arn></AssumedRoleUser>"
+            + "</AssumeRoleWithWebIdentityResult></AssumeRoleWithWebIdentityResponse>");
+  }
+
+  private void onBucket(HttpExchange exchange) throws IOException {
+    authorizations.add(exchange.getRequestHeaders().getFirst("Authorization"));
+    var name = exchange.getRequestURI().getPath().replaceFirst("/bucket/?", "");
+    var method = exchange.getRequestMethod();
+    if (method.equals("PUT")) {
+      objects.put(name, exchange.getRequestBody().readAllBytes());
+      answer(exchange, 200, "");
+    } else if (method.equals("DELETE") && refusesDeletions) {
+      answer(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
+    } else if (method.equals("DELETE")) {
+      objects.remove(name);
+      answer(exchange, 204, "");
+    } else if (name.isEmpty()) {
+      answer(exchange, 200, listing(exchange.getRequestURI().getQuery()));
+    } else if (isUnavailable.test(name)) {
+      answer(exchange, 503, "<Error><Code>ServiceUnavailable</Code></Error>");
+    } else if (objects.containsKey(name)) {
+      sent.add(name);
+      answer(exchange, 200, objects.get(name));
+    } else {
+      answer(exchange, 404, "<Error><Code>NoSuchKey</Code></Error>");
+    }
+  }
+
+  private String listing(String query) {
+    var prefix = query.replaceFirst(".*prefix=([^&]*).*", "$1");
+    return objects.subMap(prefix, prefix + "~").entrySet().stream()
+        .map(it -> query.contains("delimiter")
+            ? "<CommonPrefixes><Prefix>" + it.getKey().replaceFirst("[^/]*$", "") + "</Prefix></CommonPrefixes>"
+            : "<Contents><Key>" + it.getKey() + "</Key><Size>" + it.getValue().length
+                + "</Size><LastModified>2020-01-01T00:00:00Z</LastModified></Contents>")
+        .distinct().collect(Collectors.joining("", "<ListBucketResult>", "</ListBucketResult>"));
+  }
+
+  private static void answer(HttpExchange exchange, int status, String body) throws IOException {
+    answer(exchange, status, body.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static void answer(HttpExchange exchange, int status, byte[] body) throws IOException {
+    try (exchange) {
+      exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
+      exchange.getResponseBody().write(body);
+    }
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+  }
+}

@@ -1,0 +1,116 @@
+package dev.torc.verticles.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.torc.verticles.config.NodeConfig;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The AWS library against mocks. It reads no file of this machine's user, and asks no metadata service. */
+@Timeout(120)
+class S3TargetTest {
+  private static final String NODE = "00000000000000aa";
+
+  private final Map<String, String> formerProperties = new HashMap<>();
+  @TempDir
+  private Path files;
+  @TempDir
+  private Path scratch;
+  private MockCloud cloud;
+
+  @BeforeEach
+  void open() throws IOException {
+    cloud = new MockCloud();
+    set(Map.of("aws.disableEc2Metadata", "true", "aws.region", "local", "aws.endpointUrl", cloud.url(),
+        "aws.endpointUrlSts", cloud.url(), "aws.configFile", files + "/none", "aws.sharedCredentialsFile",
+        files + "/none"));
+  }
+
+  private void set(Map<String, String> properties) {
+    properties.forEach((key, value) -> formerProperties.put(key, System.setProperty(key, value)));
+  }
+
+  @AfterEach
+  void close() {
+    formerProperties.forEach((key, value) -> System.getProperties().compute(key, (same, present) -> value));
+    cloud.close();
+  }
+
+  private BackupArchive archive(String accessKey) {
+    return new BackupArchive("s3://bucket", NodeConfig.of(Map.of("torc.backup.endpoint", cloud.url(),
+        "torc.backup.region", "local", "torc.backup.access-key", accessKey, "torc.backup.secret", accessKey)).backup());
+  }
+
+  private BackupManifest backUp(BackupArchive archive, String name) throws IOException {
+    try (var lease = new TargetLease(archive.target, TargetLease.Use.UPLOAD)) {
+      assertThat(lease.admission()).isPresent();
+      archive.complete(new BackupManifest(name, "id", "c", 1, false,
+          List.of(new PieceUpload().upload(files, NODE, "n1", archive, bytes -> {}))), lease);
+    }
+    return archive.named(name);
+  }
+
+  @Test
+  void aWebIdentityLogsInAtTheTokenService() throws IOException {
+    set(Map.of("aws.webIdentityTokenFile", Files.writeString(files.resolve("token"), "token-of-the-pod").toString(),
+        "aws.roleArn", "arn:aws:iam::000000000000:role/mock"));
+
+    try (var archive = archive("")) {
+      assertThat(archive.list()).isEmpty();
+    }
+
+    assertThat(cloud.logins).singleElement().asString().contains("AssumeRoleWithWebIdentity", "token-of-the-pod");
+    assertThat(cloud.authorizations).singleElement().asString().contains("Credential=" + MockCloud.SESSION_KEY + "/");
+  }
+
+  @Test
+  void aBucketThatRefusesDeletionsGetsEachBackup() throws IOException {
+    cloud.refusesDeletions = true;
+
+    try (var archive = archive("mock")) {
+      for (var name : List.of("one", "two", "three")) {
+        backUp(archive, name);
+        assertThat(archive.sweep(0)).as("no lease of a backup is left in force").isTrue();
+      }
+
+      assertThatThrownBy(() -> archive.retain("c", 1, 1)).hasMessageContaining("403");
+      assertThat(archive.list()).hasSize(3);
+    }
+  }
+
+  @Test
+  void aDownloadOutlastsAnOutageAndTheNextOneContinuesAfterALongOne() throws IOException {
+    var content = new byte[2 * PieceUpload.PIECE_BYTES + 1];
+    new SplittableRandom(1).nextBytes(content);
+    var file = Files.write(files.resolve("7.sst"), content);
+    var last = "pieces/" + NODE + "/" + BackupArchive.hash(new byte[] {content[content.length - 1]});
+
+    try (var archive = archive("mock")) {
+      var manifest = backUp(archive, "night");
+      cloud.isUnavailable = last::equals;
+      var brief = new BackupArchive("s3://bucket", new RetryingTarget(archive.target, 0, warning -> {}));
+      assertThatThrownBy(() -> BackupDownload.of(brief, manifest, scratch, warning -> {}))
+          .hasMessageContainingAll("503", "continues the download");
+      cloud.sent.clear();
+
+      var patient = archive.retrying(warning -> cloud.isUnavailable = name -> false);
+      try (var download = BackupDownload.of(patient, manifest, scratch, warning -> {})) {
+        assertThat(Files.mismatch(download.copies().getFirst().resolve("7.sst"), file)).isEqualTo(-1);
+      }
+
+      assertThat(cloud.sent).containsExactly("pieces/" + NODE + "/" + manifest.copies().getFirst().index(), last);
+      assertThat(scratch).isEmptyDirectory();
+    }
+  }
+}
