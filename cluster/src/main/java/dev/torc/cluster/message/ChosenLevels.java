@@ -25,6 +25,11 @@ public record ChosenLevels(Optional<Level> read, Optional<Level> write, boolean 
 
   public boolean isMajority() { return equals(MAJORITY); }
 
+  /** For two commands of one connection in one request. */
+  public ChosenLevels and(ChosenLevels other) {
+    return other.isMajority() || !(isMajority() || isBlind) ? this : other;
+  }
+
   public boolean isWeak(int slot) {
     return (weakBuckets >>> (slot % Long.SIZE) & 1) != 0;
   }

@@ -347,8 +347,13 @@ public sealed interface Request {
    * Deletes every key that exists during the whole operation.
    *
    * @param database or {@link StoreStep#EVERY_DATABASE}
+   * @param pattern all keys of the database match it, so the replicas of other keys are not needed
    */
-  record Flush(int database, ChosenLevels levels) implements Request {}
+  record Flush(int database, ChosenLevels levels, Optional<Glob> pattern) implements Request {
+    public Flush(int database, ChosenLevels levels) {
+      this(database, levels, Optional.empty());
+    }
+  }
 
   /**
    * The operator accepts what these slots (ascending) have lost. The outcome is {@link Outcome.Counted}: how many nodes

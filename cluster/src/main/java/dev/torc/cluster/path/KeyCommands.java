@@ -18,6 +18,7 @@ import dev.torc.commands.program.Program;
 import dev.torc.commands.run.CommandLimits;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KeyspaceCommand;
@@ -100,8 +101,9 @@ public final class KeyCommands {
     var chosen = requests.requirements().mayExceedMajority(by.levels()) && Paths.isBlind(command, call.words())
         ? by.levels().blind()
         : by.levels();
+    boolean usesAnyKey = command instanceof CollectionCommand.Sort sort && sort.sorting().hasReferences();
     var work = new ProgramWork(new Program.Words(call.words()), keys, Collections.emptyMap(), command.onlyReads(),
-        requests.orderedLevels(chosen, keys, command.onlyReads(), false));
+        usesAnyKey, requests.orderedLevels(chosen, keys, command.onlyReads(), usesAnyKey));
     if (BlockingCommand.waits(command)) {
       waits.begin(call, work);
       return;
@@ -135,7 +137,7 @@ public final class KeyCommands {
   /** A script, a transaction or WATCH. */
   public ProgramWork work(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
       ConnectionTerms by) {
-    return new ProgramWork(program, keys, texts, onlyReads,
+    return new ProgramWork(program, keys, texts, onlyReads, !texts.isEmpty(),
         requests.orderedLevels(by.levels(), keys, onlyReads, !(program instanceof Program.Watch)));
   }
 

@@ -189,7 +189,8 @@ public final class KeyspaceCommands {
       } else if (type.isEmpty() || keys.isEmpty()) {
         then.accept(keys.stream());
       } else {
-        ofType(type.get(), keys, by, reply, then);
+        var level = Level.ALL.equals(page.level()) ? Level.ALL : Level.SLOPPY;
+        ofType(type.get(), keys, by.withLevels(Optional.of(level), by.write()), reply, then);
       }
     });
   }

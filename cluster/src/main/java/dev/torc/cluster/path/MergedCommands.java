@@ -59,7 +59,7 @@ final class MergedCommands {
   /** A write of one key needs no more replicas for its reads than for its writes. */
   private Terms levelOfReads(Key key, Command command, ConnectionTerms by) {
     var requirement = requests.requirement(key.bytes(), by);
-    if (command.access() == Access.READ || command.keys().size() > 1) {
+    if (command.onlyReads() || !command.keys().equals(List.of(key.bytes()))) {
       return requirement.read();
     }
     var terms = requirement.write();

@@ -201,10 +201,13 @@ public final class Session {
     put(KeyId.of(key), context, isQuorum(level, replicas), isWhole(key), !level.countsHints());
   }
 
-  /** @param version after the ordered command, which has asked a majority */
+  /** @param version after the ordered command. It covers what the client had seen before, unless that was reaped */
   public void onChanged(Key key, VersionVector version, int replicas) {
-    put(KeyId.of(key), Context.of(version), true, isWhole(key) || meetsBucket(Level.STRONG, key, replicas),
-        true);
+    var id = KeyId.of(key);
+    var seen = new Seen(Context.of(version), true, isWhole(key) || meetsBucket(Level.STRONG, key, replicas), true,
+        elements(id));
+    keys.remove(id);
+    put(id, seen);
   }
 
   /** A quorum of any key's replicas may hold a write of the client, whose version is not known. */
@@ -214,7 +217,7 @@ public final class Session {
   }
 
   /** Whether the entry contains all that the client has seen of the key. */
-  private boolean isWhole(Key key) {
+  public boolean isWhole(Key key) {
     var seen = keys.get(KeyId.of(key));
     return seen == null ? !has(quorumBuckets, key) : seen.isWhole;
   }
@@ -238,23 +241,32 @@ public final class Session {
     greatestHlc = Math.max(greatestHlc, other.greatestHlc);
     other.keys.forEach((id, seen) -> {
       var mine = keys.get(id);
-      put(id, new Seen(seen.context, seen.isOnQuorum && (mine == null || mine.isOnQuorum),
+      add(id, new Seen(seen.context, seen.isOnQuorum && (mine == null || mine.isOnQuorum),
           seen.isWhole && (mine == null ? (fallenHere & id.bucket()) == 0 : mine.isWhole),
           seen.isOnReplica && (mine == null || mine.isOnReplica), proofs.get(id)));
     });
+    evict();
   }
 
   private void put(KeyId id, Context context, boolean isOnQuorum, boolean isWhole, boolean isOnReplica) {
     put(id, new Seen(context, isOnQuorum, isWhole, isOnReplica, elements(id)));
   }
 
-  /** The context is added to the earlier one. */
   void put(KeyId id, Seen seen) {
+    add(id, seen);
+    evict();
+  }
+
+  /** The context is added to the earlier one. */
+  private void add(KeyId id, Seen seen) {
     var before = keys.get(id);
     var all = before == null ? seen.context : merged(before.context, seen.context);
     keys.put(id, new Seen(all, seen.isOnQuorum, seen.isWhole, seen.isOnReplica, seen.elements));
     greatestHlc = Math.max(greatestHlc, seen.context.greatestHlc());
-    if (keys.size() > maxKeys) {
+  }
+
+  private void evict() {
+    while (keys.size() > maxKeys) {
       var eldest = keys.pollFirstEntry();
       forget(eldest.getKey(), eldest.getValue().isAllOnQuorum());
     }

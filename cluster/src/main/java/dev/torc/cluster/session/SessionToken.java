@@ -2,6 +2,7 @@ package dev.torc.cluster.session;
 
 import dev.torc.cluster.message.ElementProof;
 import dev.torc.cluster.message.Format;
+import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.wire.bytes.SealedText;
@@ -11,7 +12,7 @@ import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.protocol.binary.MalformedException;
 import java.util.ArrayList;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * A session as text. A client takes it to another connection, possibly on another node. It is a {@link SealedText} of
@@ -20,7 +21,7 @@ import java.util.Optional;
  * <pre>
  * made (8, wall ms) greatest hlc (8) buckets (8) weak buckets (8) count key … proof …
  * key = place (8) check (4) on quorum (1) whole (1) on replica (1) context
- * proof = flags (1) [holder (8)] [fingerprint (8)]
+ * proof = flags (1) [count holder (8) …] [fingerprint (8)]
  * </pre>
  *
  * The most recently used keys come first. The keys that do not fit are represented by their buckets. From format 5 on,
@@ -30,13 +31,14 @@ public final class SessionToken {
   public static final int MAX_CHARS = 8 * 1024;
   private static final int MAX_BODY_BYTES = MAX_CHARS / 4 * 3 - 64;
   private static final int KEY_BYTES = 16;
-  private static final int MAX_PROOF_BYTES = 17;
+  private static final int MAX_PROOF_BYTES = 10 + Long.BYTES * Terms.MAX_REPLICAS;
 
   /** The flags of a proof. */
   private static final int NEEDED = 1;
   private static final int ON_QUORUM = 2;
-  private static final int WITH_HOLDER = 4;
-  private static final int WITH_FINGERPRINT = 8;
+  private static final int WITH_HOLDERS = 4;
+  private static final int WITH_MAJORITY = 8;
+  private static final int WITH_FINGERPRINT = 16;
 
   private SessionToken() {}
 
@@ -78,8 +80,11 @@ public final class SessionToken {
 
   private static void write(ElementProof proof, ByteWriter out) {
     out.u8((proof.isNeeded() ? NEEDED : 0) | (proof.isOnQuorum() ? ON_QUORUM : 0)
-        | (proof.holder().isPresent() ? WITH_HOLDER : 0) | (proof.fingerprint() != 0 ? WITH_FINGERPRINT : 0));
-    proof.holder().ifPresent(holder -> out.i64(holder.value()));
+        | (proof.holders().isEmpty() ? 0 : WITH_HOLDERS) | (proof.withMajority() ? WITH_MAJORITY : 0)
+        | (proof.fingerprint() != 0 ? WITH_FINGERPRINT : 0));
+    if (!proof.holders().isEmpty()) {
+      out.all(proof.holders(), (holder, to) -> to.i64(holder.value()));
+    }
     if (proof.fingerprint() != 0) {
       out.i64(proof.fingerprint());
     }
@@ -87,8 +92,12 @@ public final class SessionToken {
 
   private static ElementProof readProof(ByteReader in) {
     int flags = in.below(2 * WITH_FINGERPRINT);
-    var holder = (flags & WITH_HOLDER) == 0 ? Optional.<NodeId>empty() : Optional.of(new NodeId(in.i64()));
-    return new ElementProof((flags & NEEDED) != 0, holder, (flags & WITH_FINGERPRINT) == 0 ? 0 : in.i64(),
+    var holders = (flags & WITH_HOLDERS) == 0 ? List.<NodeId>of() : in.all(Long.BYTES, from -> new NodeId(from.i64()));
+    if (holders.size() > Terms.MAX_REPLICAS) {
+      throw new MalformedException("a proof with " + holders.size() + " holders");
+    }
+    return new ElementProof((flags & NEEDED) != 0, holders, (flags & WITH_MAJORITY) != 0,
+        (flags & WITH_FINGERPRINT) == 0 ? 0 : in.i64(),
         (flags & ON_QUORUM) != 0);
   }
 

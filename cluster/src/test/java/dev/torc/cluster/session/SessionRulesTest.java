@@ -75,6 +75,26 @@ class SessionRulesTest {
     }
   }
 
+  @Test
+  void anOrderedWriteReplacesAContextThatWasReaped() {
+    rules.learn(SLOPPY, new Outcome.Written(DOT, false, SEEN, 2));
+    var again = VersionVector.of(new Dot(2, 900));
+    rules.learn(new Request.Ordered(List.of(KEY), Bytes.EMPTY, ChosenLevels.MAJORITY, 0, false, true),
+        new Outcome.Executed(Bytes.EMPTY, List.of(new Outcome.Executed.Version(KEY, again, true)), true, 2));
+    assertThat(session.seen(KEY)).isEqualTo(Context.of(again));
+  }
+
+  @Test
+  void aJoinKeepsTheLaterContextOfAKeyThatItEvicts() {
+    var small = new Session(1);
+    var later = VersionVector.of(new Dot(1, 9));
+    small.onRead(KEY, later, Level.QUORUM, 3);
+    session.onRead(OTHER, SEEN.version(), Level.QUORUM, 3);
+    session.onRead(KEY, SEEN.version(), Level.QUORUM, 3);
+    small.join(session);
+    assertThat(small.seen(KEY)).isEqualTo(Context.of(later));
+  }
+
   private static Outcome found(StoredRecord record, int replicas) {
     return new Outcome.Found(record, replicas, Outcome.Found.UNKNOWN_AGE);
   }

@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 
 /** Packs the keys of a long script into pieces, each of which a replica handles in a few milliseconds. */
 public final class PieceWriter {
@@ -26,7 +26,7 @@ public final class PieceWriter {
   private static final int PIECE_UNITS = 256;
   private static final int UNITS_OF_A_WRITE = 6;
 
-  private final Function<Key, Place> placed;
+  private final BiFunction<Key, Boolean, Place> placed;
   private final int anchor;
   private final Map<Place, Open> byPlace = new LinkedHashMap<>();
   private final Map<List<NodeId>, Open> byReplicas = new LinkedHashMap<>();
@@ -66,8 +66,8 @@ public final class PieceWriter {
     }
   }
 
-  /** @param placed is called on the thread of the script */
-  public PieceWriter(Function<Key, Place> placed, int anchor) {
+  /** @param placed gets each key, and whether it is written, on the thread of the script */
+  public PieceWriter(BiFunction<Key, Boolean, Place> placed, int anchor) {
     this.placed = placed;
     this.anchor = anchor;
   }
@@ -78,7 +78,7 @@ public final class PieceWriter {
     if (!keys.contains(hash)) {
       keys = keys.with(hash);
       states = states.with(state(hash, copy));
-      open(copy.key).add(new KeyPart(copy.key, copy.fingerprint, anchor, StoredRecord.EMPTY));
+      open(copy.key, false).add(new KeyPart(copy.key, copy.fingerprint, anchor, StoredRecord.EMPTY));
     }
   }
 
@@ -102,13 +102,13 @@ public final class PieceWriter {
           && UNITS_OF_A_WRITE * (to - from) < PIECE_UNITS; to++) {
         size += elements.get(to).id().size() + elements.get(to).record().valueBytes();
       }
-      open(key.key()).add(
+      open(key.key(), !key.writes().isEmpty()).add(
           new KeyPart(key.key(), key.fingerprint(), anchor, key.writes().withElements(elements.subList(from, to))));
     } while (to < elements.size());
   }
 
-  private Open open(Key key) {
-    return byPlace.computeIfAbsent(placed.apply(key),
+  private Open open(Key key, boolean isWritten) {
+    return byPlace.computeIfAbsent(placed.apply(key, isWritten),
         place -> byReplicas.computeIfAbsent(place.nodes().nodes().stream().sorted().toList(), Open::new));
   }
 

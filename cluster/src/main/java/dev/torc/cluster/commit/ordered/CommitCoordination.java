@@ -119,7 +119,7 @@ final class CommitCoordination extends Coordination {
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
     if (isDecided) {
-      if (answer instanceof BatchAnswer.Conflicting) {
+      if (answer instanceof BatchAnswer.Yes) {
         votes.onAnswer(replica, answer);
       }
       if (answer instanceof StoreAnswer.Confirmed && unconfirmed.remove(replica) && draft.awaitsLevel()) {

@@ -8,6 +8,7 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
+import dev.torc.cluster.requirement.Requirement;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
@@ -68,6 +69,44 @@ public final class ContendedWrites {
     }
   }
 
+  /** The batch is on a majority. A write with a higher level is answered when a read has brought it there. */
+  private static void answer(Waiting it, Outcome outcome, EventContext context) {
+    var level = it.write.level();
+    int owners = context.ring().preferenceList(it.write.key().slot(), it.write.terms().replicas()).owners();
+    if (outcome instanceof Outcome.Written written
+        && (level.isLocal() || !Level.QUORUM.equals(Requirement.atLeastMajority(level, owners)))) {
+      context.open(new AtLevel(it, written));
+    } else {
+      context.reply(it.target, outcome);
+    }
+  }
+
+  private static final class AtLevel extends CompositeCoordination {
+    private final Request.Write write;
+    private final Outcome.Written written;
+
+    private AtLevel(Waiting waiting, Outcome.Written written) {
+      super(waiting.target);
+      this.write = waiting.write;
+      this.written = written;
+    }
+
+    @Override
+    public void start(EventContext context) {
+      var read = write.readAt(write.level());
+      context.open(read.with(read.bound().covering(written.context(), 0)), new ReplyTarget.Part(this));
+    }
+
+    @Override
+    public void onPart(Outcome outcome, EventContext context) {
+      finish(outcome instanceof Outcome.Found found
+          ? new Outcome.Written(written.dot(), written.existed(), written.context(), found.replicas())
+          : new Outcome.Uncertain(
+              "the write is applied on a majority, but level " + write.level() + " was not reached"),
+          context);
+    }
+  }
+
   private final class Line extends CompositeCoordination {
     private final Key key;
     private final Terms terms;
@@ -99,7 +138,7 @@ public final class ContendedWrites {
         lines.remove(key);
         context.end(this);
       }
-      answered.forEach(it -> context.reply(it.target, outcome));
+      answered.forEach(it -> answer(it, outcome, context));
       if (!sent.isEmpty()) {
         var last = sent.getLast().write;
         context.open(last.ordered(), new ReplyTarget.Part(this));
@@ -113,7 +152,7 @@ public final class ContendedWrites {
       if (outcome instanceof Outcome.Refused) {
         waiting.addAll(0, sent);
       } else {
-        sent.forEach(it -> context.reply(it.target, outcome));
+        sent.forEach(it -> answer(it, outcome, context));
       }
       waiting.forEach(it -> context.openHere(it.write, it.target));
     }

@@ -156,6 +156,10 @@ final class Draft {
       }
       if (job.id().hasLevel() && !isMerged(job.id(), votes, context)) {
         job.id().onApplied();
+        if (!pieces.isEmpty()) {
+          // No further replica confirms a batch in pieces.
+          job.id().missLevel(context);
+        }
         continue;
       }
       var versions = new ArrayList<Outcome.Executed.Version>();
@@ -178,7 +182,7 @@ final class Draft {
   /** Whether the replicas of its levels have merged the writes. */
   private boolean isMerged(Execution execution, Votes votes, EventContext context) {
     if (!pieces.isEmpty()) {
-      var level = execution.strictestLevel();
+      var level = execution.packedLevel;
       return places.stream().allMatch(place -> LevelCheck.isReached(level, place, votes::hasMerged, context.ring()));
     }
     return IntStream.range(0, parts.size())
@@ -197,9 +201,9 @@ final class Draft {
     for (int i = 0; i < parts.size(); i++) {
       var part = parts.get(i);
       var level = execution.writeLevels.get(part.key());
-      Predicate<NodeId> isEqual = part.isWritten()
-          ? node -> votes.hasMerged(node) && !votes.differing.contains(node)
-          : votes::isYes;
+      // A written string has replaced all that the replica may lack.
+      Predicate<NodeId> isEqual = node -> (!part.isWritten() || votes.hasMerged(node))
+          && (votes.isYes(node) || (part.isWritten() && part.writes().collectionType().isEmpty()));
       if (level != null && (part.isWritten() || declared.contains(part.key()))
           && !LevelCheck.isReached(level, placeOf.get(i), isEqual, context.ring())) {
         unequal.put(part.key(), level);

@@ -284,8 +284,9 @@ public final class Executor {
   private Round<Execution> roundAside(Execution script, EventContext context) {
     var levels = KeyLevels.of(script.request, context);
     var declared = new LinkedHashSet<>(script.keys);
-    var pieces = Optional.of(new PieceWriter(key -> {
-      script.packedLevel = script.packedLevel.and(levels.write(key))
+    script.packedLevel = CommitLevel.MAJORITY;
+    var pieces = Optional.of(new PieceWriter((key, isWritten) -> {
+      script.packedLevel = script.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
           .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
       return place(key, levels.requirements().replicas(key), levels.ring());
     }, script.request.anchor())).filter(any -> context.format() > Format.THIRD);
@@ -505,7 +506,7 @@ public final class Executor {
       }
       for (var place : group.packed().quorums()) {
         refusal = refusal
-            .or(() -> LevelCheck.unreachable(place, CommitLevel.MAJORITY, job.id().request.onlyReads(), context));
+            .or(() -> LevelCheck.unreachable(place, job.id().packedLevel, job.id().request.onlyReads(), context));
       }
       refusal.ifPresent(refused -> job.id().refuse(refused, context));
       any |= refusal.isPresent();

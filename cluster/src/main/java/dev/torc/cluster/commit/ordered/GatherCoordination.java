@@ -14,13 +14,16 @@ import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
+import dev.torc.cluster.storage.element.Summary;
 import dev.torc.protocol.command.option.Level;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Brings what some replicas hold of a key to those that a request will use. It compares their fingerprints, and has a
@@ -34,6 +37,8 @@ import java.util.TreeSet;
  * </ul>
  */
 public final class GatherCoordination extends Coordination {
+  private static final int MAX_LOOKS = 48;
+
   private final Key key;
 
   /** Empty if one replica is enough. */
@@ -45,9 +50,17 @@ public final class GatherCoordination extends Coordination {
   private final ElementProof seen;
   private final Executor executor;
   private final Map<NodeId, Long> fingerprints = new LinkedHashMap<>();
+
+  /** The replicas that have had each fingerprint since the start. Each of them held all that it had at the start. */
+  private final Map<Long, Set<NodeId>> equal = new LinkedHashMap<>();
   private final Set<NodeId> catchingUp = new TreeSet<>();
   private final Set<NodeId> asked = new TreeSet<>();
   private Place place;
+  private long startedMillis;
+
+  /** Whether a repair would read many elements. */
+  private boolean isLarge;
+  private int looks;
 
   /** The replicas that may become the holder, the best first. */
   private List<NodeId> candidates;
@@ -79,9 +92,10 @@ public final class GatherCoordination extends Coordination {
   @Override
   public void start(EventContext context) {
     place = executor.place(key, context);
+    startedMillis = context.now().steadyMillis();
     var order = ReplicaOrder.of(place.nodes().owned(), counting, context);
-    if (order.indexOf(context.self()) != 0 && seen.holder().filter(it -> !context.isSlow(it)).isPresent()) {
-      order = order.from(seen.holder().get());
+    if (order.indexOf(context.self()) != 0 && !seen.holders().isEmpty() && !context.isSlow(seen.holders().getFirst())) {
+      order = order.from(seen.holders().getFirst());
     }
     candidates = order.nodes().subList(0, order.live());
     if (level.isPresent() || candidates.isEmpty()) {
@@ -108,7 +122,7 @@ public final class GatherCoordination extends Coordination {
   /** A majority holds a committed batch only after its locks. A single holder has the session's writes merged. */
   @Override
   public long lockPatienceMillis(EventContext context) {
-    boolean isAtHolder = asked.size() == 1 && seen.holder().filter(asked::contains).isPresent();
+    boolean isAtHolder = asked.size() == 1 && !seen.withMajority() && seen.holders().equals(List.copyOf(asked));
     return level.isEmpty() && (!seen.isNeeded() || isAtHolder) ? 0 : Long.MAX_VALUE;
   }
 
@@ -125,16 +139,31 @@ public final class GatherCoordination extends Coordination {
       ask(replica, context);
       return;
     }
-    if (answer.content() instanceof StoreAnswer.Seen it) {
-      fingerprints.put(replica, it.summary().fingerprint(key, it.record()));
-      catchingUp.addAll(answer instanceof StoreAnswer.CatchingUp && place.nodes().isOwner(replica)
-          ? List.of(replica)
-          : List.of());
-    }
-    if (!isEnough(context)) {
+    if (!(answer.content() instanceof StoreAnswer.Seen it)) {
       askRest(context);
-    } else if (fingerprints.values().stream().distinct().count() == 1) {
-      conclude(fingerprints.values().iterator().next(), context);
+      return;
+    }
+    long fingerprint = it.summary().fingerprint(key, it.record());
+    fingerprints.put(replica, fingerprint);
+    equal.computeIfAbsent(fingerprint, any -> new TreeSet<>()).add(replica);
+    isLarge |= it.summary().count() > Summary.FEW;
+    if (answer instanceof StoreAnswer.CatchingUp && place.nodes().isOwner(replica)) {
+      catchingUp.add(replica);
+    }
+    if (isEnough(equal.get(fingerprint), context)) {
+      conclude(equal.get(fingerprint), fingerprint, context);
+    } else if (isEnough(fingerprints.keySet(), context)) {
+      onDifference(replica, context);
+    } else {
+      askRest(context);
+    }
+  }
+
+  /** Replicas of a busy key differ at most moments. So they are asked again for a while, before a long repair. */
+  private void onDifference(NodeId replica, EventContext context) {
+    if (isLarge && context.now().steadyMillis() - startedMillis < context.config().speculateAfterMillis()
+        && looks++ < MAX_LOOKS) {
+      (looks == 1 ? fingerprints.keySet() : List.of(replica)).forEach(node -> ask(node, context));
     } else {
       context.dropCalls(this);
       repair = new RepairCoordination(key, List.copyOf(fingerprints.keySet()), leftMillis(context), this::onRepaired);
@@ -157,37 +186,42 @@ public final class GatherCoordination extends Coordination {
         target()));
   }
 
-  private void onRepaired(Set<NodeId> equal, EventContext context) {
-    fingerprints.keySet().retainAll(equal);
-    if (context.isOpen(this) && isEnough(context)) {
-      conclude(0, context);
+  private void onRepaired(Set<NodeId> repaired, EventContext context) {
+    fingerprints.keySet().retainAll(repaired);
+    if (context.isOpen(this) && isEnough(repaired, context)) {
+      conclude(repaired, 0, context);
     } else if (context.isOpen(this)) {
       onTimeout(context);
     }
   }
 
-  private boolean isEnough(EventContext context) {
+  /** Whether the goal is reached if these replicas are equal. */
+  private boolean isEnough(Set<NodeId> replicas, EventContext context) {
+    var whole = whole(replicas);
+    boolean hasMajority = place.hasMajority(whole);
     boolean hasTarget = level.isPresent()
-        ? place.hasMajority(this::isWhole) && LevelCheck.isReached(level.get(), place, this::isWhole, context.ring())
-        : holder().isPresent();
-    return hasTarget && (!seen.isNeeded() || seen.holder().filter(this::isWhole).isPresent()
-        || (seen.fingerprint() != 0 && fingerprints.containsValue(seen.fingerprint()))
-        || (seen.isOnQuorum() && place.hasMajority(this::isWhole))
-        || place.nodes().nodes().stream().allMatch(this::isWhole));
+        ? hasMajority && LevelCheck.isReached(level.get(), place, whole, context.ring())
+        : holder(fingerprints.keySet()).filter(replicas::contains).isPresent();
+    boolean hasHolders = !seen.holders().isEmpty() && seen.holders().stream().allMatch(whole)
+        && (hasMajority || !seen.withMajority());
+    return hasTarget && (!seen.isNeeded() || hasHolders || (seen.isOnQuorum() && hasMajority)
+        || (seen.fingerprint() != 0
+            && !Collections.disjoint(replicas, equal.getOrDefault(seen.fingerprint(), Collections.emptySet())))
+        || place.nodes().nodes().stream().allMatch(whole));
   }
 
-  /** Whether the replica has answered with all that it has acknowledged. */
-  private boolean isWhole(NodeId replica) {
-    return fingerprints.containsKey(replica) && !catchingUp.contains(replica);
+  /** Those that have answered with all that they have acknowledged. */
+  private Predicate<NodeId> whole(Set<NodeId> replicas) {
+    return replica -> replicas.contains(replica) && !catchingUp.contains(replica);
   }
 
-  private Optional<NodeId> holder() {
-    return candidates.stream().filter(fingerprints::containsKey).findFirst();
+  private Optional<NodeId> holder(Set<NodeId> among) {
+    return candidates.stream().filter(among::contains).findFirst();
   }
 
-  private void conclude(long fingerprint, EventContext context) {
-    finish(new Outcome.Gathered(new ElementProof(true, holder(), fingerprint, place.hasMajority(this::isWhole))),
-        context);
+  private void conclude(Set<NodeId> replicas, long fingerprint, EventContext context) {
+    finish(new Outcome.Gathered(new ElementProof(true, holder(replicas).stream().toList(), false, fingerprint,
+        place.hasMajority(whole(replicas)))), context);
   }
 
   /** A repair goes on until its own end. */
@@ -197,7 +231,7 @@ public final class GatherCoordination extends Coordination {
     finish(seen.isNeeded()
         ? Refusals.noHolder()
         : Refusals.readAnswers(wanted, wanted.required(place.nodes().owners()),
-            (int) fingerprints.keySet().stream().filter(this::isWhole).count(), ""),
+            (int) fingerprints.keySet().stream().filter(whole(fingerprints.keySet())).count(), ""),
         context);
   }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Counts the keys of a database in some slots. One live replica of each slot counts its keys, so each key counts once.
@@ -43,7 +44,8 @@ public final class CountCoordination extends Coordination {
     var shares = new TreeMap<NodeId, List<SlotRange>>();
     var counts = context.requirements().replicaCounts(Optional.empty());
     for (var range : SlotRange.common(ranges, context.ring().ranges())) {
-      var holders = counts.stream().map(count -> context.ring().preferenceList(range.from(), count).owned())
+      var holders = Stream.concat(Stream.of(0), counts.stream())
+          .map(count -> context.ring().preferenceList(range.from(), count).owned())
           .min(Comparator.comparingInt(PreferenceList::size)).orElseThrow();
       var order = ReplicaOrder.of(holders, context);
       if (order.live() == 0) {

@@ -2,16 +2,20 @@ package dev.torc.cluster.coordination.keyspace;
 
 import dev.torc.cluster.coordination.operation.CompositeCoordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.coordination.operation.ReplicaOrder;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
+import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.requirement.Requirement;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SlotRange;
+import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import dev.torc.cluster.version.Content;
 import dev.torc.protocol.command.option.Level;
-import java.util.Optional;
+import java.util.List;
 
 /**
  * {@code FLUSHALL} and {@code FLUSHDB}: scans the cluster page by page and deletes each key by a tombstone, at a
@@ -24,6 +28,7 @@ public final class FlushCoordination extends CompositeCoordination {
   private final Request.Flush flush;
 
   private ScanPoint next = ScanPoint.START;
+  private List<Key> keys = List.of();
   private int deleting;
   /** The last failure; null if there was none. */
   private Outcome trouble;
@@ -38,14 +43,20 @@ public final class FlushCoordination extends CompositeCoordination {
 
   @Override
   public void start(EventContext context) {
-    var level = flush.levels().weakBuckets() != 0 ? Level.ALL : flush.levels().write().orElse(Level.QUORUM);
-    var page = new Request.Scan(flush.database(), SlotRange.ALL, next, PAGE, Optional.empty(), level);
+
+    var page = new Request.Scan(flush.database(), SlotRange.ALL, next, PAGE, flush.pattern(), listingLevel());
     context.open(new ScanCoordination(page, context.format() > Format.FOURTH, new ReplyTarget.Part(this)));
   }
 
+  private Level listingLevel() {
+    return flush.levels().weakBuckets() != 0 ? Level.ALL : flush.levels().write().orElse(Level.QUORUM);
+  }
+
+  /** @param place of the key in its page, for a read */
   @Override
-  public void onPart(Outcome outcome, EventContext context) {
+  public void onPart(int place, Outcome outcome, EventContext context) {
     switch (outcome) {
+      case Outcome.Found found -> delete(keys.get(place), context);
       case Outcome.Listed listed -> onPage(listed, context);
       case Outcome.Written written -> onDeleted(context);
       case Outcome.Refused refused -> onTrouble(refused, context);
@@ -56,16 +67,38 @@ public final class FlushCoordination extends CompositeCoordination {
 
   private void onPage(Outcome.Listed listed, EventContext context) {
     next = listed.next();
-    deleting = listed.keys().size();
-    for (var key : listed.keys()) {
-      var terms = context.requirements().of(key.bytes(), flush.levels()).write();
-      var level = Requirement.atLeastMajority(terms.level(),
-          context.ring().preferenceList(key.slot(), terms.replicas()).owners());
-      context.write(context.requirements().write(key, Content.TOMBSTONE, level), new ReplyTarget.Part(this));
+    keys = listed.keys();
+    deleting = keys.size();
+    for (int place = 0; place < listed.keys().size(); place++) {
+      var key = listed.keys().get(place);
+      var level = Requirement.atLeastMajority(listingLevel(), replicas(key, context).owners());
+      if (Level.QUORUM.equals(level)) {
+        delete(key, context);
+      } else {
+        // One replica may hold the key alone. A collection would stay beside a tombstone that has not seen it.
+        context.open(context.requirements().read(key, level, Selected.NONE).withoutValues(),
+            new ReplyTarget.Part(this, place));
+      }
     }
     if (listed.keys().isEmpty()) {
       goOn(context);
     }
+  }
+
+  /**
+   * A local level needs its own replicas and a majority. While all are live, a majority of each data centre is both.
+   */
+  private void delete(Key key, EventContext context) {
+    var asked = context.requirements().of(key.bytes(), flush.levels()).write().level();
+    var replicas = replicas(key, context);
+    var level = asked.isLocal() && ReplicaOrder.live(replicas, context) == replicas.size()
+        ? Level.EACH_QUORUM
+        : Requirement.atLeastMajority(asked, replicas.owners());
+    context.write(context.requirements().write(key, Content.TOMBSTONE, level), new ReplyTarget.Part(this));
+  }
+
+  private static PreferenceList replicas(Key key, EventContext context) {
+    return context.ring().preferenceList(key.slot(), context.requirements().replicas(key));
   }
 
   private void onDeleted(EventContext context) {

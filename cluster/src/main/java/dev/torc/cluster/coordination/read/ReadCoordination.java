@@ -264,9 +264,13 @@ public final class ReadCoordination extends Coordination {
         : order.untilLateMillis(fetching, asked, waited, context);
   }
 
+  /** With an even N, a read of half of the replicas meets each majority. So it waits while all of them are live. */
   @Override
   public long lockPatienceMillis(EventContext context) {
-    return lockPatienceMillis(read.level(), replicas, context);
+    boolean isHalf = !read.level().isLocal() && 2 * answers.required() == replicas.owners();
+    return isHalf && order.live() == order.size()
+        ? Long.MAX_VALUE
+        : lockPatienceMillis(read.level(), replicas, context);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.message.ChosenLevels;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
@@ -141,7 +142,8 @@ public final class Line extends CommandScope {
     /** A request has one choice of levels, and teaches one session. */
     @SuppressWarnings("ReferenceEquality")
     private boolean goesWith(Place first) {
-      return !goesAlone && !first.goesAlone && work.levels().equals(first.work.levels())
+      return !goesAlone && !first.goesAlone && by.readLevel().equals(first.by.readLevel())
+          && by.write().equals(first.by.write())
           && by.writes() == first.by.writes() && by.session().equals(first.by.session());
     }
 
@@ -235,14 +237,16 @@ public final class Line extends CommandScope {
     var keys = new LinkedHashSet<Key>();
     var texts = new TreeMap<String, Bytes>();
     boolean onlyReads = true;
-    boolean callsScripts = false;
+    boolean usesAnyKey = false;
+    var levels = ChosenLevels.MAJORITY;
     for (var place : sent) {
       place.isSent = true;
       place.command.onSent();
       programs.add(place.program());
       keys.addAll(place.work.keys());
       onlyReads &= place.work.onlyReads();
-      callsScripts |= place.work.callsScripts();
+      usesAnyKey |= place.work.usesAnyKey();
+      levels = levels.and(place.work.levels());
       if (sendsTexts) {
         texts.putAll(place.work.texts());
       }
@@ -257,7 +261,7 @@ public final class Line extends CommandScope {
         sent.size() > 1 ? awaited(keys) : List.of(),
         readers.stream().map(StreamReaders.Remote::name).distinct().toList());
     sender.requests.ask(new Request.Ordered(List.copyOf(keys), request.encoded(),
-        sent.getFirst().work.levels(), 0, onlyReads, by.session().isPresent()), callsScripts, by,
+        levels, 0, onlyReads, by.session().isPresent()), usesAnyKey, by,
         outcome -> onOutcome(sent, outcome));
   }
 

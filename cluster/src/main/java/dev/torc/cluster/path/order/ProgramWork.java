@@ -15,17 +15,17 @@ import java.util.Map;
  * @param keys the declared ones
  * @param texts of the scripts and libraries that it calls, by their SHA-1
  * @param onlyReads whether it certainly writes nothing but what has expired
+ * @param usesAnyKey whether it may use keys that it has not declared
  * @param levels {@link ChosenLevels#MAJORITY}, unless a key may need more replicas
  */
 public record ProgramWork(Program.Work program, List<Key> keys, Map<String, Bytes> texts, boolean onlyReads,
-    ChosenLevels levels) {
+    boolean usesAnyKey, ChosenLevels levels) {
   /** Another program of the same command. */
   public ProgramWork with(Program.Work other) {
-    return new ProgramWork(other, keys, texts, onlyReads, levels);
+    return new ProgramWork(other, keys, texts, onlyReads, usesAnyKey, levels);
   }
 
-  /** Whether it may use keys that it has not declared. */
-  boolean callsScripts() {
+  private boolean callsScripts() {
     return !texts.isEmpty();
   }
 

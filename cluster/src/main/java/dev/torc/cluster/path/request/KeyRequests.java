@@ -119,7 +119,7 @@ public final class KeyRequests {
   public ChosenLevels orderedLevels(ChosenLevels chosen, List<Key> keys, boolean onlyReads, boolean usesAnyKey) {
     boolean exceeds = requirements.mayExceedMajority(chosen)
         && (usesAnyKey || keys.stream().anyMatch(key -> exceedsMajority(key, chosen, onlyReads)));
-    return !exceeds ? ChosenLevels.MAJORITY : onlyReads ? chosen.withWrite(Level.QUORUM) : chosen;
+    return exceeds ? chosen : ChosenLevels.MAJORITY;
   }
 
   private boolean exceedsMajority(Key key, ChosenLevels chosen, boolean onlyReads) {
@@ -241,10 +241,10 @@ public final class KeyRequests {
     return new Causality(after, by.session().map(session -> session.seen(key)).orElse(Context.NOTHING), latestOnly);
   }
 
-  /** An increment of a counter that merges. It adds to what its session has seen, unless that may be reaped. */
+  /** An increment of a counter that merges. It adds to what its session has seen. */
   public Request add(Bytes name, long number, ConnectionTerms by) {
     var key = by.key(name);
-    var causality = by.session().map(session -> session.seen(key)).filter(seen -> !mayBeReaped(seen))
+    var causality = by.session().map(session -> session.seen(key))
         .map(seen -> new Causality(Optional.empty(), seen, false)).orElse(Causality.BLIND);
     return new Request.Write(key, Content.adding(number), false, causality, requirement(name, by).write(), by.line());
   }
@@ -399,7 +399,11 @@ public final class KeyRequests {
     } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Swap swap && swapped.isDone()) {
       writes.wrote(swap.key(), swapped.context().version().greatest(),
           Level.QUORUM.required(replicas(requirements.of(swap.key().bytes(), swap.levels()).write())));
-    } else if (request instanceof Request.Flush || request instanceof Request.Publish) {
+    } else if (outcome instanceof Outcome.Swapped swapped && request instanceof Request.Publish publish
+        && swapped.isDone()) {
+      writes.wrote(publish.to(), swapped.context().version().greatest(),
+          Level.QUORUM.required(replicas(requirements.of(publish.to().bytes(), publish.levels()).write())));
+    } else if (request instanceof Request.Flush) {
       writes.wroteMany(Level.QUORUM.required(Math.min(ring.get().replicas(), members())));
     }
   }

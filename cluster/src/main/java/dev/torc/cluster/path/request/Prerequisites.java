@@ -11,6 +11,7 @@ import dev.torc.cluster.session.Session;
 import dev.torc.cluster.session.SessionRules;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.time.Hlc;
+import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Context;
 import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.version.VersionVector;
@@ -29,7 +30,7 @@ import java.util.function.Consumer;
  * <ul>
  * <li>An <b>ordered</b> one asks a majority. So reads and gatherings first bring the client's writes there.
  * <li>One on <b>elements</b> needs an {@link ElementProof}. Below a majority it runs at a replica that holds them all.
- * <li>A plain <b>deletion</b> answers whether the key existed, so a read comes first.
+ * <li>A plain <b>deletion or increment</b> depends on what the key holds, so a read may come first.
  * </ul>
  */
 final class Prerequisites {
@@ -42,16 +43,20 @@ final class Prerequisites {
   /** Whether {@link #ask} may do more than send the request. */
   boolean concern(Request request, ConnectionTerms by) {
     return covered(request).isPresent() || (by.session().isPresent() && isOnElements(request))
-        || deletesSeenKey(request, by)
+        || needsRead(request, by)
         || ((by.session().isPresent() || by.writes().hasWeak()) && !readKeys(request).isEmpty());
   }
 
   /** @param usesAnyKey whether the request may use keys that it does not name */
   void ask(Request request, boolean usesAnyKey, ConnectionTerms by, Consumer<Outcome> then) {
-    if (by.session().isPresent() && isOnElements(request)) {
+    if (request instanceof Request.WriteElements write && write.bound().provesReaped() > 0) {
+      readFirst(write.key(), write.terms(), by, then, found -> onElements(
+          write.with(write.terms(), requests.read(write.key(), write.terms(), Selected.NONE, by).bound()),
+          by.session().orElseThrow(), by, then));
+    } else if (by.session().isPresent() && isOnElements(request)) {
       onElements(request, by.session().get(), by, then);
-    } else if (deletesSeenKey(request, by)) {
-      delete((Request.Write) request, by, then);
+    } else if (needsRead(request, by)) {
+      writeAfterRead((Request.Write) request, by, then);
     } else if (by.session().isPresent() || by.writes().hasWeak()) {
       new ToMajority(readKeys(request), by, then,
           () -> askCovering(usesAnyKey ? withWeakBuckets(request, by) : request, usesAnyKey, by, then))
@@ -75,7 +80,8 @@ final class Prerequisites {
     long buckets = by.session().map(Session::bucketsBeyondQuorum).orElse(0L);
     return switch (request) {
       case Request.Ordered it when buckets != 0 -> it.with(it.levels().withWeak(buckets));
-      case Request.Flush it when buckets != 0 -> new Request.Flush(it.database(), it.levels().withWeak(buckets));
+      case Request.Flush it when buckets != 0 ->
+        new Request.Flush(it.database(), it.levels().withWeak(buckets), it.pattern());
       default -> request;
     };
   }
@@ -191,23 +197,41 @@ final class Prerequisites {
         (outcome, place) -> (OutcomeReplies.isError(outcome) ? failed : then).accept(outcome), () -> {});
   }
 
-  // ---- A plain deletion in a session.
+  // ---- A plain deletion or increment in a session.
 
-  private static boolean deletesSeenKey(Request request, ConnectionTerms by) {
-    return by.session().isPresent() && request instanceof Request.Write write && write.content().isTombstone()
-        && !Level.STRONG.equals(write.level()) && !write.causality().seen().isNothing();
+  /**
+   * The replica that stamps a deletion may lack the key, and would say that it did not exist. An increment waits for
+   * what the session has seen, so that must be known exactly, and must not be reaped.
+   */
+  private boolean needsRead(Request request, ConnectionTerms by) {
+    if (by.session().isEmpty() || !(request instanceof Request.Write write) || Level.STRONG.equals(write.level())) {
+      return false;
+    }
+    var seen = write.causality().seen();
+    boolean isDropped = !by.session().get().isWhole(write.key());
+    return write.content().isTombstone()
+        ? isDropped || !seen.isNothing()
+        : write.content().isIncrement() && (isDropped || (!seen.isNothing() && requests.mayBeReaped(seen)));
   }
 
-  /** The replica that stamps it may lack what the session has seen. So a read finds out whether the key exists. */
-  private void delete(Request.Write write, ConnectionTerms by, Consumer<Outcome> then) {
-    var terms = Level.ANY.equals(write.level()) ? write.terms().at(Level.ONE) : write.terms();
-    step(requests.read(write.key(), terms, Selected.NONE, by).withoutValues(), by,
-        error -> then.accept(OutcomeReplies.ofWrite(error)), found -> {
-          boolean existed = ValueReplies.latest((Outcome.Found) found, requests.loop()).isPresent();
-          requests.askNow(write, false, by, outcome -> then.accept(outcome instanceof Outcome.Written it
+  private void readFirst(Key key, Terms ofWrite, ConnectionTerms by, Consumer<Outcome> failed,
+      Consumer<Outcome> then) {
+    var terms = Level.ANY.equals(ofWrite.level()) ? ofWrite.at(Level.ONE) : ofWrite;
+    step(requests.read(key, terms, Selected.NONE, by).withoutValues(), by,
+        error -> failed.accept(OutcomeReplies.ofWrite(error)), then);
+  }
+
+  private void writeAfterRead(Request.Write write, ConnectionTerms by, Consumer<Outcome> then) {
+    readFirst(write.key(), write.terms(), by, then, found -> {
+      boolean existed = ValueReplies.latest((Outcome.Found) found, requests.loop()).isPresent();
+      var before = write.causality();
+      var causality = new Causality(before.context(), by.session().orElseThrow().seen(write.key()),
+          before.latestOnly(), before.untilMillis());
+      requests.askNow(new Request.Write(write.key(), write.content(), false, causality, write.terms(), write.line()),
+          false, by, outcome -> then.accept(outcome instanceof Outcome.Written it
               ? new Outcome.Written(it.dot(), existed, it.context(), it.replicas())
               : outcome));
-        });
+    });
   }
 
   // ---- Elements in a session.
@@ -251,19 +275,20 @@ final class Prerequisites {
       Consumer<Outcome> then) {
     var session = by.session().orElseThrow();
     var key = asked.key();
-    var pinned = with(request, asked.terms(), asked.bound().heldBy(held.holder().orElseThrow()));
+    var holder = held.holders().getFirst();
+    var pinned = with(request, asked.terms(), asked.bound().heldBy(holder));
     requests.askNow(pinned, false, by, outcome -> {
       if (OutcomeReplies.isError(outcome)) {
         then.accept(outcome);
         return;
       }
-      var onlyHolder = new ElementProof(true, held.holder(), 0, false);
+      var onlyHolder = ElementProof.heldBy(holder, 0, false);
       session.onElements(key, seen, onlyHolder);
-      var look = new Request.Gather(key, asked.terms(), new ElementProof(false, held.holder(), 0, false));
+      var look = new Request.Gather(key, asked.terms(), new ElementProof(false, held.holders(), false, 0, false));
       step(look, by, error -> then.accept(outcome), looked -> {
         var now = ((Outcome.Gathered) looked).held();
-        if (now.holder().equals(held.holder()) && now.fingerprint() != 0) {
-          session.onElements(key, onlyHolder, new ElementProof(true, now.holder(), now.fingerprint(),
+        if (now.holders().equals(held.holders()) && now.fingerprint() != 0) {
+          session.onElements(key, onlyHolder, ElementProof.heldBy(holder, now.fingerprint(),
               seen.isOnQuorum() && seen.fingerprint() == now.fingerprint()));
         }
         then.accept(outcome);

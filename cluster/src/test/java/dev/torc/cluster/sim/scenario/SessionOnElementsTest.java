@@ -82,6 +82,25 @@ class SessionOnElementsTest {
   }
 
   @Test
+  void joinedTokensNeedOnlyTheirHolders() {
+    at(0, "SADD a here");
+    var first = session;
+    session = new Session();
+    at(1, "SADD a there");
+    session.join(first);
+    isolate(2);
+    assertThat(at(0, "SCARD a")).containsExactly(":2");
+  }
+
+  @Test
+  void aStringInThePlaceOfACollectionNeedsNoHolder() {
+    at(2, "SADD a m");
+    schedule.pass(100);
+    isolate(2);
+    assertThat(schedule.call(schedule.connect(0).in(session), "SET a 1", "INCR a")).containsExactly("+OK", ":2");
+  }
+
+  @Test
   void aTokenForNodesOfFormatFourAsksAllReplicas() {
     at(0, "SADD a user");
     assertThat(resumed(Format.FOURTH).elements(Schedule.key("a"))).isEqualTo(ElementProof.of(false));

@@ -15,6 +15,7 @@ import dev.torc.cluster.version.Sibling;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.error.Errors;
+import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.script.ScriptException;
@@ -139,13 +140,15 @@ final class StoredScripts {
   }
 
   void flush(Consumer<RespValue> reply) {
-    requests.request(new Request.Flush(DATABASE, ChosenLevels.MAJORITY), flushed -> {
-      if (flushed instanceof Outcome.Flushed) {
-        mark(reply);
-      } else {
-        reply.accept(OutcomeReplies.error(flushed));
-      }
-    });
+    requests.request(
+        new Request.Flush(DATABASE, ChosenLevels.MAJORITY, Optional.of(Glob.of("[0-9a-f]".repeat(SHA_BYTES)))),
+        flushed -> {
+          if (flushed instanceof Outcome.Flushed) {
+            mark(reply);
+          } else {
+            reply.accept(OutcomeReplies.error(flushed));
+          }
+        });
   }
 
   /**
