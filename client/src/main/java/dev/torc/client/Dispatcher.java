@@ -411,7 +411,7 @@ final class Dispatcher implements KnownNode.Owner {
     if (call.safety != Safety.IDEMPOTENT || (call.id == null && !call.node.takesUntil())) {
       return call.words;
     }
-    long millis = (UNTIL_MILLIS + (UNTIL_MILLIS * call.bytes >> 20)) << Math.min(call.attempts - 1, MAX_DOUBLINGS);
+    long millis = (UNTIL_MILLIS + ((UNTIL_MILLIS * call.bytes) >> 20)) << Math.min(call.attempts - 1, MAX_DOUBLINGS);
     call.untilNanos = nowNanos + (millis + TICK_MILLIS) * MILLI;
     return withId(call, nowNanos, UNTIL, TorcCommand.word(call.node.wallMillis(nowNanos) + millis));
   }

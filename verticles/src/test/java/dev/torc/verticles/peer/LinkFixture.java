@@ -57,7 +57,8 @@ final class LinkFixture implements AutoCloseable {
     var limits = new CoordinatorConfig(timeoutMillis, timeoutMillis, 8192, 100, 5_000);
     var ring = Ring.of(List.of(new RingMember(RawPeer.ID, 0, 1, "z", "d")), 1);
     var coordinator = new Coordinator(SELF, limits, new HybridClock(0, 5_000), ring, new SplittableRandom(1));
-    memory = new NodeMemory(new ByteBudget(0), new ByteBudget(0), new ByteBudget(8 << 20), new ByteBudget(8 << 20),
+    memory = new NodeMemory(new ByteBudget(32 << 20), new ByteBudget(0), new ByteBudget(8 << 20),
+        new ByteBudget(8 << 20),
         new ValueSizes(0));
     turn = new LoopTurn(context);
     shell = new CoordinatorShell(coordinator, List.of(), context, turn, memory.sizes(), event -> {});
@@ -117,6 +118,11 @@ final class LinkFixture implements AutoCloseable {
   /** Waits until incomplete messages of peers hold memory, or until none does. */
   void awaitUnfinished(boolean any) {
     await(() -> memory.fromPeers().heldBytes() > 0 == any, "unfinished messages");
+  }
+
+  /** Waits until publishers would have to pause, or until they need not. */
+  void awaitPublishers(boolean pause) {
+    await(() -> memory.published().isBehind() == pause, "the publishers");
   }
 
   /** The outcomes of requests that start in one turn of the loop. */

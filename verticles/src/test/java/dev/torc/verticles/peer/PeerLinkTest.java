@@ -28,6 +28,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -121,6 +122,38 @@ class PeerLinkTest {
       assertThat(outcomes).noneMatch(outcome -> outcome.isDone());
       assertThat(outcomes.stream().map(outcome -> peer.receiveSingle().id()).toList()).isSorted()
           .doesNotHaveDuplicates();
+    }
+  }
+
+  private static PeerMessage.Notice message(int number, int bytes) {
+    return new PeerMessage.Notice(PeerMessage.Subject.CHANNEL, Bytes.of("c" + number), Bytes.of(new byte[bytes]));
+  }
+
+  @Test
+  void messagesWaitForRoomBesideLargeRequestsAndKeepTheirOrder() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var messages = IntStream.range(0, 12).mapToObj(i -> message(i, i % 2 == 0 ? 400 << 10 : 1)).toList();
+      node.onLinks(links -> {
+        for (long id = 1; id <= 3; id++) {
+          links.send(RawPeer.ID, new PeerMessage.Forward(id, 0, 0, write(600 << 10)), lost -> {}, any -> true);
+        }
+        return messages.stream().map(message -> links.send(RawPeer.ID, message)).toList();
+      });
+
+      assertThat(Stream.generate(peer::receive).filter(PeerMessage.Notice.class::isInstance).limit(messages.size())
+          .map(it -> ((PeerMessage.Notice) it).name())).isEqualTo(messages.stream().map(it -> it.name()).toList());
+    }
+  }
+
+  @Test
+  void aPeerThatReadsNothingPausesPublishersOnlyForAWhile() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var large = message(0, 400 << 10);
+      node.onLinks(links -> IntStream.range(0, 120).filter(i -> links.send(RawPeer.ID, large)).count());
+
+      node.awaitPublishers(true);
+      node.awaitPublishers(false);
+      assertThat(peer.receive()).isInstanceOf(PeerMessage.Notice.class);
     }
   }
 
