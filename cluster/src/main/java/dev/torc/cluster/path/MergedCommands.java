@@ -16,9 +16,12 @@ import dev.torc.commands.CommandInterpreter;
 import dev.torc.commands.program.SeededRandom;
 import dev.torc.commands.run.CommandInput;
 import dev.torc.commands.run.CommandLimits;
-import dev.torc.protocol.command.Access;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
+import dev.torc.protocol.command.HashCommand;
+import dev.torc.protocol.command.ListCommand;
+import dev.torc.protocol.command.SetCommand;
+import dev.torc.protocol.command.SortedSetCommand;
 import dev.torc.protocol.command.option.Level;
 import dev.torc.protocol.resp.RespValue;
 import java.util.ArrayList;
@@ -47,13 +50,20 @@ final class MergedCommands {
     } else {
       execute(command, key -> levelOfReads(key, command, by), by, reply,
           (run, executed) -> {
-            if (executed.isTooLarge() && command.access() != Access.READ && command.keys().size() == 1) {
+            if (executed.isTooLarge() && !command.onlyReads() && command.keys().size() == 1) {
               onTooLarge.accept(executed.reply());
             } else {
               write(run, executed, by, reply);
             }
           });
     }
+  }
+
+  /** Whether the number of elements decides only about the reply. It does more for a range, a source and a search. */
+  private static boolean writesWithoutCount(Command command) {
+    return !command.onlyReads() && (command instanceof ListCommand.Push || command instanceof HashCommand
+        || command instanceof SetCommand.OfOneKey || command instanceof SetCommand.Move
+        || command instanceof SortedSetCommand.Add || command instanceof SortedSetCommand.Rem);
   }
 
   /** A write of one key needs no more replicas for its reads than for its writes. */
@@ -168,18 +178,18 @@ final class MergedCommands {
       var following = new ArrayList<Need.Look>();
       for (int i = 0; i < outcomes.length; i++) {
         var look = looks.get(i);
-        outcomes[i] = command.access() == Access.READ
+        outcomes[i] = command.onlyReads()
             ? ValueReplies.certain(outcomes[i], look.selected())
             : outcomes[i];
         if (outcomes[i] instanceof Outcome.Found found) {
           long listed = found.surveys().isEmpty() ? 0 : found.surveys().getFirst().listed().size();
           by.memory().charge((found.record().elements().size() + listed) * AnswerSizes.ELEMENT_BYTES);
           run.onFound(look, found).ifPresent(following::add);
-        } else if (command.access() != Access.READ && look.isCount()) {
+        } else if (look.isCount() && writesWithoutCount(command)) {
           run.onUncounted(look);
         } else {
           reply.accept(OutcomeReplies
-              .error(command.access() == Access.READ ? outcomes[i] : OutcomeReplies.ofWrite(outcomes[i])));
+              .error(command.onlyReads() ? outcomes[i] : OutcomeReplies.ofWrite(outcomes[i])));
           return;
         }
       }
