@@ -461,7 +461,10 @@ public final class WriteCoordination extends Coordination {
   }
 
   private void onTaken(NodeId node, Before heldBefore, EventContext context) {
-    before = phase == Phase.REPLICATING_ABOVE ? before : before.or(heldBefore);
+    // A hint or a repair may have brought this write first. It then says nothing about the value that it replaces.
+    boolean isItself = dot != null && heldBefore.rank() == dot.hlc() && heldBefore.actor() == dot.actor();
+    var earlier = isItself ? new Before(0, 0, false, heldBefore.isUnseen()) : heldBefore;
+    before = phase == Phase.REPLICATING_ABOVE ? before : before.or(earlier);
     replication.onTaken(node, context);
     if (loan != null && replication.hasAcknowledged(loan.lender())) {
       loan.endUse(context);

@@ -49,7 +49,7 @@ final class CommandDocs {
       | `KV.SET`, `KV.DEL` | `context` | covers the write and what it superseded. Level `strong` takes no `CONTEXT`: \
       use `KV.CAS` |
       | | `level`, `replicas` | the level, and how many replicas had acknowledged the write |
-      | | `deleted` (`KV.DEL`) | 1 if there was a value |
+      | | `deleted` (`KV.DEL`) | 1 if there was a value. It may be 0 if the coordinator had missed it |
       | `KV.CAS` | `swapped` | 1 or 0 |
       | | `value` | the present value, if it was not swapped |
       | | `context` | of the present value |
