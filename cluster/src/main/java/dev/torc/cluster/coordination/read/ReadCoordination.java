@@ -430,6 +430,12 @@ public final class ReadCoordination extends Coordination {
     }
     if (contains(read.bound())) {
       settle(context);
+    } else if (read.level().isLocal() && read.bound().provesReaped() > order.size()) {
+      // The replicas of one data centre are too few to prove that the session's write was deleted and reaped.
+      var terms = sameRead(context).terms().at(Level.EACH_QUORUM);
+      context.end(this);
+      context.open(new ReadCoordination(new Request.Read(read.key(), terms, read.bound(), read.selected()),
+          owners(context), target(), context));
     } else {
       askAll(context);
     }
