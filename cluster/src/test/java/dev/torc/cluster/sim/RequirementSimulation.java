@@ -26,7 +26,9 @@ import java.util.stream.IntStream;
  */
 public final class RequirementSimulation {
   private static final long ACTIVE_MILLIS = 4_000;
-  /** Within this time after the faults, hints have arrived and each batch is decided. */
+  /** A flush asks thousands of groups of slots, one after the other. */
+  private static final long CLIENTS_MILLIS = 180_000;
+  /** Within this time after the last write, hints have arrived and each batch is decided. */
   private static final long RECOVERY_MILLIS = 30_000;
   private static final long REAPED_MILLIS = 25_000;
   private static final long STEP_MILLIS = 100;
@@ -113,8 +115,9 @@ public final class RequirementSimulation {
     new QuietEnd(cluster, List.of(), List.of(), List.of()).heal();
     cluster.links().look(1);
     pass(cluster.config().isCalm() ? 0 : SimConfig.COORDINATOR.timeoutMillis());
-    await("the nodes recover", () -> tenants.stream().noneMatch(Tenant::isBusy)
-        && cluster.nodes().stream().allMatch(RequirementSimulation::isQuiet));
+    awaitClients();
+    await("the nodes recover", RECOVERY_MILLIS,
+        () -> cluster.nodes().stream().allMatch(RequirementSimulation::isQuiet));
     cluster.becomeWell();
     sendPlanned(Tenant::planLastReads);
     if (reaps) {
@@ -130,11 +133,15 @@ public final class RequirementSimulation {
 
   private void sendPlanned(Consumer<Tenant> plan) {
     tenants.forEach(plan.andThen(tenant -> tenant.goUntil(0)));
-    await("the clients end", () -> tenants.stream().noneMatch(Tenant::isBusy));
+    awaitClients();
   }
 
-  private void await(String what, BooleanSupplier isDone) {
-    for (long waited = 0; waited < RECOVERY_MILLIS && !isDone.getAsBoolean(); waited += STEP_MILLIS) {
+  private void awaitClients() {
+    await("the clients end", CLIENTS_MILLIS, () -> tenants.stream().noneMatch(Tenant::isBusy));
+  }
+
+  private void await(String what, long mostMillis, BooleanSupplier isDone) {
+    for (long waited = 0; waited < mostMillis && !isDone.getAsBoolean(); waited += STEP_MILLIS) {
       pass(STEP_MILLIS);
     }
     cluster.violations().check(isDone.getAsBoolean(), Invariant.RECOVERS, () -> "in vain, the run waits until " + what);

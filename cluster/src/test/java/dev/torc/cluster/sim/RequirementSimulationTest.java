@@ -35,6 +35,6 @@ class RequirementSimulationTest {
     System.out.println(compared + " of " + sent + " replies were compared with the model");
 
     assertThat(failed).as("seeds that break an invariant; the output has the cases").isEmpty();
-    assertThat(compared).as("of %d replies, many must be those of the model", sent).isGreaterThan(sent / 2);
+    assertThat(compared).as("of %d replies, many must be those of the model", sent).isGreaterThan(sent * 2 / 5);
   }
 }

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.requirement;
 
 import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.version.Context;
+import dev.torc.cluster.version.SegmentedValues;
 import dev.torc.cluster.wire.record.ContextText;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.command.KvCommand;
@@ -39,7 +40,7 @@ final class Replies {
   }
 
   static Context parsed(Bytes context, KeyModel key) {
-    return ((ContextText.Good) ContextText.read(context, key.key)).context();
+    return SegmentedValues.unmarked(((ContextText.Good) ContextText.read(context, key.key)).context());
   }
 
   static boolean isSwapped(SimReply reply) {

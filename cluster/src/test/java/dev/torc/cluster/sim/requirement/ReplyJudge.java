@@ -19,6 +19,7 @@ import dev.torc.commands.program.Program;
 import dev.torc.protocol.Bytes;
 import dev.torc.protocol.collection.ValueType;
 import dev.torc.protocol.command.BlockingCommand;
+import dev.torc.protocol.command.ListCommand;
 import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.option.Level;
@@ -47,6 +48,7 @@ final class ReplyJudge implements SimRequests.Observer {
   private int compared;
   /** Whether a request of the open command has failed. */
   private boolean hasFailedRequest;
+  private boolean hasDeletedPlainly;
 
   ReplyJudge(SimCluster cluster) {
     this.cluster = cluster;
@@ -80,6 +82,8 @@ final class ReplyJudge implements SimRequests.Observer {
 
   @Override
   public Consumer<Outcome> onRequest(Request request) {
+    hasDeletedPlainly |= request instanceof Request.Write it && it.content().isTombstone()
+        && !Level.STRONG.equals(it.level());
     return outcome -> {
       hasFailedRequest |= OutcomeReplies.isError(outcome);
       var key = switch (request) {
@@ -126,6 +130,7 @@ final class ReplyJudge implements SimRequests.Observer {
   /** The command begins. The result takes its reply. */
   Consumer<SimReply> begin(Issued issued) {
     hasFailedRequest = false;
+    hasDeletedPlainly = false;
     return new Open(issued)::onReply;
   }
 
@@ -208,13 +213,27 @@ final class ReplyJudge implements SimRequests.Observer {
 
     private void compare(boolean isExact) {
       var right = SimPrograms.oneLine(run(issued.setting().database(), issued.work(), issued.setting().node()).text());
-      if (isExact || repeatable.contains(repetition())) {
+      if ((isExact || repeatable.contains(repetition())) && !mayBeInexact()) {
         compared++;
         boolean needsSession = !issued.keys().stream().allMatch(key -> sees(issued, key, Setting.NO_SESSION));
         check(Replies.agree(issued, right, reply),
             needsSession ? Invariant.SESSIONS_SEE_WHAT_THEY_SAW : Invariant.COMMANDS_SEE_WRITES,
             "does not answer " + right);
       }
+    }
+
+    /**
+     * A merged push goes on if no replica can count the list. A plain deletion does not know a value that its
+     * coordinator has missed, unless its session has seen that.
+     */
+    private boolean mayBeInexact() {
+      return (hasFailedRequest && !issued.isProgram() && issued.first() instanceof ListCommand.Push)
+          || (hasDeletedPlainly && !cluster.isHealthy()
+              && issued.keys().stream().anyMatch(key -> key.writes.stream().anyMatch(this::mayBeMissed)));
+    }
+
+    private boolean mayBeMissed(KeyModel.Write write) {
+      return write.reach().count() < write.reach().replicas() && !write.sessions().contains(session);
     }
 
     /** A context of a deletion may match nothing after reaping. The empty one matches each key without a value. */

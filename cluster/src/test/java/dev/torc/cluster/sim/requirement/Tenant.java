@@ -47,6 +47,8 @@ public final class Tenant {
   private final SimCluster cluster;
   private final RandomGenerator random;
   private final int firstDatabase;
+  /** A command that visits all slots takes thousands of requests, so few clients send such commands. */
+  private final boolean visitsAllSlots;
   private final List<String> flushes;
   private final List<String> prefixes;
   private final TableForms forms;
@@ -69,6 +71,7 @@ public final class Tenant {
     this.cluster = cluster;
     this.random = cluster.kernel().stream("tenant", number);
     this.firstDatabase = 2 * number;
+    this.visitsAllSlots = random.nextInt(isAlone ? 4 : 30) == 0;
     this.flushes = TableForms.FLUSHES.stream().filter(line -> isAlone || line.startsWith("FLUSHDB")).toList();
     this.prefixes = List.of(Habits.oneOf(Habits.PREFIXES, random), Habits.oneOf(Habits.PREFIXES, random));
     this.forms = new TableForms(random, random.ints(random.nextInt(1, 3), 0, TableForms.KINDS.length() + 2)
@@ -120,7 +123,7 @@ public final class Tenant {
 
   private void draw(Runnable then) {
     var setting = setting(firstDatabase + (random.nextInt(12) == 0 ? 1 : 0));
-    int dice = random.nextInt(cluster.nodes().size() == 3 ? 300 : 1_200);
+    int dice = visitsAllSlots ? random.nextInt(100) : Integer.MAX_VALUE;
     if (dice < 2) {
       flush(Habits.oneOf(flushes, random), setting, then);
     } else if (dice == 2) {
@@ -250,7 +253,7 @@ public final class Tenant {
   private void planAfter(Issued issued) {
     var key = Habits.oneOf(issued.keys(), random);
     if (!key.contexts.isEmpty() && key.isFresh(key.contexts.getLast().text()) && random.nextInt(3) == 0) {
-      planned.add(then -> send(swapping(key, setting(key.key.database()).withoutSession()), then));
+      planned.add(then -> send(swapping(key, context(key), setting(key.key.database()).withoutSession()), then));
     } else if (!issued.onlyReads() && random.nextInt(3) == 0) {
       planned.add(then -> send(showing(key, setting(key.key.database())), then));
     } else if (issued.onlyReads() && random.nextInt(6) == 0) {
@@ -263,8 +266,8 @@ public final class Tenant {
     return single(TableForms.showing(key.kind, key.key.bytes().text()).stream().map(Bytes::of).toList(), key, setting);
   }
 
-  private Issued swapping(KeyModel key, Setting setting) {
-    return single(List.of(Bytes.of("KV.CAS"), key.key.bytes(), context(key), Bytes.of("swap" + sent)), key, setting);
+  private Issued swapping(KeyModel key, Bytes context, Setting setting) {
+    return single(List.of(Bytes.of("KV.CAS"), key.key.bytes(), context, Bytes.of("swap" + sent)), key, setting);
   }
 
   private static Issued single(List<Bytes> words, KeyModel key, Setting setting) {
@@ -340,7 +343,7 @@ public final class Tenant {
       }
     }
     planned.add(then -> list("KEYS *", setting(firstDatabase), then));
-    if (cluster.ring().replicas() != cluster.config().replicas()) {
+    if (firstDatabase == 0 && cluster.ring().replicas() != cluster.config().replicas()) {
       planned.add(then -> changePolicy(setting(firstDatabase), then));
     }
   }
@@ -353,7 +356,7 @@ public final class Tenant {
       if (key.isKnown && key.written > 0) {
         planned.add(then -> send(key.contexts.isEmpty()
             ? showing(key, setting(key.key.database()))
-            : swapping(key, setting(key.key.database())), then));
+            : swapping(key, Habits.oneOf(key.contexts, random).text(), setting(key.key.database())), then));
       }
     }
   }
