@@ -172,7 +172,7 @@ final class ReplyJudge implements SimRequests.Observer {
       }
     }
 
-    /** XADD answers with its id, and the next one goes on with the trimming. */
+    /** XADD answers with its id, and the next one continues the trimming. */
     private boolean isTrimmingInterrupted() {
       return hasFailedRequest && reply.isResult() && issued.first() instanceof StreamCommand.Add;
     }
@@ -223,7 +223,7 @@ final class ReplyJudge implements SimRequests.Observer {
     }
 
     /**
-     * A merged push goes on if no replica can count the list. A plain deletion does not know a value that its
+     * A merged push succeeds if no replica can count the list. A plain deletion does not know a value that its
      * coordinator has missed, unless its session has seen that.
      */
     private boolean mayBeInexact() {

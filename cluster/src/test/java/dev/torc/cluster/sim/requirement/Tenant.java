@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /**
  * A client that is alone in two databases. It sends one command at a time, each on a new connection to any node, and
  * takes its sessions along as tokens. If a key has become unknown, or a write could miss an earlier one, the client
- * mostly goes on with a new key. The old one stays for scans, and for the last reads.
+ * mostly takes a new key. The old one stays for scans, and for the last reads.
  */
 public final class Tenant {
   /** All keys have one of these tags. */
