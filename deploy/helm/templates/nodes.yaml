@@ -29,7 +29,7 @@ spec:
     spec:
       # Kubernetes would describe these services in variables that begin with TORC_.
       enableServiceLinks: false
-      terminationGracePeriodSeconds: {{ add .Values.stopWaitSeconds 90 }}
+      terminationGracePeriodSeconds: {{ add (include "torc.stopWait" .) 90 }}
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
@@ -91,7 +91,7 @@ spec:
         - {name: peers, containerPort: 17001}
         - {name: gossip, containerPort: 17001, protocol: UDP}
         # A deleted pod keeps serving while its stop would take a majority, until the missing node is back.
-        # It does not wait if its node is silent, if no node is missing (N below 3), or if no other pod stays.
+        # It does not wait if its node is silent or unready, if no node is missing (N below 3), or if no other pod stays.
         lifecycle:
           preStop:
             exec:
@@ -100,9 +100,13 @@ spec:
               - -c
               - |
                 a_pod_stays() { getent hosts {{ .Release.Name }}-ready || ! getent hosts kubernetes.default.svc; }
+                is_ready() {
+                  printf 'GET /health HTTP/1.0\r\nHost: localhost\r\n\r\n' >&3 &&
+                    read -rt 10 _ code _ <&3 && ((code == 200))
+                } 3<>/dev/tcp/127.0.0.1/8001
                 doubts=0
-                until answer=$(torc ok-to-stop "$TORC_NAME"{{ include "torc.tls" . }}); do
-                  if [[ $answer == *'replicas; '* ]] && a_pod_stays >/dev/null; then
+                until ((SECONDS >= {{ include "torc.stopWait" . }})) || answer=$(torc ok-to-stop "$TORC_NAME"{{ include "torc.tls" . }}); do
+                  if [[ $answer == *'replicas; '* ]] && is_ready 2>/dev/null && a_pod_stays >/dev/null; then
                     doubts=0
                   elif ((++doubts == 3)); then
                     break

@@ -98,20 +98,26 @@ class HelmChartTest {
     assertThat(chart.at("Service torc-ready/spec").toString()).contains("clusterIP=None").doesNotContain("publish");
     try (var cluster = Cluster.start("pre-stop", 3, Cluster.HASTE); var socket = cluster.connect(2)) {
       Eventually.that("all are fit", PATIENCE, () -> "OK".equals(socket.call("KV.TOPOLOGY", "CANSTOP", "n3")));
+      var hook = ((List<?>) chart.ofContainer("lifecycle/preStop/exec/command")).stream()
+          .map(it -> it.toString().replace("/8001", "/" + (cluster.port(2) + 1_000))).toList();
       var torc = Torc.script() + " \"$@\" --port " + cluster.port(2);
-      assertThat(pausesOfHook(chart, torc, READY + API)).as("all nodes are up").isZero();
+      assertThat(pausesOfHook(hook, torc, READY + API)).as("all nodes are up").isZero();
 
       socket.call("KV.POLICY", "SET", "cache:", "N", "1");
-      assertThat(pausesOfHook(chart, refusal(cluster), READY + API)).as("waiting cannot help").isLessThan(MAX_PAUSES);
+      assertThat(pausesOfHook(hook, refusal(cluster), READY + API)).as("waiting cannot help").isLessThan(MAX_PAUSES);
       socket.call("KV.POLICY", "DEL", "cache:");
 
       cluster.kill(0);
       Eventually.that("n1 is missed", PATIENCE, () -> !"OK".equals(socket.call("KV.TOPOLOGY", "CANSTOP", "n3")));
       var refusal = refusal(cluster);
-      assertThat(pausesOfHook(chart, refusal, READY + API)).as("n1 is down").isEqualTo(MAX_PAUSES);
-      assertThat(pausesOfHook(chart, refusal, "")).as("the DNS is down too").isEqualTo(MAX_PAUSES);
-      assertThat(pausesOfHook(chart, refusal, API)).as("all pods are deleted").isLessThan(MAX_PAUSES);
-      assertThat(pausesOfHook(chart, "false", READY + API)).as("its own node is silent").isLessThan(MAX_PAUSES);
+      assertThat(pausesOfHook(hook, refusal, READY + API)).as("n1 is down").isEqualTo(MAX_PAUSES);
+      assertThat(pausesOfHook(hook, refusal, "")).as("the DNS is down too").isEqualTo(MAX_PAUSES);
+      assertThat(pausesOfHook(hook, refusal, API)).as("all pods are deleted").isLessThan(MAX_PAUSES);
+      assertThat(pausesOfHook(hook, "false", READY + API)).as("its own node is silent").isLessThan(MAX_PAUSES);
+
+      cluster.kill(1);
+      Eventually.that("a node that reaches no other one stops", PATIENCE,
+          () -> pausesOfHook(hook, refusal, READY + API) < MAX_PAUSES);
     }
   }
 
@@ -127,9 +133,8 @@ class HelmChartTest {
    *
    * @param names those that the DNS has
    */
-  private static int pausesOfHook(Manifests chart, String torc, String names) {
-    var line = new ArrayList<>(
-        ((List<?>) chart.ofContainer("lifecycle/preStop/exec/command")).stream().map(Object::toString).toList());
+  private static int pausesOfHook(List<String> hook, String torc, String names) {
+    var line = new ArrayList<>(hook);
     line.add("torc() { " + torc + "; }\ngetent() { [[ $NAMES == *\" $2 \"* ]]; }\n"
         + "sleep() { echo pause; ((++pauses < " + MAX_PAUSES + ")) || exit 0; }\n" + line.removeLast());
     var environment = new HashMap<>(Torc.environment());
@@ -138,6 +143,15 @@ class HelmChartTest {
     assertThat(ended.text()).matches("(pause\n)*");
     assertThat(ended.exit()).isZero();
     return ended.lines().size();
+  }
+
+  /** The values of an older chart lack the key, as null does. */
+  @Test
+  void theWaitHasADefaultAndCanBeSwitchedOff() {
+    assertThat(Manifests.of("stopWaitSeconds=null")).isEqualTo(Manifests.of());
+    var off = Manifests.of("stopWaitSeconds=0");
+    assertThat(off.at("StatefulSet torc/spec/template/spec/terminationGracePeriodSeconds")).isEqualTo(90);
+    assertThat(off.ofContainer("lifecycle/preStop/exec/command/2").toString()).contains("until ((SECONDS >= 0))");
   }
 
   @Test
