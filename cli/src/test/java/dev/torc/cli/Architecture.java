@@ -235,7 +235,7 @@ record Architecture(String root) {
    * timeouts. The exceptions show the machine's time, need it before a time is confirmed, or run in the command line.
    */
   ArchRule aNodeDecidesNothingByItsOwnTimeOfDay() {
-    var showing = "NodeState|InfoReport|RingReplies|ClusterReplies|Monitors|FileTime|Warnings";
+    var showing = "NodeState|InfoReport|ClusterReplies|Monitors|FileTime|Warnings";
     var early = "NodeClock|SystemClock|NodeLife|StartFiles|Restore|OwnRestore|BackupArchive|Datagrams|Certificates";
     return noClasses().that().resideInAPackage(root + ".verticles..").and()
         .resideOutsideOfPackage(root + ".verticles.transfer..").and()

@@ -93,7 +93,7 @@ public final class CommandRunner implements CommandHandler {
     this.keys = new KeyCommands(requests, node.clients().blocked(), node.commandLimits(), config.cluster().crossSlot());
     this.view = node::view;
     this.waits = new WaitCommands(shell, requests.requirements(), config.engine().fsync() == WriteSync.ALWAYS);
-    this.ring = new RingReplies(node::view);
+    this.ring = new RingReplies(node::view, node::wallMillis);
     this.kv = new KvCommands(requests);
     this.explains = new ExplainCommand(shell, requests.requirements(), node::view);
     this.sessions = new SessionCommands(config.session().maxAgeMillis(), config.maxClockSkewMillis(), node::wallMillis);

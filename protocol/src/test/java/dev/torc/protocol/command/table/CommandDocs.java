@@ -62,7 +62,8 @@ final class CommandDocs {
       database, a key, and a field or nil. This includes keys whose latest sibling is a deletion |
       | `KV.LRANGE` | | An id and a value for each item, from the head on. `after` and `before` are such ids, or empty \
       for an end of the list. An item keeps its id, so pages miss nothing while clients pop |
-      | `KV.RING` | `time`, `data-center` | the clock of this node in Unix milliseconds, and its data centre |
+      | `KV.RING` | `time`, `data-center` | the time by which this node judges `KV.ONCE`, in Unix milliseconds, and \
+      its data centre |
       | | `cluster`, `format`, `name` | the id and the format of the cluster, and the name of this node |
       | | `version` | If the client names the present one, `nodes` and `slots` are left out |
       | | `nodes` | An array of maps with `name`, `host`, `port`, `zone`, `data-center` and `state` (`up`, `starting`, \

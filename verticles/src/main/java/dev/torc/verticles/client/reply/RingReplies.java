@@ -11,16 +11,17 @@ import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
 import dev.torc.protocol.resp.RespVersion;
 import dev.torc.verticles.gossip.ClusterView;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** KV.RING: all that a client needs to send each request to a replica. There is one for each event loop. */
 public final class RingReplies {
   private final Supplier<ClusterView> view;
+  private final LongSupplier wallMillis;
   // Each client asks every second, so the parts are built again only after a change.
   private ClusterView nodesView;
   private LocalEnd nodesEnd;
@@ -29,8 +30,10 @@ public final class RingReplies {
   /** Null until a client needs them for this version. */
   private RespValue slots;
 
-  public RingReplies(Supplier<ClusterView> view) {
+  /** @param wallMillis the confirmed time, by which the node judges the deadlines of KV.ONCE */
+  public RingReplies(Supplier<ClusterView> view, LongSupplier wallMillis) {
     this.view = view;
+    this.wallMillis = wallMillis;
   }
 
   /** @param known the version that the client has. If it is the present one, nodes and slots are left out */
@@ -42,7 +45,7 @@ public final class RingReplies {
     if (current != nodesView || !end.equals(nodesEnd)) {
       describeNodes(current, end);
     }
-    var fields = new ArrayList<>(List.of(RespValue.bulk("time"), RespValue.integer(SystemClock.wallMillis()),
+    var fields = new ArrayList<>(List.of(RespValue.bulk("time"), RespValue.integer(wallMillis.getAsLong()),
         RespValue.bulk("data-center"), RespValue.bulk(current.self().dataCenter()),
         RespValue.bulk("version"), RespValue.bulk(version), RespValue.bulk("cluster"),
         RespValue.bulk(Long.toHexString(current.ring().cluster())),
