@@ -116,7 +116,9 @@ class RestoredClusterTest {
       write(node, old, "");
     }
 
-    startBoth(settings);
+    nodes.start("a", settings);
+    nodes.await("a warns", () -> nodes.ask("a", PASSWORD, "INFO torc").contains("not replaced yet; it waits for b"));
+    nodes.start("b", settings);
 
     nodes.await("both have one new key", () -> !key("a").isOutdated() && key("a").own().equals(key("b").own()));
     var renewed = key("a").own().orElseThrow();

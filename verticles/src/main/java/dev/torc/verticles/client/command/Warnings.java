@@ -1,6 +1,7 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.membership.KeySpread;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.storage.slot.ProofState;
 import dev.torc.protocol.acl.UserTable;
@@ -51,6 +52,11 @@ public final class Warnings {
     unproven(node).ifPresent(warnings::add);
     view.ringMembers().stream().filter(member -> view.isFormed() && view.isAlive(member.id()))
         .forEach(member -> view.fitness(member).complaint().ifPresent(it -> warnings.add(member.name() + " " + it)));
+    var down = KeySpread.of(view.self(), view.members()).others().stream().filter(it -> !view.isAlive(it.id()))
+        .toList();
+    if (node.shared().key().isOutdated() && view.format() > Format.FOURTH && !down.isEmpty()) {
+      warnings.add("the cluster key from before format 5 is not replaced yet" + awaited(down));
+    }
     node.backups().warning().ifPresent(warnings::add);
     if (node.events().hasMergedLately()) {
       warnings
