@@ -57,6 +57,7 @@ final class RestoreCommand implements Callable<Integer> {
   public Integer call() {
     var out = spec.commandLine().getOut();
     var addresses = addresses();
+    checkTarget();
     try (var copies = BackupCopies.of(sources, backup, targets, target.toAbsolutePath().getParent(), out::println)) {
       new Restore(copies.directories(), addresses, target, force).run()
           .forEach(node -> out.println(node.directory() + "  for " + node.address().host() + ":"
@@ -68,6 +69,15 @@ final class RestoreCommand implements Callable<Integer> {
       throw new StartException(failed.getMessage(), failed);
     } catch (IOException failed) {
       throw new StartException("the backup cannot be stored beside " + target + ": " + failed, failed);
+    }
+  }
+
+  /** It precedes the download, which may take hours. */
+  private void checkTarget() {
+    try {
+      Restore.checkTarget(target);
+    } catch (IOException failed) {
+      throw new StartException(target + " cannot be written: " + failed, failed);
     }
   }
 

@@ -75,7 +75,7 @@ final class OwnRestore {
       try (var archive = archive()) {
         return cluster == 0
             ? archive.named(config.backup().restore())
-            : archive.list().stream().filter(it -> clusterOf(it) == cluster).findFirst().orElse(null);
+            : archive.first(it -> clusterOf(it) == cluster).orElse(null);
       }
     });
     return manifest == null ? OptionalLong.empty() : OptionalLong.of(clusterOf(manifest));
@@ -180,8 +180,7 @@ final class OwnRestore {
             .sorted(Comparator.comparing(Seed::host).thenComparing(Seed::port)).toList();
   }
 
-  /** A seed may have a shorter name of the host. */
   private boolean isSelf(Seed seed) {
-    return seed.peerPort() == config.peer().port() && (host() + ".").startsWith(seed.host() + ".");
+    return new Address(seed.host(), seed.peerPort()).isShortFor(new Address(host(), config.peer().port()));
   }
 }

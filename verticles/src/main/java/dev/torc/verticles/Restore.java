@@ -183,16 +183,30 @@ public record Restore(List<Path> copies, List<Seed> nodes, Path target, boolean 
     return new Seed(member.host(), member.clientPort(), member.peerPort());
   }
 
-  /** Deletes what an interrupted restore has left. That includes nodes that it has moved, unless they have run. */
-  private DirectoryLock takeTarget(Path unfinished) throws IOException {
+  /**
+   * Returns the nodes that an interrupted restore has moved to the target, and that have not run.
+   *
+   * @throws StartException if the target holds anything else
+   */
+  public static List<Path> checkTarget(Path target) throws IOException {
+    if (!Files.exists(target)) {
+      return List.of();
+    }
+    var unfinished = target.resolve(UNFINISHED);
     boolean wasInterrupted = Files.isDirectory(unfinished, LinkOption.NOFOLLOW_LINKS);
     List<Path> moved;
-    try (var files = Files.list(Files.createDirectories(target))) {
+    try (var files = Files.list(target)) {
       moved = files.filter(it -> !wasInterrupted || !it.equals(unfinished)).toList();
     }
     if (!moved.stream().allMatch(it -> wasInterrupted && hasNeverRun(it))) {
       throw new StartException("--to = " + target + " is not allowed; allowed: a new or empty directory");
     }
+    return moved;
+  }
+
+  /** Deletes what an interrupted restore has left. */
+  private DirectoryLock takeTarget(Path unfinished) throws IOException {
+    var moved = checkTarget(Files.createDirectories(target));
     var lock = DirectoryLock.take(unfinished);
     try (var files = Files.list(unfinished)) {
       for (var left : Stream.concat(moved.stream(), files.filter(Files::isDirectory)).toList()) {

@@ -161,7 +161,7 @@ public final class ImportCommand implements Callable<Integer> {
 
   /** It first removes what an interrupted run has left. */
   private void unpack(UnpackedBackup to, KeySelection selection, TransferReport report) {
-    to.delete();
+    UnpackedBackup.deleteExceptDownload(to.directory());
     var scratch = to.directory();
     try (var copies = BackupCopies.of(List.of(source), backup, targets, scratch, line -> report.say("%s", line));
         var restored = BackupNode.start(copies.directories(), scratch, starter, report)) {

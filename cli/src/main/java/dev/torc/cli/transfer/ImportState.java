@@ -4,7 +4,6 @@ import dev.torc.cli.local.Patience;
 import dev.torc.engine.config.EngineException;
 import dev.torc.engine.files.DirectoryInUseException;
 import dev.torc.engine.files.DirectoryLock;
-import dev.torc.engine.files.DirectoryTree;
 import dev.torc.engine.files.SyncedFile;
 import dev.torc.verticles.config.file.ConfigException;
 import dev.torc.verticles.transfer.TransferException;
@@ -168,9 +167,10 @@ final class ImportState implements AutoCloseable {
         Files.deleteIfExists(directory.resolve(VALUES));
         for (var file : files(directory).stream().filter(ImportState::isOwn).toList()) {
           if (file.endsWith(UNPACKED)) {
-            DirectoryTree.delete(file);
+            UnpackedBackup.deleteExceptDownload(file);
+          } else {
+            Files.deleteIfExists(file);
           }
-          Files.deleteIfExists(file);
         }
         if (files(directory).isEmpty() && !Files.isSameFile(directory, Path.of(""))) {
           Files.delete(directory);

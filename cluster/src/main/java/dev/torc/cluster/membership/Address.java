@@ -21,4 +21,9 @@ public record Address(String host, int port) {
   public String toString() {
     return host + ":" + port;
   }
+
+  /** Whether this is that address, maybe with a shorter name of its host. A seed may name a node so. */
+  public boolean isShortFor(Address full) {
+    return port == full.port && (full.host + ".").startsWith(host + ".");
+  }
 }

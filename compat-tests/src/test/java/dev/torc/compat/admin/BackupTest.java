@@ -210,7 +210,10 @@ class BackupTest {
   }
 
   @Test
-  void aWrongTargetOrAddressIsRefused() {
+  void aWrongTargetOrAddressIsRefused() throws IOException {
+    var empty = Files.createDirectories(Cluster.fresh("no-backups").resolve("manifests")).getParent();
+    assertThat(Torc.run("restore", "--to", cluster.data().toString(), "--nodes", "127.0.0.1:7001",
+        empty.toString()).err()).as("before any download").contains("allowed: a new or empty directory");
     assertThat(restore(cluster.data(), 1, 7001, copies).err()).contains("allowed: a new or empty directory")
         .hasLineCount(1);
     for (var nodes : List.of("127.0.0.1", "127.0.0.1:7001,127.0.0.1:7001", "127.0.0.1:99999")) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -115,6 +116,43 @@ public final class BackupArchive implements AutoCloseable {
     });
   }
 
+  /** The newest such backup. A manifest that cannot be read matters only if no other one fits. */
+  public Optional<BackupManifest> first(Predicate<BackupManifest> fits) {
+    var unreadable = new ArrayList<BackupException>();
+    var found = list(unreadable::add).stream().filter(fits).findFirst();
+    if (found.isEmpty() && !unreadable.isEmpty()) {
+      throw unreadable.getFirst();
+    }
+    return found;
+  }
+
+  /**
+   * Those that a wrong clock has dated ahead. When such a date has come, the target's times still show the fault: the
+   * date is after the upload, and a backup with an earlier date was uploaded later. The first sign alone may be a late
+   * clock of the target, and the second alone a copy of the target.
+   *
+   * @param backups of one cluster, the newest first
+   */
+  List<BackupManifest> misdated(List<BackupManifest> backups, long nowMillis) {
+    var uploads = target.list(MANIFESTS).stream()
+        .collect(Collectors.toMap(BackupTarget.Listed::name, BackupTarget.Listed::modifiedMillis, Math::max));
+    var found = new ArrayList<BackupManifest>();
+    long lastUploadMillis = Long.MIN_VALUE;
+    for (var backup : backups.reversed()) {
+      long uploadMillis = uploads.getOrDefault(MANIFESTS + backup.name() + ".json", backup.takenMillis());
+      if (BackupManifest.isAhead(backup.takenMillis(), nowMillis)
+          || uploadMillis < lastUploadMillis && BackupManifest.isAhead(backup.takenMillis(), uploadMillis)) {
+        found.addFirst(backup);
+      }
+      lastUploadMillis = Math.max(lastUploadMillis, uploadMillis);
+    }
+    return found;
+  }
+
+  static boolean isManifest(String name) {
+    return MANIFEST.matcher(name).matches();
+  }
+
   Optional<BackupManifest> find(String name) {
     return target.read(manifestOf(name)).map(bytes -> BackupManifest.parse(name, bytes));
   }
@@ -129,11 +167,12 @@ public final class BackupArchive implements AutoCloseable {
     var all = list();
     var clusters = new LinkedHashMap<String, BackupManifest>();
     all.forEach(it -> clusters.putIfAbsent(it.cluster(), it));
+    long nowMillis = SystemClock.wallMillis();
     var doubt = clusters.size() > 1
         ? Optional.of("it has backups of " + clusters.size() + " clusters. The newest ones are " + clusters.values()
             .stream().map(it -> it + " (cluster " + it.cluster() + ", " + it.time() + ")")
             .collect(Collectors.joining(", ")))
-        : all.stream().findFirst().flatMap(it -> it.misdating(SystemClock.wallMillis()));
+        : all.stream().findFirst().filter(misdated(all, nowMillis)::contains).map(it -> it.misdating(nowMillis));
     if (doubt.isPresent()) {
       throw new BackupException(LATEST + " is ambiguous at " + address + ": " + doubt.get() + ". Name the backup");
     }
@@ -176,13 +215,21 @@ public final class BackupArchive implements AutoCloseable {
 
   private byte[] piece(Copy copy, String hash) {
     var name = PIECES + copy.node() + "/" + hash;
-    var piece = Optional.of(name).filter(PIECE.asMatchPredicate()).flatMap(target::read)
-        .orElseThrow(() -> new BackupException(address + "/" + name + " is missing"));
+    var piece = Optional.of(name).filter(PIECE.asMatchPredicate()).flatMap(this::read)
+        .orElseThrow(() -> BackupException.damage(address + "/" + name + " is missing"));
     if (!hash(piece).equals(hash)) {
-      throw new BackupException(
+      throw BackupException.damage(
           address + "/" + name + " is damaged; delete it, so that the next backup uploads it again");
     }
     return piece;
+  }
+
+  private Optional<byte[]> read(String piece) {
+    try {
+      return target.read(piece);
+    } catch (BackupException failed) {
+      throw new BackupException(piece + " cannot be read: " + failed.getMessage(), failed, failed.kind());
+    }
   }
 
   /** Each line has a path and its hashes. */
@@ -218,9 +265,9 @@ public final class BackupArchive implements AutoCloseable {
       try {
         copies.add(download(copy, directory.resolve(copy.node()).toAbsolutePath().normalize()));
       } catch (BackupException failed) {
-        if (failed.isTransient()) {
+        if (failed.kind() != BackupException.Kind.DAMAGE) {
           throw new BackupException(failed.getMessage() + ". The next attempt continues the download in " + directory,
-              failed, true);
+              failed, BackupException.Kind.INTERRUPTION);
         }
         warnings.accept("the copy of " + copy.name() + " is left out: " + failed.getMessage());
       }
@@ -235,7 +282,7 @@ public final class BackupArchive implements AutoCloseable {
     for (var line : index(copy)) {
       var file = directory.resolve(line.getFirst()).normalize();
       if (!file.startsWith(directory)) {
-        throw new BackupException("its file " + line.getFirst() + " lies outside of its directory");
+        throw BackupException.damage("its file " + line.getFirst() + " lies outside of its directory");
       }
       Files.createDirectories(file.getParent());
       download(copy, line.subList(1, line.size()), file);
@@ -270,11 +317,12 @@ public final class BackupArchive implements AutoCloseable {
 
   /**
    * Backups of other clusters stay. So a cluster that was founded empty by mistake deletes nothing. A backup that is
-   * dated in the future stays too, and displaces no other.
+   * {@link #misdated} stays too, and displaces no other.
    */
   void retain(String cluster, int count, long nowMillis) {
-    list().stream().filter(it -> it.cluster().equals(cluster) && !it.isNamed())
-        .filter(it -> it.misdating(nowMillis).isEmpty()).skip(count)
+    var own = list().stream().filter(it -> it.cluster().equals(cluster)).toList();
+    var misdated = misdated(own, nowMillis);
+    own.stream().filter(it -> !it.isNamed() && !misdated.contains(it)).skip(count)
         .forEach(it -> target.delete(manifestOf(it.name())));
   }
 

@@ -7,15 +7,20 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /**
- * The copies of one backup in a private directory, which is deleted at the end. After an outage of the target or the
- * end of the process, the directory stays. The next download of that backup continues in it.
+ * The copies of one backup in a private directory, which is deleted at the end. After a failure of the target or the
+ * end of the process, the directory stays. The next download of that backup continues in it, and that of another backup
+ * deletes it.
  */
 public final class BackupDownload implements AutoCloseable {
+  private static final Pattern NAME = Pattern.compile("backup-\\p{XDigit}{16}-\\d+");
+
   private final Path directory;
   private final DirectoryLock lock;
   private List<Path> copies = List.of();
@@ -34,7 +39,7 @@ public final class BackupDownload implements AutoCloseable {
       download.copies = archive.download(manifest, download.directory, warnings);
       return download;
     } catch (IOException | RuntimeException failed) {
-      if (failed instanceof BackupException outage && outage.isTransient()) {
+      if (failed instanceof BackupException it && it.kind() == BackupException.Kind.INTERRUPTION) {
         download.lock.close();
       } else {
         download.close();
@@ -48,19 +53,31 @@ public final class BackupDownload implements AutoCloseable {
     var fresh = Files.createTempDirectory(scratch, prefix);
     var user = Files.getOwner(fresh);
     Files.delete(fresh);
-    try (var earlier = Files.newDirectoryStream(scratch, prefix + "*")) {
+    BackupDownload continued = null;
+    try (var earlier = Files.newDirectoryStream(scratch, BackupDownload::isIn)) {
       for (var directory : earlier) {
         try {
-          if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
-              && Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(user)) {
-            return new BackupDownload(directory);
+          if (Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(user)) {
+            var download = new BackupDownload(directory);
+            if (continued == null && directory.getFileName().toString().startsWith(prefix)) {
+              continued = download;
+            } else {
+              download.close();
+            }
           }
-        } catch (DirectoryInUseException taken) {
-          // Another process downloads the same backup.
+        } catch (DirectoryInUseException | NoSuchFileException taken) {
+          // Another process downloads there, or has just ended.
         }
       }
     }
-    return new BackupDownload(Files.createTempDirectory(scratch, prefix));
+    return continued == null ? new BackupDownload(Files.createTempDirectory(scratch, prefix)) : continued;
+  }
+
+  /** Whether a download has made this directory. */
+  public static boolean isIn(Path directory) {
+    return NAME.matcher(directory.getFileName().toString()).matches()
+        && Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)
+        && Files.exists(directory.resolve(DirectoryLock.FILE));
   }
 
   /** A directory for each copy that is intact. */

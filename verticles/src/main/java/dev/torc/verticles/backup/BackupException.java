@@ -4,23 +4,37 @@ package dev.torc.verticles.backup;
 public final class BackupException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
-  private final boolean isTransient;
+  /** What the failure says about the target. */
+  enum Kind {
+    /** It is unreachable or overloaded, so the same call may succeed soon. */
+    OUTAGE,
+    /** It answers, and a piece is missing or wrong. */
+    DAMAGE,
+    /** A download has ended for a reason that says nothing about the content. The next one may continue it. */
+    INTERRUPTION,
+    OTHER
+  }
+
+  private final Kind kind;
 
   public BackupException(String message) {
     this(message, null);
   }
 
   public BackupException(String message, Throwable cause) {
-    this(message, cause, false);
+    this(message, cause, Kind.OTHER);
   }
 
-  BackupException(String message, Throwable cause, boolean isTransient) {
+  BackupException(String message, Throwable cause, Kind kind) {
     super(message, cause);
-    this.isTransient = isTransient;
+    this.kind = kind;
   }
 
-  /** Whether the target is unreachable or overloaded. That says nothing about its content. */
-  boolean isTransient() {
-    return isTransient;
+  static BackupException damage(String message) {
+    return new BackupException(message, null, Kind.DAMAGE);
+  }
+
+  Kind kind() {
+    return kind;
   }
 }

@@ -6,7 +6,6 @@ import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * One complete backup.
@@ -67,11 +66,11 @@ public record BackupManifest(String name, String id, String cluster, long takenM
     return takenMillis > nowMillis + CLOCK_TOLERANCE_MILLIS;
   }
 
-  /** For the operator, if its time {@link #isAhead}. */
-  Optional<String> misdating(long nowMillis) {
-    return isAhead(takenMillis, nowMillis)
-        ? Optional.of("the backup " + name + " is dated in the future, at " + time() + ", so a clock is or was wrong")
-        : Optional.empty();
+  /** For the operator, if it is among {@link BackupArchive#misdated}. */
+  String misdating(long nowMillis) {
+    return "the backup " + name + " is dated "
+        + (isAhead(takenMillis, nowMillis) ? "in the future" : "after its upload")
+        + ", at " + time() + ", so a clock is or was wrong";
   }
 
   Instant time() {

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** A mounted directory. It must exist, so that a missing mount is noticed. No link below it is listed or followed. */
+/**
+ * A mounted directory. It must exist, so that a missing mount is noticed. No link below it is followed. A link is
+ * listed only in place of a manifest. Its read then fails, so no sweep deletes the pieces of that backup.
+ */
 record DirectoryTarget(Path root) implements BackupTarget {
   /** A twentieth of the disk stays free, up to this size. A node may have its data there. */
   private static final long MOST_RESERVE_BYTES = 4L << 30;
@@ -53,9 +56,9 @@ record DirectoryTarget(Path root) implements BackupTarget {
   private List<Listed> collect(Path path, List<Listed> found) throws IOException {
     try {
       var attributes = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-      if (attributes.isRegularFile()) {
-        found.add(
-            new Listed(root.relativize(path).toString(), attributes.size(), attributes.lastModifiedTime().toMillis()));
+      var name = root.relativize(path).toString();
+      if (attributes.isRegularFile() || attributes.isSymbolicLink() && BackupArchive.isManifest(name)) {
+        found.add(new Listed(name, attributes.size(), attributes.lastModifiedTime().toMillis()));
       }
       if (!attributes.isDirectory()) {
         return found;

@@ -38,7 +38,7 @@ public final class NodeBackups implements AutoCloseable {
   /** Steady time. */
   private final long startedMillis;
   private volatile String trouble = "";
-  /** Names a backup that is dated in the future. */
+  /** Names a backup that a wrong clock has dated. */
   private volatile Optional<String> misdating = Optional.empty();
   /** The last one; null before the first. */
   private CopyUpload upload;
@@ -212,10 +212,11 @@ public final class NodeBackups implements AutoCloseable {
       var own = archive.list(unreadable -> LOG.warn(unreadable.getMessage())).stream()
           .filter(it -> it.cluster().equals(host.cluster())).toList();
       long nowMillis = host.wallMillis();
-      newestMillis.set(own.stream().filter(it -> it.misdating(nowMillis).isEmpty())
+      var misdated = archive.misdated(own, nowMillis);
+      newestMillis.set(own.stream().filter(it -> !misdated.contains(it))
           .mapToLong(BackupManifest::takenMillis).max().orElse(0));
-      misdating = own.stream().findFirst().flatMap(it -> it.misdating(nowMillis))
-          .map(it -> it + ". The schedule ignores it, and torc backups --delete removes it");
+      misdating = misdated.stream().findFirst()
+          .map(it -> it.misdating(nowMillis) + ". The schedule ignores it, and torc backups --delete removes it");
       misdating.ifPresent(LOG::warn);
     }
   }

@@ -22,7 +22,7 @@ record RetryingTarget(BackupTarget target, long timeoutMillis, Consumer<String> 
         return read.get();
       } catch (BackupException failed) {
         long leftMillis = endMillis - SystemClock.now().steadyMillis();
-        if (!failed.isTransient() || leftMillis <= 0) {
+        if (failed.kind() != BackupException.Kind.OUTAGE || leftMillis <= 0) {
           throw failed;
         }
         warnings.accept(failed.getMessage() + ". The read is repeated for " + leftMillis / 1_000 + " s");

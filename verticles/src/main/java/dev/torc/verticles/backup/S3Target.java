@@ -2,12 +2,14 @@ package dev.torc.verticles.backup;
 
 import dev.torc.verticles.config.BackupSettings;
 import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -64,7 +66,8 @@ final class S3Target implements BackupTarget {
     try {
       return call.get();
     } catch (SdkException | UncheckedIOException failed) {
-      throw new BackupException(described + " cannot be used: " + failed.getMessage(), failed, isTransient(failed));
+      throw new BackupException(described + " cannot be used: " + failed.getMessage(), failed,
+          isTransient(failed) ? BackupException.Kind.OUTAGE : BackupException.Kind.OTHER);
     }
   }
 
@@ -99,7 +102,13 @@ final class S3Target implements BackupTarget {
   public Optional<byte[]> read(String name) {
     return perform(() -> {
       try {
-        return Optional.of(client.getObjectAsBytes(it -> it.bucket(bucket).key(prefix + name)).asByteArrayUnsafe());
+        var object = client.getObjectAsBytes(it -> it.bucket(bucket).key(prefix + name));
+        var content = object.asByteArrayUnsafe();
+        // The HTTP client of some Java releases does not report a body that ends early.
+        if (content.length < Objects.requireNonNullElse(object.response().contentLength(), 0L)) {
+          throw new UncheckedIOException(new EOFException(name + " has ended after " + content.length + " bytes"));
+        }
+        return Optional.of(content);
       } catch (NoSuchKeyException absent) {
         return Optional.empty();
       }

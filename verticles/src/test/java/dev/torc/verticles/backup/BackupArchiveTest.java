@@ -3,6 +3,7 @@ package dev.torc.verticles.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.engine.files.DirectoryLock;
 import dev.torc.protocol.Bytes;
 import dev.torc.verticles.config.NodeConfig;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class BackupArchiveTest {
   private static final String NODE = "00000000000000aa";
+  private static final long DAY_MILLIS = 86_400_000;
 
   private final PieceUpload upload = new PieceUpload();
 
@@ -161,6 +163,69 @@ class BackupArchiveTest {
 
     assertThat(archive.list()).map(BackupManifest::name).containsExactly("misdated", "new");
     assertThatThrownBy(() -> archive.named("latest")).hasMessageContaining("misdated is dated in the future");
+  }
+
+  private void wasUploaded(String name, long atMillis) throws IOException {
+    Files.setLastModifiedTime(root.resolve("manifests/" + name + ".json"), FileTime.fromMillis(atMillis));
+  }
+
+  @Test
+  void aMisdatedBackupIsNotTheLatestWhenItsDateHasCome() throws IOException {
+    millis = 29 * DAY_MILLIS;
+    backUp("newest", "c", false);
+    millis = 30 * DAY_MILLIS;
+    backUp("misdated", "c", false);
+    wasUploaded("misdated", DAY_MILLIS);
+
+    archive.retain("c", 1, millis);
+
+    assertThat(archive.list()).hasSize(2);
+    assertThatThrownBy(() -> archive.named("latest")).hasMessageContaining("misdated is dated after its upload");
+  }
+
+  @Test
+  void neitherACopyOfTheTargetNorItsLateClockMisdatesABackup() throws IOException {
+    millis = 30 * DAY_MILLIS;
+    backUp("old", "c", false);
+    backUp("new", "c", false);
+
+    wasUploaded("new", 40 * DAY_MILLIS);
+    wasUploaded("old", 41 * DAY_MILLIS);
+    assertThat(archive.named("latest").name()).isEqualTo("new");
+    wasUploaded("old", DAY_MILLIS);
+    wasUploaded("new", 2 * DAY_MILLIS);
+    assertThat(archive.named("latest").name()).isEqualTo("new");
+  }
+
+  @Test
+  void aLinkInPlaceOfAManifestStopsTheDeletionOfPieces() throws IOException {
+    backUp("kept", "c", true);
+    var manifest = root.resolve("manifests/kept.json");
+    Files.createSymbolicLink(manifest, Files.move(manifest, root.resolve("kept.json")));
+
+    assertThatThrownBy(() -> archive.sweep(0)).hasMessageContaining("kept.json is a symbolic link");
+    assertThat(archive.pieces(NODE)).hasSize(2);
+  }
+
+  @Test
+  void aDamagedManifestHidesNoOtherBackupButMayBeTheWantedOne() throws IOException {
+    var night = backUp("night", "c", false);
+    Files.writeString(root.resolve("manifests/foreign.json"), "{");
+
+    assertThat(archive.first(night::equals)).contains(night);
+    assertThatThrownBy(() -> archive.first(any -> false)).hasMessageContaining("foreign is damaged");
+  }
+
+  @Test
+  void aDownloadDeletesTheAbandonedOnesOfOtherBackupsAndNothingElse() throws IOException {
+    DirectoryLock.take(restored.resolve("backup-0123456789abcdef-1")).close();
+    DirectoryLock.take(restored.resolve("backup-of-mine")).close();
+    var running = DirectoryLock.take(restored.resolve("backup-0123456789abcdef-2"));
+
+    BackupDownload.of(archive, backUp("night", "c", false), restored, warning -> {}).close();
+
+    running.close();
+    assertThat(restored.toFile().list()).containsExactlyInAnyOrder("backup-of-mine", "backup-0123456789abcdef-2");
   }
 
   @Test

@@ -24,6 +24,10 @@ final class MockCloud implements AutoCloseable {
   volatile boolean refusesDeletions;
   /** Whether a read of this object gets the status 503. */
   volatile Predicate<String> isUnavailable = name -> false;
+  /** Whether a read of this object gets the status 403. */
+  volatile Predicate<String> isDenied = name -> false;
+  /** Whether the body of this object ends before its last byte. */
+  volatile Predicate<String> isCut = name -> false;
 
   private final HttpServer server;
 
@@ -64,6 +68,13 @@ final class MockCloud implements AutoCloseable {
       answer(exchange, 200, listing(exchange.getRequestURI().getQuery()));
     } else if (isUnavailable.test(name)) {
       answer(exchange, 503, "<Error><Code>ServiceUnavailable</Code></Error>");
+    } else if (isDenied.test(name)) {
+      answer(exchange, 403, "<Error><Code>AccessDenied</Code></Error>");
+    } else if (isCut.test(name)) {
+      exchange.sendResponseHeaders(200, objects.get(name).length);
+      exchange.getResponseBody().write(objects.get(name), 0, objects.get(name).length - 1);
+      exchange.getResponseBody().flush();
+      throw new IOException("the server closes the connection of a handler that fails");
     } else if (objects.containsKey(name)) {
       sent.add(name);
       answer(exchange, 200, objects.get(name));

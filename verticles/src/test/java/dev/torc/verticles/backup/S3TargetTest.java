@@ -113,4 +113,25 @@ class S3TargetTest {
       assertThat(scratch).isEmptyDirectory();
     }
   }
+
+  @Test
+  void neitherARefusalNorABodyThatEndsEarlyCountsAsDamage() throws IOException {
+    Files.writeString(files.resolve("7.sst"), "content");
+    var piece = "pieces/" + NODE + "/" + BackupArchive.hash(Files.readAllBytes(files.resolve("7.sst")));
+
+    try (var archive = archive("mock")) {
+      var manifest = backUp(archive, "night");
+      cloud.isDenied = piece::equals;
+      assertThatThrownBy(() -> BackupDownload.of(archive, manifest, scratch, warning -> {}))
+          .hasMessageContainingAll(piece, "403", "continues the download");
+      assertThat(scratch).isNotEmptyDirectory();
+
+      cloud.isDenied = name -> false;
+      cloud.isCut = piece::equals;
+      var patient = archive.retrying(warning -> cloud.isCut = name -> false);
+      try (var download = BackupDownload.of(patient, manifest, scratch, warning -> {})) {
+        assertThat(download.copies().getFirst().resolve("7.sst")).hasContent("content");
+      }
+    }
+  }
 }

@@ -25,6 +25,7 @@ import java.util.OptionalLong;
  * Only nodes with the same cluster key get answers. So the founders have agreed on a random key by then.
  */
 final class Restoring {
+  private final Address self;
   private final List<Address> others;
   /** The id of the cluster that the chosen backup gives. */
   private OptionalLong cluster = OptionalLong.empty();
@@ -36,7 +37,8 @@ final class Restoring {
   private long wanted;
 
   /** @param others the founders without this node */
-  Restoring(List<Address> others) {
+  Restoring(Address self, List<Address> others) {
+    this.self = self;
     this.others = others;
   }
 
@@ -48,14 +50,16 @@ final class Restoring {
   }
 
   /**
-   * Whether no cluster answers, or only one in which this node has never run.
+   * Whether no cluster answers, or only one in which this node has never run. The entry of a founder has the host of
+   * its seed until that founder runs, and then the host that it announces.
    *
    * @param members the answers of all nodes that have a cluster
    */
   boolean isPossible(Answers members) {
     var clusters = members.clusters();
     return clusters.isEmpty() || clusters.size() == 1 && clusters.getFirst() != foreign && members.entries()
-        .filter(it -> !others.contains(Address.of(it))).mapToLong(Member::generation).max().orElse(-1) == 0;
+        .filter(it -> Address.of(it).isShortFor(self)).flatMap(it -> members.entry(it.id()).stream())
+        .mapToLong(Member::generation).max().orElse(-1) == 0;
   }
 
   /** A {@link StartEffect.Wait}, or the next step of the restore. */

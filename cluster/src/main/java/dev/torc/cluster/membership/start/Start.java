@@ -93,7 +93,7 @@ public final class Start {
   public Start(StartConfig config, RandomGenerator random) {
     this.config = config;
     this.random = random;
-    this.restoring = config.restoresWith().map(Restoring::new);
+    this.restoring = config.restoresWith().map(others -> new Restoring(config.address(), others));
   }
 
   /**

@@ -428,6 +428,37 @@ class StartTest {
     assertThat(round()).containsExactly("Choose 17", "Wait", "WAITING as 17", "PrepareRestored", "Close", "Install");
   }
 
+  /** The seeds are host1 and host2. */
+  private void restoresUnderALongerName() {
+    var others = List.of(Address.of(PEER));
+    start = new Start(new StartConfig("torc", "n1", Address.of(at(1, 0, "host1.svc")), others, false,
+        Optional.of(others)), new SplittableRandom(1));
+  }
+
+  @Test
+  void aLateFounderRestoresAlthoughTheNodesAnnounceLongerNamesThanTheSeeds() {
+    restoresUnderALongerName();
+    alsoAnswer(Address.of(PEER), 1, at(2, 1, "host2.svc"), member(1, 0));
+
+    assertThat(round()).startsWith("Choose 17").endsWith("Install");
+  }
+
+  @Test
+  void aFounderThatHasRunUnderALongerNameRestoresNothing() {
+    restoresUnderALongerName();
+    answer(1, PEER, at(1, 1, "host1.svc"));
+
+    assertThat(round()).containsExactly("TakeOver 1", "MEMBER");
+  }
+
+  @Test
+  void aLateFounderRestoresAlthoughANodeHasJoined() {
+    restoresWith(PEER);
+    answer(2, PEER, member(1, 0), member(3, 1));
+
+    assertThat(round()).startsWith("Choose 17").endsWith("Install");
+  }
+
   @Test
   void aClusterThatNoBackupGivesIsJoinedAsWithoutTheSetting() {
     restoresWith(PEER);
