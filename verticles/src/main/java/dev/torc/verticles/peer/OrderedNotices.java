@@ -4,18 +4,18 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.protocol.binary.ByteWriter;
 import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.NodeMemory;
-import dev.torc.verticles.time.SystemClock;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The notices of one link that keep their order, such as the messages of clients. One that finds no room on the
  * connection waits here, and later ones wait behind it. They count as published, so publishers slow down meanwhile.
  *
  * <p>
- * A frozen peer must not stop the publishers. If no notice has left for two seconds, all that wait are dropped. Further
- * ones then wait only after the connection has drained.
+ * A frozen or slow peer must not stop the publishers. If a notice has waited for two seconds, all that wait are
+ * dropped. Further ones then wait only after the connection has drained.
  */
 final class OrderedNotices {
   private static final long STALLED_NANOS = 2_000_000_000L;
@@ -24,11 +24,15 @@ final class OrderedNotices {
   private final Function<PeerMessage, ByteWriter> written;
   private final LoopBacklog published;
   private final LoopBacklog own;
-  private long movedNanos;
   private boolean isStalled;
 
+  /** See {@link FrameSocket#sendInOrder}. */
+  interface Outlet {
+    boolean sendInOrder(int bytes, Supplier<ByteWriter> message);
+  }
+
   /** @param release gives its memory back */
-  private record Waiting(PeerMessage.Notice notice, int bytes, Runnable release) {}
+  private record Waiting(PeerMessage.Notice notice, int bytes, long sinceNanos, Runnable release) {}
 
   OrderedNotices(NodeMemory memory, Function<PeerMessage, ByteWriter> written) {
     this.written = written;
@@ -37,31 +41,33 @@ final class OrderedNotices {
   }
 
   /** False if the notice is dropped. */
-  boolean send(PeerMessage.Notice notice, FrameSocket socket) {
+  boolean send(PeerMessage.Notice notice, Outlet outlet, long nowNanos) {
     var encoded = written.apply(notice);
     int bytes = encoded.size();
-    if (waiting.isEmpty() && socket.sendInOrder(bytes, () -> encoded)) {
+    if (waiting.isEmpty() && outlet.sendInOrder(bytes, () -> encoded)) {
       return true;
     }
-    if (isStalled || own.isFull()) {
-      return false;
-    }
-    movedNanos = waiting.isEmpty() ? SystemClock.nanos() : movedNanos;
-    return waiting.add(new Waiting(notice, bytes, published.counted(bytes, own.counted(bytes, () -> {}))));
+    return !isStalled && !own.isFull()
+        && waiting.add(new Waiting(notice, bytes, nowNanos, published.counted(bytes, own.counted(bytes, () -> {}))));
   }
 
-  void onDrained(FrameSocket socket) {
+  boolean isEmpty() { return waiting.isEmpty(); }
+
+  void onDrained() {
     isStalled = false;
-    sendWaiting(socket);
   }
 
-  /** Sends those that have room by now. */
-  void sendWaiting(FrameSocket socket) {
-    while (!waiting.isEmpty() && socket.sendInOrder(waiting.peek().bytes, () -> written.apply(waiting.peek().notice))) {
+  /** Sends those that have room by now. False if none has. */
+  boolean sendWaiting(Outlet outlet) {
+    int before = waiting.size();
+    while (!waiting.isEmpty() && outlet.sendInOrder(waiting.peek().bytes, () -> written.apply(waiting.peek().notice))) {
       waiting.remove().release.run();
-      movedNanos = SystemClock.nanos();
     }
-    if (!waiting.isEmpty() && SystemClock.nanos() - movedNanos > STALLED_NANOS) {
+    return waiting.size() < before;
+  }
+
+  void dropIfStalled(long nowNanos) {
+    if (!waiting.isEmpty() && nowNanos - waiting.peek().sinceNanos > STALLED_NANOS) {
       clear();
       isStalled = true;
     }

@@ -36,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * the commands of clients does not keep the queue from filling. A large request without room is held, as long as an
  * outcome depends on it. It is not encoded meanwhile, and its value counts in the memory of the client's command. After
  * the outcome it is undelivered, and the replica gets a hint.
+ *
+ * <p>
+ * Held requests and waiting {@link OrderedNotices} take turns for the room, so that neither starves the other.
  */
 final class PeerLink {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
@@ -57,6 +60,7 @@ final class PeerLink {
   private Member peer;
   private FrameSocket socket;
   private boolean ready;
+  private boolean isTurnOfNotices;
   private boolean owesAnswer;
   private boolean wasOwing;
   private long askedNanos;
@@ -159,7 +163,9 @@ final class PeerLink {
 
   boolean send(PeerMessage message) {
     if (ready && message instanceof PeerMessage.Notice notice && notice.subject().keepsOrder()) {
-      return notices.send(notice, socket);
+      return notices.send(notice,
+          (bytes, encoded) -> (held.isEmpty() || bytes <= settings.chunkBytes()) && socket.sendInOrder(bytes, encoded),
+          SystemClock.nanos());
     }
     return ready && onQueued(queue(written.of(message, format)), message);
   }
@@ -219,18 +225,31 @@ final class PeerLink {
         && held.add(new Held(request, bytes.size(), undelivered, isAwaited));
   }
 
-  /** Sends held requests in their order while there is room. Of the others, only the awaited ones stay. */
-  void sendHeld() {
-    if (ready) {
-      notices.sendWaiting(socket);
-    }
-    if (held.isEmpty()) {
+  /** Either requests or notices leave, in their order and while there is room. The turn passes when one has left. */
+  private void sendWaiting() {
+    if (!notices.isEmpty() && (isTurnOfNotices || held.isEmpty())) {
+      isTurnOfNotices = !notices.sendWaiting(socket::sendInOrder);
       return;
     }
     while (!held.isEmpty() && socket.reserve(held.peek().bytes)
         && socket.send(written.of(held.peek().request, format))) {
       held.remove();
+      isTurnOfNotices = true;
     }
+  }
+
+  private void onDrained() {
+    notices.onDrained();
+    sendWaiting();
+  }
+
+  /** Sends what has room by now. Of the other requests, only the awaited ones stay. */
+  void sendHeld() {
+    if (held.isEmpty() && notices.isEmpty()) {
+      return;
+    }
+    sendWaiting();
+    notices.dropIfStalled(SystemClock.nanos());
     var givenUp = new ArrayList<Held>();
     held.removeIf(it -> !it.isAwaited.test(it.request.id()) && givenUp.add(it));
     givenUp.forEach(it -> it.undelivered.accept(it.request.id()));
@@ -352,8 +371,7 @@ final class PeerLink {
       reconnect();
     } else {
       socket.takeLargeMessages();
-      var greeted = socket;
-      socket.onDrained(() -> notices.onDrained(greeted));
+      socket.onDrained(this::onDrained);
       format = Math.min(hello.format(), greeting.format());
       ready = true;
       warned = false;

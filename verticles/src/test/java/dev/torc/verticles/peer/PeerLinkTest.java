@@ -146,6 +146,20 @@ class PeerLinkTest {
   }
 
   @Test
+  void aHeldRequestDoesNotWaitForAFloodOfLargeMessages() throws Exception {
+    try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
+      var large = message(0, 400 << 10);
+      node.onLinks(links -> {
+        IntStream.range(0, 2).forEach(i -> links.send(RawPeer.ID, large));
+        links.send(RawPeer.ID, new PeerMessage.Forward(1, 0, 0, write(700 << 10)), lost -> {}, any -> true);
+        return IntStream.range(0, 20).filter(i -> links.send(RawPeer.ID, large)).count();
+      });
+
+      assertThat(Stream.generate(peer::receive).takeWhile(PeerMessage.Notice.class::isInstance).count()).isLessThan(8);
+    }
+  }
+
+  @Test
   void aPeerThatReadsNothingPausesPublishersOnlyForAWhile() throws Exception {
     try (var node = new LinkFixture(server.getLocalPort(), LONG); var peer = connected(node)) {
       var large = message(0, 400 << 10);
