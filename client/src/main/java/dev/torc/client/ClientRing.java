@@ -145,11 +145,11 @@ final class ClientRing {
    * Takes the first answer on a new connection, and fails if the connection must not be used. A seed may lead to any
    * node, and it need not show the ring. It may lead to a new cluster only if no other node is connected.
    */
-  Future<Void> onFirstAnswer(KnownNode node, TorcReply answer) {
+  Future<Void> onFirstAnswer(KnownNode node, TorcReply answer, long askedNanos) {
     boolean isKnown = identity.matches(answer);
     boolean isTrusted = isSeed(node) && (isKnown || identity.cluster().isEmpty() || maySeedAnswer(node, answer));
     if (isKnown || isTrusted) {
-      onAnswer(node, answer);
+      onAnswer(node, answer, askedNanos);
     }
     return isTrusted ? Future.succeededFuture() : check(node, answer);
   }
@@ -170,11 +170,11 @@ final class ClientRing {
 
   /** An error changes nothing: the node may be starting, or the user may lack the right. */
   @SuppressWarnings("NonAtomicVolatileUpdate")
-  void onAnswer(KnownNode source, TorcReply answer) {
+  void onAnswer(KnownNode source, TorcReply answer, long askedNanos) {
     if (answer.kind() != TorcReply.Kind.MAP) {
       return;
     }
-    source.onAnswer(answer);
+    source.onAnswer(answer, askedNanos, System.nanoTime());
     dataCenter = dataCenter == null ? answer.field("data-center").asText() : dataCenter;
     identity = identity.after(answer);
     if (!answer.field("nodes").isNil() && !cluster.options().isSeedsOnly) {

@@ -59,6 +59,8 @@ final class Dispatcher implements KnownNode.Owner {
   private static final long UNTIL_MILLIS = 1_000;
   /** That time doubles with each attempt, because the nodes may be slow. */
   private static final int MAX_DOUBLINGS = 3;
+  /** An MSET gets a second more for 10,000 keys. */
+  private static final int WORDS_OF_A_MILLI = 20;
   /** So many reads earn one second read. A slow cluster thus gets a tenth more load at most. */
   private static final int READS_OF_A_HEDGE = 10;
   private static final int MOST_CREDIT = 100 * READS_OF_A_HEDGE;
@@ -257,7 +259,7 @@ final class Dispatcher implements KnownNode.Owner {
     if (choice != null) {
       isAskingRing = true;
       choice.socket().ask(ring.question()).onComplete(answer -> isAskingRing = false)
-          .onSuccess(answer -> ring.onAnswer(choice.node(), answer));
+          .onSuccess(answer -> ring.onAnswer(choice.node(), answer, now));
     }
   }
 
@@ -288,8 +290,9 @@ final class Dispatcher implements KnownNode.Owner {
     return NodeSocket.open(context, client, node.host, cluster, timeoutMillis).compose(socket -> {
       long timer = context.setTimer(timeoutMillis,
           fired -> socket.close(new IOException("KV.RING got no answer in " + timeoutMillis + " ms")));
+      long askedNanos = System.nanoTime();
       return socket.ask(ring.question())
-          .compose(answer -> hasEnded ? Future.<Void>succeededFuture() : ring.onFirstAnswer(node, answer))
+          .compose(answer -> hasEnded ? Future.<Void>succeededFuture() : ring.onFirstAnswer(node, answer, askedNanos))
           .compose(checked -> lane == Lane.TRACKED ? cache.track(socket) : Future.succeededFuture())
           .onComplete(ended -> context.owner().cancelTimer(timer)).onFailure(socket::close).map(socket);
     });
@@ -411,9 +414,19 @@ final class Dispatcher implements KnownNode.Owner {
     if (call.safety != Safety.IDEMPOTENT || (call.id == null && !call.node.takesUntil())) {
       return call.words;
     }
-    long millis = (UNTIL_MILLIS + ((UNTIL_MILLIS * call.bytes) >> 20)) << Math.min(call.attempts - 1, MAX_DOUBLINGS);
+    long millis = spanMillis(call, nowNanos);
     call.untilNanos = nowNanos + (millis + TICK_MILLIS) * MILLI;
     return withId(call, nowNanos, UNTIL, TorcCommand.word(call.node.wallMillis(nowNanos) + millis));
+  }
+
+  /**
+   * For how long an attempt of a plain write may be applied. It leaves two thirds of the call's time for a repetition.
+   * After an error of a node it does not, because that third may have been too short.
+   */
+  private static long spanMillis(ClientCall call, long nowNanos) {
+    long millis = (UNTIL_MILLIS + ((UNTIL_MILLIS * call.bytes) >> 20)) << Math.min(call.attempts - 1, MAX_DOUBLINGS);
+    long maxMillis = call.trouble instanceof TorcException.Rejected ? millis : call.leftNanos(nowNanos) / MILLI / 3;
+    return Math.min(millis, maxMillis) + call.words.length / WORDS_OF_A_MILLI;
   }
 
   /**

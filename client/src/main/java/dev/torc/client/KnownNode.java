@@ -29,6 +29,8 @@ final class KnownNode {
   private static final long IDLE_NANOS = 60_000 * MILLI;
   private static final long LEAST_LATE_NANOS = 20 * MILLI;
   private static final long REFRESH_NANOS = 5_000 * MILLI;
+  /** Two clocks drift apart by less than a millisecond in this time. */
+  private static final long DRIFT_NANOS = 1_000 * MILLI;
   private static final int FORMAT_OF_UNTIL = 5;
   private static final int MOST_EXCLUSIVE = 256;
   private static final byte[][] PING = TorcCommand.words("PING");
@@ -66,7 +68,9 @@ final class KnownNode {
   private boolean isProbed;
   private boolean isRetired;
   private boolean takesUntil;
+  private boolean knowsClock;
   private long answeredNanos = reconnectNanos;
+  private long refreshNanos = reconnectNanos + REFRESH_NANOS;
   private long usualNanos;
   /** The node's wall clock, minus the client's steady one. */
   private long clockOffsetMillis = System.currentTimeMillis() - System.nanoTime() / MILLI;
@@ -219,11 +223,20 @@ final class KnownNode {
 
   // ---- time
 
-  /** Takes the node's answer to KV.RING. Its time was read earlier, so {@link #wallMillis} is never ahead. */
-  void onAnswer(TorcReply ring) {
+  /**
+   * Takes the node's answer to KV.RING. The node has read its time between the question and now. The latest moment
+   * counts, so that {@link #wallMillis} is not ahead. An answer may have waited, so an earlier one that agrees with it
+   * still counts.
+   */
+  void onAnswer(TorcReply ring, long askedNanos, long nowNanos) {
     if (ring.kind() == TorcReply.Kind.MAP) {
-      answeredNanos = System.nanoTime();
-      clockOffsetMillis = ring.field("time").asLong() - answeredNanos / MILLI;
+      long min = ring.field("time").asLong() - nowNanos / MILLI;
+      long max = ring.field("time").asLong() - askedNanos / MILLI;
+      long known = clockOffsetMillis - Math.ceilDiv(nowNanos - answeredNanos, DRIFT_NANOS);
+      clockOffsetMillis = knowsClock && known <= max ? Math.max(min, known) : min;
+      knowsClock = true;
+      answeredNanos = nowNanos;
+      refreshNanos = nowNanos + (max - clockOffsetMillis > SLOW_AFTER_NANOS / MILLI ? 0 : REFRESH_NANOS);
       takesUntil = !ring.field("format").isNil() && ring.field("format").asLong() >= FORMAT_OF_UNTIL;
     }
   }
@@ -231,9 +244,9 @@ final class KnownNode {
   /** Clocks drift and clusters are upgraded, so a node that gets plain writes is asked now and then. */
   void refresh(byte[][] question, long nowNanos) {
     var plain = lanes[Lane.PLAIN.ordinal()].open;
-    if (nowNanos - answeredNanos > REFRESH_NANOS && !plain.isEmpty()) {
-      answeredNanos = nowNanos;
-      plain.getFirst().ask(question).onSuccess(this::onAnswer);
+    if (nowNanos - refreshNanos > 0 && !plain.isEmpty()) {
+      refreshNanos = nowNanos + REFRESH_NANOS;
+      plain.getFirst().ask(question).onSuccess(ring -> onAnswer(ring, nowNanos, System.nanoTime()));
     }
   }
 

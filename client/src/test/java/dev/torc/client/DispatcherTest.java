@@ -13,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -158,6 +159,30 @@ class DispatcherTest {
     assertThat(String.join(" ", lost.words())).matches("KV.ONCE \\S+ \\d+ 1 UNTIL \\d+ SET k v");
     assertThat(Long.parseLong(lost.words().get(5))).isBetween(ScriptedNode.CLOCK_MILLIS, nodeMillis);
     assertThat(repeated.words()).startsWith("KV.ONCE", lost.words().get(1), lost.words().get(2), "2", "UNTIL");
+  }
+
+  /** The clock of a scripted node shows the same time in each answer. */
+  private static long spanMillis(Received attempt) {
+    return Long.parseLong(attempt.words().get(5)) - ScriptedNode.CLOCK_MILLIS;
+  }
+
+  @Test
+  void aPlainWriteLeavesTimeForItsRepetitionUnlessANodeHasRefusedIt() throws InterruptedException {
+    first.upgrade();
+    clientOfOne(PATIENT).keys(Codec.text()).within(Duration.ofSeconds(9)).set("k", "v".repeat(9 << 20));
+    var refused = received.take();
+    refused.answer("-BUSY the time that UNTIL names has passed");
+
+    assertThat(spanMillis(refused)).isLessThan(9_000);
+    assertThat(spanMillis(received.take())).isGreaterThan(9_000);
+  }
+
+  @Test
+  void aWriteOfManyShortKeysGetsTimeForEachKey() throws InterruptedException {
+    first.upgrade();
+    clientOfOne(PATIENT).send("MSET", Collections.nCopies(2 * 100_000, "k").toArray());
+
+    assertThat(spanMillis(received.take())).isGreaterThan(10_000);
   }
 
   @Test
