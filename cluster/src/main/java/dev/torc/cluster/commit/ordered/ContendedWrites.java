@@ -110,7 +110,7 @@ public final class ContendedWrites {
   private final class Line extends CompositeCoordination {
     private final Key key;
     private final Terms terms;
-    private List<Waiting> waiting = new ArrayList<>();
+    private final List<Waiting> waiting = new ArrayList<>();
     private List<Waiting> sent = List.of();
 
     private Line(Key key, Terms terms) {
@@ -132,8 +132,10 @@ public final class ContendedWrites {
         return;
       }
       var answered = sent;
-      sent = waiting;
-      waiting = new ArrayList<>();
+      var next = waiting.subList(0,
+          Request.Write.replaceable(waiting.stream().map(Waiting::write).toList(), context.now().wallMillis()));
+      sent = List.copyOf(next);
+      next.clear();
       if (sent.isEmpty()) {
         lines.remove(key);
         context.end(this);

@@ -10,6 +10,8 @@ import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.wire.record.CausalityCodec;
 import dev.torc.protocol.binary.ByteReader;
 import dev.torc.protocol.binary.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -50,6 +52,28 @@ class OverdueWriteTest {
   @ValueSource(booleans = {true, false})
   void withoutUntilItDoes(boolean isAtReplica) {
     assertThat(afterDelay(isAtReplica, false)).isEqualTo("old");
+  }
+
+  /** Plain writes of one key share a request. Beside the increments, that is an ordered one. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void itFailsNoWriteOfAnotherClient(boolean isAtReplica) {
+    schedule.begin(5, false, "a").withQuickDisks();
+    var replicas = IntStream.of(schedule.replicas("a")).boxed().toList();
+    int node = IntStream.range(0, 5).filter(it -> replicas.contains(it) == isAtReplica && it != replicas.getFirst())
+        .findFirst().orElseThrow();
+    var plain = new ArrayList<List<String>>();
+    for (int round = 0; round < 200; round++) {
+      long now = schedule.cluster.node(node).moment().wallMillis();
+      schedule.pipe(schedule.connect(replicas.getFirst()), "INCR a");
+      plain.add(schedule.pipe(schedule.connect(node), "SET a 1"));
+      schedule.pipe(schedule.connect(node),
+          "KV.ONCE " + round + " " + (now + 20_000) + " 1 UNTIL " + (now + round % 3 - 1) + " SET a 2");
+      schedule.pass(2);
+    }
+    schedule.passUntil(() -> plain.stream().noneMatch(List::isEmpty));
+
+    assertThat(plain.stream().flatMap(List::stream).distinct()).containsExactly("+OK");
   }
 
   @Test
