@@ -177,6 +177,16 @@ class OrderAsInRedisTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aChangeOfSubscriptionsDoesNotPassAnEarlierMessageOfItsConnection(Server server) {
+    var client = send(connect(server, 0), "HELLO 3", "SET order:own 1", "PUBLISH order:own early",
+        "SUBSCRIBE order:own", "SET order:own 2", "PUBLISH order:own late", "UNSUBSCRIBE order:own", "PING");
+
+    assertThat(Stream.generate(client::read).takeWhile(reply -> !"PONG".equals(reply)).map(Object::toString)
+        .filter(reply -> reply.startsWith("[message"))).containsExactly("[message, order:own, late]");
+  }
+
   private static String outline(String message) {
     return message.substring(0, message.indexOf('x')) + " of " + message.length();
   }
@@ -206,7 +216,10 @@ class OrderAsInRedisTest {
   @EnumSource
   void aWaitingReaderGetsNoEntryThatItsOwnTransactionRemoves(Server server) {
     var nodes = connectAll(server);
-    var reader = send(connect(server, 2), "XREAD COUNT 1 BLOCK 0 STREAMS order:t 0");
+    var reader = connect(server, 2);
+    // After a read that has not waited, the next one registers only when it has found nothing.
+    call(reader, "XADD order:t 1-0 f v", "XREAD BLOCK 0 STREAMS order:t 0", "DEL order:t");
+    send(reader, "XREAD COUNT 1 BLOCK 0 STREAMS order:t 0");
     awaitBlocked(nodes.get(2));
     call(nodes.getFirst(), "MULTI", "XADD order:t 1-1 f v", "DEL order:t", "EXEC",
         "MULTI", "XADD order:t 3-1 f v", "XADD order:t 4-1 f v", "EXEC", "DEL order:t");

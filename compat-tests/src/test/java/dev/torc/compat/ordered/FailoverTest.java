@@ -107,7 +107,10 @@ class FailoverTest {
       Torc.signal("STOP", cluster.pid(victim));
       try {
         leaving.forEach(client -> client.send(RespSocket.command("SET", "left", "old")).close());
-        RespSocket.connect(ports.getFirst()).send(RespSocket.command("DEL", "left")).close();
+        // The node needs long to accept so many.
+        for (int i = 0; i < 900; i++) {
+          RespSocket.connect(ports.getFirst()).send(RespSocket.command("DEL", "left")).close();
+        }
         waiting.send(RespSocket.command("INCR", "waited"));
         keys.set("java", "old").await();
         keys.set("java", "new").await();

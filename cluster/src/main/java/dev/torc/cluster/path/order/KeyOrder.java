@@ -128,6 +128,9 @@ public final class KeyOrder {
     startReady();
   }
 
+  /** Whether all commands are done. */
+  public boolean isIdle() { return running == 0 && behindBarrier.isEmpty(); }
+
   private boolean mayEnter(Claim claim) {
     if (running == 0 || barrierRuns) {
       return running == 0;

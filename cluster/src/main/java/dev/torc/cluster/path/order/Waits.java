@@ -34,8 +34,8 @@ import java.util.Set;
  * ordered command. If it finds nothing, it tries again at the next notice, and once a second.
  *
  * <p>
- * A busy queue always has an element. So a pop of a key whose last pop has not waited registers only after it has found
- * nothing, and then tries again. Until then, no node sends notices for it.
+ * A busy queue always has an element. So a pop or XREAD of a key whose last one has not waited registers only after it
+ * has found nothing, and then tries again. Until then, no node sends notices for it.
  *
  * <p>
  * A command that waits ignores a refused attempt, because the nodes that it needs may come back. If an attempt may have
@@ -61,7 +61,7 @@ public final class Waits {
   private final Lines lines;
   private final PopReceipts receipts;
 
-  /** The keys whose last pop on this loop has not waited. */
+  /** The keys whose last pop or XREAD on this loop has not waited. */
   private final Set<Key> stocked = new LinkedHashSet<>();
 
   public Waits(KeyRequests requests, BlockedClients.Shared blocked, Lines lines, PopReceipts receipts) {
@@ -154,7 +154,7 @@ public final class Waits {
 
     /** It must not pass a client that waits. */
     private boolean expectsStock() {
-      return !(command instanceof StreamCommand) && !Collections.disjoint(stocked, first.keys())
+      return (!(command instanceof StreamCommand) || group().isEmpty()) && !Collections.disjoint(stocked, first.keys())
           && !blocked.ask(all -> first.keys().stream().anyMatch(all::hasWaiter));
     }
 
@@ -244,6 +244,9 @@ public final class Waits {
         }
       }
       if (answer instanceof RespValue.Error || command instanceof StreamCommand.Read && !isNil(result.reply())) {
+        if (!hasWaited && group().isEmpty()) {
+          first.keys().forEach(Waits.this::onStocked);
+        }
         finish(delivered().orElse(answer));
       } else {
         replaceIds(result.lastIds());

@@ -2,6 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.path.port.Witnesses;
 import dev.torc.cluster.ring.NodeId;
@@ -74,7 +75,10 @@ class LostPopTest {
 
   /** The reply, and what is left, if the master is cut off for so long while the pop gets its votes. */
   private String afterPartitionOf(long millis) {
-    var client = master(0, true);
+    return afterPartitionOf(millis, master(0, true));
+  }
+
+  private String afterPartitionOf(long millis, SimConnection client) {
     var answers = schedule.hold((node, effect) -> effect instanceof Effect.Answer);
     var replies = pop(client);
     answers.awaitOne();
@@ -94,6 +98,15 @@ class LostPopTest {
   @Test
   void aDoubtThatIsNotResolvedInTimeIsAnError() {
     assertThat(afterPartitionOf(25_000)).startsWith("-UNCERTAIN");
+  }
+
+  @Test
+  void aDoubtAboutAJobThatReplicasDoNotKeepIsAnErrorAndCostsNoFurtherJob() {
+    var client = master(0, true);
+    schedule.call(client, "RPUSH jobs " + "x".repeat(KeptReply.MOST_BYTES + 1));
+    schedule.pass(1_000);
+
+    assertThat(afterPartitionOf(12_000, client).replaceAll("x{9,}", "job")).startsWith("-UNCERTAIN").endsWith(" :3");
   }
 
   @Test

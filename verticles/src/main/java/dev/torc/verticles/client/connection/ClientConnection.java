@@ -359,6 +359,13 @@ public final class ClientConnection implements Caller {
     }
   }
 
+  /** A connection from the time of a pause may be accepted long after it, behind many others. */
+  void onAccepted() {
+    if (client.hasInputEnded() && loop.pauses().hasHeldSince(SystemClock.nanos() - client.silentNanos())) {
+      onAwake();
+    }
+  }
+
   /** The node has been paused, and has read what its clients sent meanwhile. */
   void onAwake() {
     isEndUnread |= client.hasInputEnded();
@@ -416,7 +423,7 @@ public final class ClientConnection implements Caller {
       boolean fed = false;
       long startNanos = loop.meters().start();
       while (!closing.isBegun() && mayRun()) {
-        var words = decoder.next();
+        var words = commands.hasDeferred() ? commands.takeDeferred() : decoder.next();
         if (words != null) {
           partialSinceMillis = 0;
           commands.onCommand(words, startNanos);

@@ -176,6 +176,7 @@ public final class ClientLoop {
     if (clients.admit(connection)) {
       connections.add(connection);
       door.user(socket, users).ifPresent(connection::login);
+      connection.onAccepted();
     } else {
       refuse(socket, Errors.TOO_MANY_CLIENTS);
     }

@@ -72,6 +72,8 @@ final class CommandDispatch {
   private int keysInProgress;
   /** A command that waits for the end of CLIENT PAUSE; until then nothing else is read. */
   private List<Bytes> held;
+  /** A command such as SUBSCRIBE that waits for the earlier ones, because they may send messages; null if none does. */
+  private List<Bytes> deferred;
   /** The command whose reply comes before the next command is read; null if there is none. */
   private Running awaited;
   /** Whether the awaited command has found nothing, and so has blocked its client. */
@@ -146,7 +148,19 @@ final class CommandDispatch {
   /** Whether the next command may be read now. If not, an earlier one must first be answered, or a pause must end. */
   boolean mayTakeNext() {
     return held == null && awaited == null && !pipeline.isFull() && keysInProgress < loop.limits().maxPipelined()
-        && !input.isFull() && !time.isUsedUp() && !loop.pauses().holdsCommands();
+        && !input.isFull() && !time.isUsedUp() && !loop.pauses().holdsCommands()
+        && (deferred == null || order.isIdle());
+  }
+
+  /** Whether the next command has been read already. */
+  boolean hasDeferred() {
+    return deferred != null;
+  }
+
+  List<Bytes> takeDeferred() {
+    var words = deferred;
+    deferred = null;
+    return words;
   }
 
   /**
@@ -276,6 +290,10 @@ final class CommandDispatch {
   }
 
   private boolean hold(List<Bytes> words, CommandSpec spec, Command command) {
+    if (!order.isIdle() && CommandHandler.changesMessages(command)) {
+      deferred = words;
+      return true;
+    }
     long millis = loop.clients().mayBePaused()
         ? loop.clients().pausedMillis(spec, command, SystemClock.steadyWallMillis())
         : 0;

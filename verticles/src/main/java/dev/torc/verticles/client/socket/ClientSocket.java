@@ -120,6 +120,15 @@ public final class ClientSocket {
     }
   }
 
+  /** For how long the system has got no data. 0 if it cannot tell. */
+  public long silentNanos() {
+    try {
+      return channel() instanceof EpollSocketChannel epoll ? 1_000_000 * epoll.tcpInfo().lastDataRecv() : 0;
+    } catch (ChannelException closed) {
+      return 0;
+    }
+  }
+
   private Channel channel() {
     return context.channel();
   }
