@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.port.Witnesses;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.cluster.SimConnection;
+import dev.torc.cluster.storage.BatchAnswer;
 import dev.torc.protocol.Bytes;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -79,9 +81,11 @@ class LostPopTest {
   }
 
   private String afterPartitionOf(long millis, SimConnection client) {
-    var answers = schedule.hold((node, effect) -> effect instanceof Effect.Answer);
+    var answers = schedule.hold((node, effect) -> effect instanceof Effect.Answer sent
+        && sent.message() instanceof PeerMessage.Performed performed && performed.answer() instanceof BatchAnswer.Yes);
     var replies = pop(client);
     answers.awaitOne();
+    schedule.pass(20);
     IntStream.of(1, 2).forEach(other -> schedule.part(0, other));
     answers.drop();
     schedule.pass(millis);
@@ -106,7 +110,7 @@ class LostPopTest {
     schedule.call(client, "RPUSH jobs " + "x".repeat(KeptReply.MOST_BYTES + 1));
     schedule.pass(1_000);
 
-    assertThat(afterPartitionOf(12_000, client).replaceAll("x{9,}", "job")).startsWith("-UNCERTAIN").endsWith(" :3");
+    assertThat(afterPartitionOf(5_000, client).replaceAll("x{9,}", "job")).startsWith("-UNCERTAIN").endsWith(" :3");
   }
 
   @Test
