@@ -70,8 +70,13 @@ final class BackupNode implements AutoCloseable {
   void export(UnpackedBackup to, KeySelection selection, Login login, TransferReport report) throws IOException {
     try (var cluster = access(login)) {
       ExportCommand.write(cluster, selection::includes, to.keys(), report);
-      to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, out)
-          .ifPresent(error -> report.problem("skipped all siblings: " + error)));
+      to.siblings().write(out -> KeySiblings.scan(cluster.connect(), selection::includes, report, found -> {
+        found.hiddenType().ifPresent(type -> report.problem("skipped a sibling of " + found.siblings().place().key()
+            + ": it is a " + type + " behind a later write. Only a restore keeps it"));
+        if (found.siblings().hiddenValues() > 0) {
+          out.accept(found.siblings());
+        }
+      }).ifPresent(error -> report.problem("skipped all siblings: " + error)));
     }
   }
 

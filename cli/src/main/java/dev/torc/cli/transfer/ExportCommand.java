@@ -71,9 +71,9 @@ public final class ExportCommand implements Callable<Integer> {
   private static void countSiblings(ClusterAccess cluster, TransferReport report) {
     var values = new AtomicLong();
     var example = new AtomicReference<DumpedPart.Head>();
-    var error = KeySiblings.scan(cluster.connect(), (database, name) -> true, report, siblings -> {
-      values.addAndGet(siblings.hiddenValues());
-      example.set(siblings.place().key());
+    var error = KeySiblings.scan(cluster.connect(), (database, name) -> true, report, found -> {
+      values.addAndGet(found.siblings().hiddenValues() + (found.hiddenType().isPresent() ? 1 : 0));
+      example.set(found.siblings().place().key());
     });
     var why = ". An RDB file holds only the latest value of a key or field. A backup keeps all";
     if (error.isPresent()) {

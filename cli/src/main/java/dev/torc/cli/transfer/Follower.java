@@ -46,7 +46,7 @@ final class Follower implements Replay.Source {
     this.source = SourceSocket.commands(link.shard(), LARGEST_COPY_BYTES);
     this.lag = new SourceLag(link);
     this.loader = new KeyLoader(context.cluster(), context.report(), new KeyLoader.Counts(new AtomicLong()),
-        new KeyLoader.Rules(true, 0, () -> false, held::hold), context.state(), link.name("copies"));
+        new KeyLoader.Rules(true, false, 0, () -> false, held::hold), context.state(), link.name("copies"));
   }
 
   /** From any thread. */

@@ -54,6 +54,9 @@ public final class ImportCommand implements Callable<Integer> {
   @Option(names = "--replace", description = "Replace keys and libraries that exist in the cluster.")
   private boolean replaces;
 
+  @Option(names = "--keep-others", description = "With --finish: accept keys that only the cluster has.")
+  private boolean keepsOthers;
+
   @Option(names = "--scan", description = "Read the server with SCAN, and ask for no snapshot.")
   private boolean scans;
 
@@ -124,8 +127,8 @@ public final class ImportCommand implements Callable<Integer> {
         return;
       }
       try (var saved = ImportState.open(state, finishes)) {
-        var run = new ImportRun(new ImportContext(cluster, saved, selection, report), replaces);
-        server.ifPresentOrElse(it -> run.ofServer(it, mode()), () -> run.ofFile(files));
+        var run = new ImportRun(new ImportContext(cluster, saved, selection, report, replaces));
+        server.ifPresentOrElse(it -> run.ofServer(it, mode(), keepsOthers), () -> run.ofFile(files));
       }
     }
   }
@@ -140,7 +143,7 @@ public final class ImportCommand implements Callable<Integer> {
       }
       try (var saved = ImportState.open(state, false)) {
         var unpacked = new UnpackedBackup(name, state.toAbsolutePath().resolve(ImportState.UNPACKED));
-        new ImportRun(new ImportContext(cluster, saved, selection, report), replaces).ofBackup(unpacked,
+        new ImportRun(new ImportContext(cluster, saved, selection, report, replaces)).ofBackup(unpacked,
             () -> unpack(unpacked, selection, report));
       }
     }

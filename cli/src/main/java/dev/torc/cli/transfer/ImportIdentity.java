@@ -140,7 +140,6 @@ record ImportIdentity(ImportContext context) {
     for (int shard = 0; !saved(ImportState.ofShard(shard, "begun")).isEmpty(); shard++) {
       Replay.ownKeys(context, shard).forEach(key -> Answers.number(server.askOne(0, "DEL", key)));
     }
-    new FormerKeys(context, server).end();
     HeldExpiries.leaveBand(context.state(), server);
     if (!saved(MARKED).equals("false")) {
       context.state().put(MARKED, "removed");

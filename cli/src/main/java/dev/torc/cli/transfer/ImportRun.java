@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.ObjIntConsumer;
 import java.util.function.UnaryOperator;
@@ -43,13 +44,13 @@ final class ImportRun {
     FINISH
   }
 
-  ImportRun(ImportContext context, boolean replaces) {
+  ImportRun(ImportContext context) {
     this.context = context;
     this.identity = new ImportIdentity(context);
     this.cluster = context.cluster();
     this.state = context.state();
     this.report = context.report();
-    this.replaces = replaces;
+    this.replaces = context.replaces();
   }
 
   void ofFile(SourceFiles files) {
@@ -65,7 +66,8 @@ final class ImportRun {
       file.replay(context, new HeldExpiries(context));
       state.put(COMPLETE, COMMANDS);
     }
-    complete();
+    warnOfOtherKeys();
+    complete(report::warn);
   }
 
   void ofBackup(UnpackedBackup backup, Runnable unpack) {
@@ -74,7 +76,8 @@ final class ImportRun {
     identity.ofFile(file);
     var siblings = new SiblingLoad(cluster.connect(), report);
     if (isAt("")) {
-      if (!backup.chosenSiblings().exists()) {
+      // An earlier run without --replace has left out keys that this one replaces.
+      if (replaces || !backup.chosenSiblings().exists()) {
         siblings.choose(backup.siblings(), backup.chosenSiblings(), replaces);
       }
       load(List.of(file), false);
@@ -84,10 +87,11 @@ final class ImportRun {
       siblings.write(backup.chosenSiblings(), replaces);
       state.put(COMPLETE, ALL);
     }
-    complete();
+    complete(report::warn);
   }
 
-  void ofServer(RedisSource source, Mode mode) {
+  /** @param keepsOthers whether applications may switch to a cluster with keys that the source lacks */
+  void ofServer(RedisSource source, Mode mode, boolean keepsOthers) {
     if (mode == Mode.FINISH && (isAt(COMMANDS) || isAt(ALL))) {
       identity.withoutSource();
     } else if (!copy(source, mode)) {
@@ -95,7 +99,8 @@ final class ImportRun {
       return;
     }
     boolean hasFollowed = mode == Mode.FINISH && state.get(SCANS).isEmpty();
-    complete();
+    warnOfOtherKeys();
+    complete(keepsOthers ? report::warn : line -> report.problem(line + ". --keep-others accepts them"));
     if (hasFollowed) {
       report.end("All commands are applied, and the imported keys expire at their times.");
       report.end("The cluster has all writes of the source%s. Applications may use it now.",
@@ -140,12 +145,21 @@ final class ImportRun {
     }
   }
 
-  private void complete() {
+  /** An import without commands does not list the keys of the cluster. */
+  private void warnOfOtherKeys() {
+    if (!identity.wasEmpty() && !FormerKeys.areListed(state)) {
+      report.warn("the cluster had keys before, and those that the source lacks stay. " + FormerKeys.ADVICE);
+    }
+  }
+
+  /** @param otherKeys gets a line if keys are known that only the cluster has */
+  private void complete(Consumer<String> otherKeys) {
     if (isAt(COMMANDS)) {
       new HeldExpiries(context).release();
       state.put(COMPLETE, ALL);
     }
     identity.checkCluster();
+    new FormerKeys(context, cluster.connect()).end(otherKeys);
     identity.removeKeys();
     state.discard();
     if (report.problems() > 0) {
@@ -204,8 +218,8 @@ final class ImportRun {
     UnaryOperator<DumpedPart> change = hasCommands ? new HeldExpiries(context)::hold : part -> part;
     identity.mark();
     try (var pace = new ClientCourtesy(cluster.seed())) {
-      var rules = new KeyLoader.Rules(mayReplace, mayReplace ? STRING_BYTES / shards : 0, pace::areClientsActive,
-          change);
+      var rules = new KeyLoader.Rules(mayReplace, replaces, mayReplace ? STRING_BYTES / shards : 0,
+          pace::areClientsActive, change);
       each(shards, i -> {
         var loader = new KeyLoader(cluster, report, counts, rules, state, "shard." + i);
         read.accept(loader, i);
@@ -270,6 +284,10 @@ final class ImportRun {
     }
     var held = new HeldExpiries(context);
     var followers = links.stream().map(link -> new Follower(link, context, held)).toList();
+    if (!finishes) {
+      new FormerKeys(context, cluster.connect()).describe()
+          .ifPresent(line -> report.warn(line + ". If they are your own, give --finish the option --keep-others"));
+    }
     report.say(finishes
         ? "Applying the last commands."
         : "Following the source. To switch, stop its writers, and run this command with --finish in place of"

@@ -74,7 +74,8 @@ final class KeyLoader implements KeySink {
    * @param yields whether the import must leave time for other clients now
    * @param change is applied to each part before it is written
    */
-  record Rules(boolean replaces, long stringBytes, BooleanSupplier yields, UnaryOperator<DumpedPart> change) {}
+  record Rules(boolean replaces, boolean replacesLibraries, long stringBytes, BooleanSupplier yields,
+      UnaryOperator<DumpedPart> change) {}
 
   /** @param place of the source behind these keys */
   private record Sent(List<DumpedPart> keys, Future<List<TorcReply>> replies, String place) {}
@@ -151,7 +152,7 @@ final class KeyLoader implements KeySink {
 
   @Override
   public void onLibrary(Bytes text) {
-    new SourceLibraries(server, state, report).load(text, rules.replaces);
+    new SourceLibraries(server, state, report, rules.replacesLibraries).load(text);
   }
 
   /** Returns when the cluster has all keys that were passed. */

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * The concurrent values of a key, or of a field of a hash. An RDB file holds only the first one.
  *
- * @param values the latest comes first. They lack the deletions that hide no value
+ * @param values the latest comes first. They lack collections, and the deletions that hide no value
  */
 record KeySiblings(Place place, List<Value> values) {
   /** So many keys are read or written in one pipeline. */
@@ -60,7 +60,14 @@ record KeySiblings(Place place, List<Value> values) {
    * @param reply of KV.GET. After an error there are no siblings
    * @param exists whether the key has a value or a sibling, of any type
    */
-  record Found(KeySiblings siblings, RespValue reply, boolean exists) {}
+  record Found(KeySiblings siblings, RespValue reply, boolean exists) {
+    /** The type of a collection that is a sibling of the visible value. No command reads its elements. */
+    Optional<String> hiddenType() {
+      return reply instanceof RespValue.Error
+          ? Optional.empty()
+          : Answers.items(Answers.field(reply, "siblings")).stream().flatMap(it -> typeOf(it).stream()).findFirst();
+    }
+  }
 
   /** The same without what has expired. */
   KeySiblings current() {
@@ -92,7 +99,7 @@ record KeySiblings(Place place, List<Value> values) {
    * @return the error, if the cluster does not list them
    */
   static Optional<String> scan(KeyServer server, BiPredicate<Integer, Bytes> isWanted, TransferReport report,
-      Consumer<KeySiblings> each) {
+      Consumer<Found> each) {
     var seen = report.begin("looking for siblings", "keys", -1);
     var cursor = KeyScanner.START;
     do {
@@ -104,8 +111,8 @@ record KeySiblings(Place place, List<Value> values) {
       var places = Answers.items(Answers.items(reply).getLast()).stream().map(Place::of)
           .filter(it -> isWanted.test(it.key.database(), it.key.name())).toList();
       for (var found : read(server, places)) {
-        if (found.siblings.hiddenValues() > 0) {
-          each.accept(found.siblings);
+        if (found.siblings.hiddenValues() > 0 || found.hiddenType().isPresent()) {
+          each.accept(found);
         } else if (found.reply instanceof RespValue.Error error && !Answers.isError(error, "WRONGTYPE")) {
           report.problem("skipped the siblings of " + found.siblings.place.key + ": " + error.text());
         }
@@ -144,6 +151,9 @@ record KeySiblings(Place place, List<Value> values) {
     var exact = expiry instanceof RespValue.Array ofFields ? ofFields.items().getFirst() : expiry;
     boolean hasVisible = false;
     for (var sibling : Answers.items(Answers.field(reply, "siblings"))) {
+      if (typeOf(sibling).isPresent()) {
+        continue;
+      }
       var bytes = optional(Answers.field(sibling, "value"));
       long leftMillis = Answers.number(Answers.field(sibling, "ttl"));
       long millis = leftMillis < 0 ? 0 : nowMillis + leftMillis;
@@ -155,6 +165,10 @@ record KeySiblings(Place place, List<Value> values) {
       }
     }
     return new KeySiblings(place, hasVisible ? values : List.of()).current();
+  }
+
+  private static Optional<String> typeOf(RespValue sibling) {
+    return optional(Answers.field(sibling, "type")).map(Bytes::text);
   }
 
   private static Optional<Bytes> optional(RespValue value) {

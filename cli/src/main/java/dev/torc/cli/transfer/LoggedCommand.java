@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -111,9 +112,23 @@ record LoggedCommand(List<Bytes> words, String name, boolean isCut, Checkpoint e
     });
   }
 
-  /** Whether it reads keys that it does not name. */
-  boolean hasPatterns() {
-    return name.equals("SORT") && row().stream().flatMap(it -> it.keyUses(words).stream()).anyMatch(KeyUse::isPattern);
+  /** The patterns through which it reads keys that it does not name. */
+  List<DumpedPart.Head> patterns() {
+    return name.equals("SORT")
+        ? keyUses().filter(KeyUse::isPattern).map(it -> key(words.get(it.at()))).toList()
+        : List.of();
+  }
+
+  /** The words with other names for the keys that it only reads. */
+  List<Bytes> reading(Function<DumpedPart.Head, Bytes> names) {
+    var changed = new ArrayList<>(words);
+    keyUses().filter(it -> !it.isPattern() && !it.isWritten())
+        .forEach(it -> changed.set(it.at(), names.apply(key(words.get(it.at())))));
+    return changed;
+  }
+
+  private Stream<KeyUse> keyUses() {
+    return row().stream().flatMap(it -> it.keyUses(words).stream());
   }
 
   private Optional<CommandSpec> row() {

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <ul>
  * <li>Nothing expires in the cluster meanwhile ({@link HeldExpiries}). The source logs each expiry as a deletion.
- * <li>A key that the snapshot lacks is absent for the first command that uses it ({@link FormerKeys}).
+ * <li>A key that the snapshot lacks is absent until a command writes it ({@link FormerKeys}).
  * <li>A batch is one script, which also compares and moves a checkpoint. It writes nothing if a command fails.
  * <li>If Torc cannot apply a command, the keys that it writes become <em>stale</em>. So do those of each command that
  * uses a stale key, or a key that is not imported.
@@ -188,7 +188,7 @@ final class Replay {
   private void applyWithoutKeys(LoggedCommand command) {
     var words = command.words();
     if (command.name().equals("FUNCTION")) {
-      new SourceLibraries(target, context.state(), context.report()).apply(words);
+      new SourceLibraries(target, context.state(), context.report(), context.replaces()).apply(words);
     } else if (command.name().equals("SCRIPT")) {
       if (words.size() > 1 && words.get(1).isWord("LOAD")
           && target.ask(0, List.of(words)).getFirst() instanceof RespValue.Error error) {
@@ -262,17 +262,24 @@ final class Replay {
     if (written.isEmpty() && !(command.isScript() && uses.isEmpty())) {
       return Optional.empty();
     }
-    uses.stream().map(LoggedCommand.Use::key).filter(isWanted).forEach(former::onUse);
+    written.forEach(former::onWrite);
     boolean hasInputs = command.isBlind()
         || (uses.stream().allMatch(use -> isWanted.test(use.key()) && !stale.contains(use.key()))
-            && (!command.hasPatterns()
-                || (stale.isEmpty() && former.isEmpty() && context.selection().patterns().isEmpty())));
-    var words = command.narrowedTo(isWanted);
+            && command.patterns().stream().allMatch(this::findsKeysOfSource));
+    var words = (command.isBlind() || former.isEmpty() || !hasInputs)
+        ? command.narrowedTo(isWanted)
+        : command.reading(former::nameToRead);
     if (hasInputs && !command.isCut() && command.end().database() < Key.DATABASES && isValid(words)) {
       return Optional.of(new Planned(command, LoggedCommand.pieces(held.hold(command.name(), words)), written));
     }
     written.forEach(this::markStale);
     return Optional.empty();
+  }
+
+  /** A copy from a server costs less than a search among the former keys. */
+  private boolean findsKeysOfSource(DumpedPart.Head pattern) {
+    return stale.isEmpty() && context.selection().patterns().isEmpty()
+        && (source.isServer() ? former.isEmpty() : !former.matches(pattern));
   }
 
   private boolean isValid(List<Bytes> words) {
@@ -314,7 +321,7 @@ final class Replay {
     if (call.size() > MOST_WORDS || call.stream().mapToLong(Bytes::size).sum() > MOST_BYTES) {
       return RespValue.error("ERR the batch is too large");
     }
-    former.deleteUsed();
+    former.deleteWritten();
     stale.save();
     var reply = target.ask(0, List.of(call)).getFirst();
     if (Answers.isError(reply, "NOPERM") || Answers.isError(reply, "OOM")) {

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -36,7 +37,7 @@ record SiblingFile(Path path) {
         });
       }
       SyncedFile.sync(unfinished);
-      Files.move(unfinished, path);
+      Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException | UncheckedIOException failed) {
       throw ImportState.failure(path.getParent(), failed);
     }

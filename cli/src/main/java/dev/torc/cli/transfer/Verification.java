@@ -43,7 +43,7 @@ final class Verification implements KeySink {
     this.report = report;
     this.selection = selection;
     this.server = cluster.connect();
-    this.realTimes = UnfinishedImports.realTimes(server);
+    this.realTimes = new UnfinishedImports.RealTimes(server);
     this.scanner = new KeyScanner(server, Integer.MAX_VALUE);
     this.libraries = new HashSet<>(scanner.libraries());
   }

@@ -19,6 +19,7 @@ import dev.torc.protocol.command.KeyspaceCommand;
 import dev.torc.protocol.command.option.Glob;
 import dev.torc.protocol.command.option.GlobMatcher;
 import dev.torc.protocol.command.option.Level;
+import dev.torc.protocol.command.table.CommandTable;
 import dev.torc.protocol.resp.RespBuffer;
 import dev.torc.protocol.resp.RespEncoder;
 import dev.torc.protocol.resp.RespValue;
@@ -210,8 +211,9 @@ public final class KeyspaceCommands {
       var matcher = new GlobMatcher();
       var items = new ArrayList<RespValue>();
       for (var key : matcher.filter(scan.pattern(), listed.keys(), it -> owner(it).bytes())) {
-        if (!key.isElement() || (key.elementId().at(0) == ValueType.HASH.ordinal()
-            && by.identity().user().mayRead(owner(key).bytes()))) {
+        if (mayUse(owner(key).database(), by) && (!key.isElement()
+            || (key.elementId().at(0) == ValueType.HASH.ordinal()
+                && by.identity().user().mayRead(owner(key).bytes())))) {
           items.add(RespValue.array(RespValue.integer(owner(key).database()), RespValue.bulk(owner(key).bytes()),
               key.isElement() ? RespValue.bulk(Element.name(key.elementId())) : RespValue.NIL));
         }
@@ -219,6 +221,11 @@ public final class KeyspaceCommands {
       reply.accept(matcher
           .orError(RespValue.array(RespValue.bulk(Long.toString(listed.next().cursor())), RespValue.array(items))));
     });
+  }
+
+  private static boolean mayUse(int database, ConnectionTerms by) {
+    var select = List.of(Bytes.of("SELECT"), Bytes.of(Integer.toString(database)));
+    return database == by.database() || by.identity().user().denial(CommandTable.find(select), select).isEmpty();
   }
 
   private static Key owner(Key key) {

@@ -261,24 +261,72 @@ class TransferTest {
     }
   }
 
+  @Test
+  void withoutReplaceOnlyTheLibrariesOfTheImportChange() throws IOException {
+    var source = appendOnly("yes");
+    Stream.of("app", "own").forEach(name -> call(cluster.port(0), "FUNCTION", "LOAD", library(name, 1)));
+    Stream.of("app", "new").forEach(name -> call(source.port(), "FUNCTION", "LOAD", library(name, 2)));
+    var file = Files.copy(save(source), directory.resolve("with-commands.aof"));
+    var later = Stream
+        .of(List.of("LOAD", library("own", 2)), List.of("DELETE", "own"), List.of("LOAD", library("new", 3)))
+        .map(it -> "*3\r\n$8\r\nFUNCTION\r\n$%d\r\n%s\r\n$%d\r\n%s\r\n".formatted(it.getFirst().length(), it.getFirst(),
+            it.getLast().length(), it.getLast()));
+    Files.writeString(file, String.join("", later.toList()), StandardOpenOption.APPEND);
+    var imported = run("import", file);
+    assertThat(imported.exit()).as(imported.text()).isEqualTo(2);
+    assertThat(imported.err()).contains("name=app", "name=own", "the deletion of the library own");
+    assertThat(Stream.of("app", "own", "new").map(name -> call(cluster.port(0), "FCALL", name, "0")))
+        .containsExactly(1L, 1L, 3L);
+  }
+
   /** The cluster is as an earlier import of the same files has left it, and has a key and a library of its own. */
   @Test
   void theCommandsOfASourceMeetNoFormerValueAndFlushOnlyItsLibraries() {
     var source = appendOnly("yes");
-    write(source, "RPUSH jobs a b; INCRBY balance 100; SADD a 1; SUNIONSTORE both a b; SELECT 1; SETNX leader new");
+    write(source, "RPUSH jobs a b; INCRBY balance 100; SADD a 1; SUNIONSTORE both a b; MSET w_a 2 w_b 1"
+        + "; SORT jobs BY w_* STORE ranking; SELECT 1; SETNX leader new");
     write(source, List.of(List.of("FUNCTION", "LOAD", library("gone", 1)), List.of("FUNCTION", "FLUSH"),
         List.of("FUNCTION", "LOAD", library("app", 2))));
     try (var torc = cluster.connect(0)) {
       Stream.of("own", "app").forEach(name -> torc.call("FUNCTION", "LOAD", library(name, 1)));
-      ask(torc, "RPUSH jobs a b; SET balance 100; SADD b 2; SET own 1; SELECT 1; SET leader old; SELECT 0");
+      ask(torc, "RPUSH jobs a b; SET balance 100; SADD b 2; SET w_a 0; SELECT 1; SET leader old; SELECT 0");
       var imported = run("import", directory.resolve("appendonlydir"), "--replace");
       assertSucceeds(imported);
-      assertThat(ask(torc, "LRANGE jobs 0 -1; GET balance; SMEMBERS both; GET own; DBSIZE; SELECT 1; GET leader"))
-          .containsExactly(List.of("a", "b"), "100", List.of("1"), "1", 5L, "OK", "new");
+      assertThat(ask(torc, "LRANGE jobs 0 -1; GET balance; SMEMBERS both; SMEMBERS b; LRANGE ranking 0 -1; DBSIZE"))
+          .containsExactly(List.of("a", "b"), "100", List.of("1"), List.of("2"), List.of("b", "a"), 8L);
+      assertThat(ask(torc, "SELECT 1; GET leader")).containsExactly("OK", "new");
       assertThat(torc.call("FUNCTION", "LIST").toString()).contains("own", "app").doesNotContain("gone");
       assertThat(ask(torc, "FCALL own 0; FCALL app 0")).containsExactly(1L, 2L);
-      assertThat(imported.err()).contains("1 keys that the cluster had before are not in the source, such as \"own\"");
+      assertThat(imported.err()).contains("1 keys that the cluster had before are not in the source, such as \"b\"");
     }
+  }
+
+  @Test
+  @Tag("long")
+  void aSortThatWouldReadAFormerKeyIsSkipped() {
+    write(appendOnly("yes"), "RPUSH ids a b; HSET b:w f 1; SORT ids BY *:w->f STORE ranking");
+    call(cluster.port(0), "HSET", "a:w", "f", "2");
+    var imported = run("import", directory.resolve("appendonlydir"), "--replace");
+    assertThat(imported.exit()).as(imported.text()).isEqualTo(2);
+    assertThat(imported.err()).contains("skipped \"ranking\"");
+    assertThat(call(cluster.port(0), "HGET", "a:w", "f")).isEqualTo("2");
+  }
+
+  @Test
+  @Tag("long")
+  void aSwitchToAClusterWithKeysOfARehearsalSucceedsOnlyIfTheyAreAccepted() {
+    var source = keep(RedisServer.start(OPEN));
+    call(cluster.port(0), "RPUSH", "queue", "done");
+    assertThat(run("import", address(source), "--replace").err()).contains("those that the source lacks stay");
+    follow(source, "--replace");
+    awaitFollowed(source);
+    var refused = run("import", address(source), "--finish", "--replace");
+    assertThat(refused.exit()).as(refused.text()).isEqualTo(2);
+    assertThat(refused.err()).contains("such as \"queue\"", "--keep-others");
+    follow(source, "--replace");
+    awaitFollowed(source);
+    assertSucceeds(run("import", address(source), "--finish", "--replace", "--keep-others"));
+    assertThat(call(cluster.port(0), "LLEN", "queue")).isEqualTo(1L);
   }
 
   /** The manual lets applications start at the end, and that of format 4 at the line about all commands. */
@@ -322,6 +370,35 @@ class TransferTest {
       assertSucceeds(run("import", target, "--backup", "night", "--match", "cart:r*", "--replace"));
       assertThat(KvReply.call(torc, "KV.GET", "cart:resolved").siblings()).containsExactly("bread", "milk");
       assertThat(torc.call("FCALL", "app", "0")).isEqualTo(2L);
+    }
+  }
+
+  @Test
+  @Tag("long")
+  void aBackupThatIsContinuedWithReplaceKeepsSiblingsAndNamesAHiddenHash() {
+    try (var torc = cluster.connect(0)) {
+      torc.call("HSET", "mixed", "item", "milk");
+      Stream.of("milk", "bread").forEach(value -> torc.call("KV.SET", "cart", value, "CONTEXT", ""));
+      torc.call("KV.SET", "mixed", "text", "CONTEXT", "");
+      var target = directory.resolve("target").toFile();
+      assertThat(target.mkdir()).isTrue();
+      assertSucceeds(run("backup", "day", "--to", target));
+      // The pause holds the import at its first write, which follows its choice of siblings.
+      assertThat(Stream.of(0, 1, 2).map(node -> call(cluster.port(node), "CLIENT", "PAUSE", "120000", "WRITE")))
+          .containsOnly("OK");
+      try {
+        imports.add(Torc.start(directory.resolve("first.log"), line("import", target, "--backup", "day")));
+        Eventually.that("the siblings are chosen; see " + directory, LIMIT,
+            () -> Files.exists(directory.resolve("state/unpacked-backup/chosen-siblings")));
+        imports.getLast().destroyForcibly().onExit().join();
+      } finally {
+        Stream.of(0, 1, 2).forEach(node -> call(cluster.port(node), "CLIENT", "UNPAUSE"));
+      }
+      var continued = run("import", target, "--backup", "day", "--replace");
+      assertThat(continued.exit()).as(continued.text()).isEqualTo(2);
+      assertThat(continued.text()).contains("Continuing", "skipped a sibling of \"mixed\": it is a hash");
+      assertThat(Stream.of("cart", "mixed").map(key -> KvReply.call(torc, "KV.GET", key).siblings()))
+          .containsExactly(List.of("bread", "milk"), List.of("text"));
     }
   }
 
@@ -462,8 +539,9 @@ class TransferTest {
         () -> mark.equals(call(cluster.port(0), "GET", "mark")));
   }
 
-  private Process follow(RedisServer source) {
-    imports.add(Torc.start(directory.resolve("follow.log"), line("import", address(source), "--follow")));
+  private Process follow(RedisServer source, String... options) {
+    imports
+        .add(Torc.start(directory.resolve("follow.log"), with(line("import", address(source), "--follow"), options)));
     return imports.getLast();
   }
 

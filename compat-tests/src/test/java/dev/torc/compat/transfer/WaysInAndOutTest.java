@@ -264,7 +264,7 @@ class WaysInAndOutTest {
     model.runInRedis(model.program(COMMANDS, key -> true));
     killOnce(follow, () -> site.ask(0, "KEYS", "torc-import:*").contains("checkpoint"));
     model.runInRedis(model.writesToEachKey());
-    assertSucceeds(Torc.run(importing(model.address(), "--finish", "--replace")));
+    assertSucceeds(Torc.run(importing(model.address(), "--finish", "--replace", "--keep-others")));
   }
 
   private void replaceDisk() {

@@ -40,13 +40,18 @@ public final class RdbExport implements KeySink {
     try (var spool = new FileSpool(scratch)) {
       var scanner = new KeyScanner(server, Integer.MAX_VALUE, scratch);
       var libraries = scanner.libraries();
-      var export = new RdbExport(new RdbFileWriter(output, spool), UnfinishedImports.realTimes(server), keys, unfit);
+      var realTimes = new UnfinishedImports.RealTimes(server);
+      var export = new RdbExport(new RdbFileWriter(output, spool), realTimes, keys, unfit);
       libraries.forEach(export.file::addLibrary);
-      IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START,
-          (names, cursor) -> scanner.read(database,
-              names.stream().filter(name -> isWanted.test(database, name) && !UnfinishedImports.isOwnKey(name))
-                  .toList(),
-              export)));
+      IntStream.range(0, databases).forEach(database -> scanner.scan(database, KeyScanner.START, (names, cursor) -> {
+        var wanted = names.stream().filter(name -> isWanted.test(database, name) && !UnfinishedImports.isOwnKey(name))
+            .toList();
+        if (!wanted.isEmpty()) {
+          // An import may end between the read of a key and its turn in the file.
+          realTimes.findImports();
+          scanner.read(database, wanted, export);
+        }
+      }));
       export.file.end();
       return export.file.hasFieldExpiries();
     }

@@ -4,7 +4,7 @@ import dev.torc.protocol.Bytes;
 import dev.torc.protocol.resp.RespValue;
 import java.util.Arrays;
 import java.util.function.LongUnaryOperator;
-import java.util.stream.LongStream;
+import java.util.stream.IntStream;
 
 /**
  * What imports have in a cluster until they are complete: keys with their progress, and times of expiry that are moved
@@ -29,10 +29,35 @@ public final class UnfinishedImports {
     return PREFIX + "band:" + band;
   }
 
-  /** Gives the real time for each time in the cluster. */
-  public static LongUnaryOperator realTimes(KeyServer cluster) {
-    var taken = LongStream.range(0, BANDS)
-        .filter(band -> cluster.askOne(0, "GET", keyOfBand(band)) instanceof RespValue.Bulk).boxed().toList();
-    return millis -> taken.contains(millis / BAND_MILLIS - BANDS) ? millis % BAND_MILLIS : millis;
+  /** Gives the real time for each time in the cluster. One thread uses it. */
+  public static final class RealTimes implements LongUnaryOperator {
+    private final KeyServer cluster;
+    /** A band stays here after its import, because a time may have been read before. */
+    private final boolean[] isTaken = new boolean[BANDS];
+
+    public RealTimes(KeyServer cluster) {
+      this.cluster = cluster;
+      findImports();
+    }
+
+    void findImports() {
+      var owners = cluster.ask(0,
+          IntStream.range(0, BANDS).mapToObj(band -> KeyServer.words("GET", keyOfBand(band))).toList());
+      for (int band = 0; band < BANDS; band++) {
+        isTaken[band] |= owners.get(band) instanceof RespValue.Bulk;
+      }
+    }
+
+    @Override
+    public long applyAsLong(long millis) {
+      long band = millis / BAND_MILLIS - BANDS;
+      if (band < 0 || band >= BANDS) {
+        return millis;
+      }
+      if (!isTaken[(int) band]) {
+        findImports();
+      }
+      return isTaken[(int) band] ? millis % BAND_MILLIS : millis;
+    }
   }
 }

@@ -28,6 +28,7 @@ public final class KvReplies {
   private static final RespValue SIBLINGS = RespValue.bulk("siblings");
   private static final RespValue TTL = RespValue.bulk("ttl");
   private static final RespValue WRITTEN = RespValue.bulk("written");
+  private static final RespValue TYPE = RespValue.bulk("type");
   private static final RespValue LEVEL = RespValue.bulk("level");
   private static final RespValue REPLICAS = RespValue.bulk("replicas");
   private static final RespValue STALE = RespValue.bulk("stale");
@@ -87,11 +88,15 @@ public final class KvReplies {
   private static RespValue sibling(Sibling sibling, long now) {
     var content = sibling.content();
     boolean live = content.isLive(now);
-    return RespValue.map(VALUE, live ? RespValue.bulk(content.value()) : RespValue.NIL,
-        TTL, live && content.expiresAtMillis() != Content.NEVER
-            ? RespValue.integer(content.expiresAtMillis() - now)
-            : NO_TTL,
-        WRITTEN, RespValue.integer(Hlc.millis(sibling.dot().hlc())));
+    var value = live ? RespValue.bulk(content.value()) : RespValue.NIL;
+    var ttl = live && content.expiresAtMillis() != Content.NEVER
+        ? RespValue.integer(content.expiresAtMillis() - now)
+        : NO_TTL;
+    var written = RespValue.integer(Hlc.millis(sibling.dot().hlc()));
+    return live && content.isCollection()
+        ? RespValue.map(VALUE, value, TTL, ttl, WRITTEN, written, TYPE,
+            RespValue.bulk(content.collection().type().word()))
+        : RespValue.map(VALUE, value, TTL, ttl, WRITTEN, written);
   }
 
   public static RespValue written(Key key, Level level, Outcome outcome) {

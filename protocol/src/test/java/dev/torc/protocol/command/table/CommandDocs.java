@@ -42,7 +42,8 @@ final class CommandDocs {
       | `KV.GET` | `value` | as `GET` answers it |
       | | `context` | covers all siblings |
       | | `siblings` | An array of maps, latest first, the one of `value` included. Empty if the key has no value. \
-      Each map has `value` (nil for a deletion), `ttl` (milliseconds, -1 for none) and `written` (Unix milliseconds) |
+      Each map has `value` (nil for a deletion), `ttl` (milliseconds, -1 for none) and `written` (Unix milliseconds). \
+      A collection has an empty `value`, and a `type` |
       | | `level` | the level of the read |
       | | `replicas` | how many replicas the answer rests on |
       | | `stale` | how many milliseconds ago the answer was surely complete; nil if unknown |
@@ -58,8 +59,9 @@ final class CommandDocs {
       | `KV.SESSION TOKEN` | | [a text](../programs/consistency.md#how-do-i-read-my-own-writes) of at most 8 KiB |
       | `KV.ONCE` | | the reply of its command: \
       [exactly once](../programs/transactions.md#how-do-i-repeat-a-command-safely) |
-      | `KV.SCAN … SIBLINGS` | | A cursor, and the keys and fields of all databases that may have siblings. Each is a \
-      database, a key, and a field or nil. This includes keys whose latest sibling is a deletion |
+      | `KV.SCAN … SIBLINGS` | | A cursor, and the keys and fields that may have siblings, in all databases that \
+      the user may select. Each is a database, a key, and a field or nil. This includes keys whose latest sibling \
+      is a deletion |
       | `KV.LRANGE` | | An id and a value for each item, from the head on. `after` and `before` are such ids, or empty \
       for an end of the list. An item keeps its id, so pages miss nothing while clients pop |
       | `KV.RING` | `time`, `data-center` | the time by which this node judges `KV.ONCE`, in Unix milliseconds, and \

@@ -44,6 +44,8 @@ class KeyspaceCommandsTest extends SharedNode {
     assertThat(client.ask("KV.SCAN 0 MATCH h* SIBLINGS")).contains("both").doesNotContain("deleted");
     client.askAll("ACL SETUSER lister on nopass +@all ~deleted", "AUTH lister any");
     assertThat(client.ask("KV.SCAN 0 SIBLINGS")).contains("deleted").doesNotContain("both");
+    client.askAll("ACL SETUSER lister allkeys -select");
+    assertThat(client.ask("KV.SCAN 0 SIBLINGS")).contains("both").doesNotContain("deleted");
     assertThat(client.askAll("AUTH default any", "ACL DELUSER lister")).containsExactly("+OK", ":1");
   }
 
