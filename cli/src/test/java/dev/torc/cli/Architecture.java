@@ -254,6 +254,15 @@ record Architecture(String root) {
         }));
   }
 
+  /** The terms and the bound of a request follow from its key's requirement. The probe's keys stand for the ring. */
+  ArchRule noPathMakesItsOwnTerms() {
+    return noClasses().that().resideInAnyPackage(below("verticles"), below("cluster.path"))
+        .and().doNotHaveFullyQualifiedName(root + ".cluster.path.request.KeyRequests")
+        .and().doNotHaveFullyQualifiedName(root + ".verticles.http.ReadProbe")
+        .should().accessTargetWhere(target("terms or a bound without a requirement",
+            (owner, name) -> owner.matches(".*\\.message\\.(Terms|ReadBound)") && name.matches("<init>|of")));
+  }
+
   ArchRule namesSayWhatThingsAre() {
     return noClasses().should().haveNameMatching(".*(Manager|Helper|Helpers|Util|Utils|Impl|Processor|Leader|Master)");
   }

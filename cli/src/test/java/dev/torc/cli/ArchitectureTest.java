@@ -81,6 +81,7 @@ class ArchitectureTest {
             "TrustsItsOwnClock"),
         law("only HostNames gives names to sockets", Architecture::onlyHostNamesGivesNamesToSockets,
             "ConnectsByName"),
+        law("no path makes its own terms", Architecture::noPathMakesItsOwnTerms, "DropsThePolicy"),
         law("names say what things are", Architecture::namesSayWhatThingsAre, "ShellManager"),
         law("accessors have no prefix", Architecture::accessorsHaveNoPrefix, "HasAGetter"),
         law("public fields are immutable", Architecture::publicFieldsAreImmutable, "ShowsItsState.port",

@@ -7,13 +7,17 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
+import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ScanPoint;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -69,7 +73,7 @@ public final class ScanCoordination extends Coordination {
       return;
     }
     groups++;
-    answers = new ScanQuorums(group.getFirst().from(), counts, scan.level(), context);
+    answers = new ScanQuorums(replicaSets(context.ring()), scan.level(), context);
     page = new ArrayList<>();
     reached = groupEnd;
     var refusal = answers.unreachable();
@@ -152,7 +156,23 @@ public final class ScanCoordination extends Coordination {
     return from.atCursor().compareTo(scan.from()) > 0;
   }
 
-  /** The next ranges whose slots have the same replicas for each N, in slot order. */
+  private Collection<PreferenceList> replicaSets(Ring ring) {
+    if (counts.size() == 1) {
+      return List.of(ring.preferenceList(group.getFirst().from(), counts.getFirst()).owned());
+    }
+    var sets = new LinkedHashMap<Set<NodeId>, PreferenceList>();
+    for (var range : group) {
+      for (int slot = range.from(); slot <= range.to(); slot = ring.endOfRun(slot)) {
+        for (int count : counts) {
+          var owners = ring.preferenceList(slot, count).owned();
+          sets.putIfAbsent(new TreeSet<>(owners.nodes()), owners);
+        }
+      }
+    }
+    return sets.values();
+  }
+
+  /** The next ranges whose slots have the same replicas for the greatest N, in slot order. */
   private List<SlotRange> nextGroup(Ring ring) {
     var ranges = new ArrayList<SlotRange>();
     int leader = -1;
@@ -173,14 +193,10 @@ public final class ScanCoordination extends Coordination {
   }
 
   private boolean haveSameReplicas(int slot, int other, Ring ring) {
-    for (int i = 0; i < counts.size(); i++) {
-      var some = ring.preferenceList(slot, counts.get(i)).owned().nodes();
-      var others = ring.preferenceList(other, counts.get(i)).owned().nodes();
-      if (some.size() != others.size() || !some.containsAll(others)) {
-        return false;
-      }
-    }
-    return true;
+    int count = counts.getFirst() == 0 && counts.getLast() < ring.replicas() ? 0 : counts.getLast();
+    var some = ring.preferenceList(slot, count).owned().nodes();
+    var others = ring.preferenceList(other, count).owned().nodes();
+    return some.size() == others.size() && some.containsAll(others);
   }
 
   private static void extend(List<SlotRange> ranges, int first, int last) {

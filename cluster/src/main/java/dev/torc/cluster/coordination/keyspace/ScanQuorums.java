@@ -10,6 +10,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.protocol.command.option.Level;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +43,9 @@ final class ScanQuorums {
   private final Set<NodeId> answered = new TreeSet<>();
   private final Set<NodeId> failed = new TreeSet<>();
 
-  /** @param counts each N that the wanted keys may have */
-  ScanQuorums(int slot, List<Integer> counts, Level wanted, EventContext context) {
-    sets = counts.stream().map(count -> context.ring().preferenceList(slot, count).owned())
+  /** @param lists each set of replicas that a wanted key of the group may have */
+  ScanQuorums(Collection<PreferenceList> lists, Level wanted, EventContext context) {
+    sets = lists.stream()
         .sorted(Comparator.comparingInt(PreferenceList::size)).map(owners -> {
           var order = ReplicaOrder.of(owners, context);
           var level = wanted.required(owners.size()) > owners.size()
