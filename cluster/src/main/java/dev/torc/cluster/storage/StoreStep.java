@@ -427,7 +427,8 @@ public sealed interface StoreStep
       long wall = at.now().wallMillis();
       var held = current.latestLive(wall).map(Sibling::content);
       if (held.filter(Content::isCollection).isPresent()) {
-        return refused(current, StoreAnswer.Cause.WRONG_TYPE, Errors.WRONG_TYPE);
+        return refused(current, StoreAnswer.Cause.WRONG_TYPE,
+            held.get().hasSegments() ? Errors.NOT_AN_INTEGER : Errors.WRONG_TYPE);
       }
       long by = content.counter().number();
       var refusal = Increments.refusal(held, by);

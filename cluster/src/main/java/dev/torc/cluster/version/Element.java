@@ -70,9 +70,12 @@ public record Element(Bytes id, StoredRecord record) {
     return Optional.empty();
   }
 
-  /** Whether a write that readers see is not within the version. */
+  /**
+   * Whether a write that readers see is not within the version. The element may still name writes that its key has
+   * deleted, such as an earlier publication.
+   */
   public boolean hasChangedSince(VersionVector version, VersionVector deleted) {
-    return !version.covers(record.seenVersion(deleted));
+    return !version.merge(deleted).covers(record.seenVersion(deleted));
   }
 
   /** The elements of both lists. Both are sorted by id, as is the result. */

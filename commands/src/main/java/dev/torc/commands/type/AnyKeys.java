@@ -65,7 +65,7 @@ public record AnyKeys(CommandRun run) {
       var collection = run.collection(run.key(name), root, root.get().type());
       var sample = collection.withoutValues().scan(0, SAMPLED).items();
       bytes += sample.stream().mapToLong(it -> (long) RECORD_BYTES + it.name().size() + it.payload().size()).sum()
-          * collection.count() / sample.size();
+          * collection.count() / Math.max(1, sample.size());
     }
     return RespValue.integer(bytes);
   }

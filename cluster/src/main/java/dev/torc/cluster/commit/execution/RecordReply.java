@@ -85,7 +85,11 @@ public record RecordReply(boolean isWritten, boolean existed, StoredRecord recor
   }
 
   private static boolean publish(Work.Publish work, KeyState to, BatchKeyspace keyspace, long nowMillis) {
-    if (work.sources().stream().allMatch(it -> keyspace.state(it.key()).record().version().equals(it.version()))) {
+    // An element may have reached the replicas before the record of its key, and was not staged then.
+    boolean isAllStaged = work.copy()
+        .map(it -> it.staged() == keyspace.state(work.sources().getFirst().key()).summary().count()).orElse(true);
+    if (isAllStaged
+        && work.sources().stream().allMatch(it -> keyspace.state(it.key()).record().version().equals(it.version()))) {
       to.publish(work, work.expiresAtMillis(), List.of(), 0);
       return true;
     }

@@ -239,16 +239,20 @@ final class Execution extends CompositeCoordination {
     gather(unequal, "write", context);
   }
 
+  /** It ends before this request, which may then ask for more time. */
   private void gather(Map<Key, CommitLevel> levels, String side, EventContext context) {
     stage = Stage.GATHERING;
     trouble = new Outcome.Refused(request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL,
         side + " level " + levels.values().iterator().next().level() + " was not reached");
-    context.open(new LevelWait(levels, leftMillis(context), executor, new ReplyTarget.Part(this)));
+    context
+        .open(new LevelWait(levels, Math.max(1, leftMillis(context) * 9 / 10), executor, new ReplyTarget.Part(this)));
   }
 
   @Override
   public void onPart(Outcome outcome, EventContext context) {
-    if (!(outcome instanceof Outcome.Gathered)) {
+    if (outcome.equals(GatherCoordination.REPAIRING) && mayTakeLonger()) {
+      answer(new Outcome.LacksTime(ANY_BYTES), context);
+    } else if (!(outcome instanceof Outcome.Gathered)) {
       refuse(trouble, context);
     } else if (result != null) {
       answer(result, context);

@@ -37,6 +37,9 @@ import java.util.function.Predicate;
  * </ul>
  */
 public final class GatherCoordination extends Coordination {
+  static final Outcome REPAIRING = new Outcome.Refused(Outcome.Reason.READ_LEVEL,
+      "the replicas differ, and are still being repaired");
+
   private static final int MAX_LOOKS = 48;
 
   private final Key key;
@@ -47,6 +50,8 @@ public final class GatherCoordination extends Coordination {
   /** The level that counts this one replica. */
   private final Level counting;
 
+  /** Whether it may take the longest time for a repair, because its client has set no timeout. */
+  private final boolean isOfClient;
   private final ElementProof seen;
   private final Executor executor;
   private final Map<NodeId, Long> fingerprints = new LinkedHashMap<>();
@@ -74,6 +79,7 @@ public final class GatherCoordination extends Coordination {
     this.key = key;
     this.level = level;
     this.counting = terms.level();
+    this.isOfClient = terms.timeoutMillis() == 0;
     this.seen = seen;
     this.executor = executor;
   }
@@ -98,8 +104,12 @@ public final class GatherCoordination extends Coordination {
       order = order.from(seen.holders().getFirst());
     }
     candidates = order.nodes().subList(0, order.live());
-    if (level.isPresent() || candidates.isEmpty()) {
+    if (level.isPresent()) {
       askRest(context);
+    } else if (candidates.isEmpty()) {
+      finish(order.size() == 0
+          ? Refusals.nothingLocal(Outcome.Reason.READ_LEVEL, context)
+          : Refusals.readLevel(counting, 1, 0, order.size()), context);
     } else {
       ask(candidates.getFirst(), context);
       context.lateAfter(this, context.expectedMillis(candidates.getFirst()));
@@ -166,6 +176,9 @@ public final class GatherCoordination extends Coordination {
       (looks == 1 ? fingerprints.keySet() : List.of(replica)).forEach(node -> ask(node, context));
     } else {
       context.dropCalls(this);
+      if (isOfClient) {
+        allowUpTo(context.config().maxTimeoutMillis(), context.config());
+      }
       repair = new RepairCoordination(key, List.copyOf(fingerprints.keySet()), leftMillis(context), this::onRepaired);
       if (level.filter(it -> !it.isMajority()).isPresent()) {
         repair.awaitAll();
@@ -224,9 +237,13 @@ public final class GatherCoordination extends Coordination {
         place.hasMajority(whole(replicas)))), context);
   }
 
-  /** A repair goes on until its own end. */
+  /** The repair of a large collection may take long, so its executor asks for more time. */
   @Override
   public void onTimeout(EventContext context) {
+    if (repair != null && leftMillis(context) == 1 && level.filter(it -> !it.isMajority()).isPresent()) {
+      finish(REPAIRING, context);
+      return;
+    }
     var wanted = level.map(CommitLevel::level).orElse(Level.ONE);
     finish(seen.isNeeded()
         ? Refusals.noHolder()

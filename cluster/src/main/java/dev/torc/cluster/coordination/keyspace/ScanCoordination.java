@@ -113,6 +113,8 @@ public final class ScanCoordination extends Coordination {
     answers.onFailure(replica);
     if (answers.isPossible()) {
       askNext(false, context);
+    } else if (isPage()) {
+      conclude(context);
     } else {
       finish(answers.tooFewAnswers(""), context);
     }

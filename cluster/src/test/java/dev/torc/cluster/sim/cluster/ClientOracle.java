@@ -345,7 +345,7 @@ public final class ClientOracle {
     // Slots that move are no reason to refuse a request. A strong operation may meet a storm of reads.
     boolean isUnreached = (no.reason() == Outcome.Reason.READ_LEVEL || no.reason() == Outcome.Reason.WRITE_LEVEL)
         && !Clients.isStrong(operation.request);
-    violations().check(!cluster.moves() || !operation.startedWell || !isUnreached || wasStalled(operation),
+    violations().check(!cluster.moves() || !operation.startedWell || !isUnreached || wasStalled(operation.startedAt),
         Invariant.RECOVERS,
         () -> "without faults, " + operation.request + " is refused: " + no);
     if (operation.write >= 0) {
@@ -361,13 +361,18 @@ public final class ClientOracle {
    * A request waits for disks several times in a row, and again at new owners. So it may use up its time without any
    * fault. This holds only if it has timed out, and had at most {@link #UNSTALLED_MILLIS} in which no disk was stalled.
    */
-  private boolean wasStalled(Operation operation) {
+  private boolean wasStalled(long startedAt) {
+    return wasStalled(startedAt, SimConfig.COORDINATOR.timeoutMillis());
+  }
+
+  /** @param timeoutMillis after which the request has ended */
+  public boolean wasStalled(long startedAt, long timeoutMillis) {
     var stalls = new BitSet();
     cluster.nodes().forEach(node -> stalls.or(node.disk().stalls()));
     long now = cluster.kernel().now();
-    long millis = now - operation.startedAt;
-    return millis >= SimConfig.COORDINATOR.timeoutMillis()
-        && millis - stalls.get((int) operation.startedAt, (int) now).cardinality() <= UNSTALLED_MILLIS;
+    long millis = now - startedAt;
+    return millis >= timeoutMillis
+        && millis - stalls.get((int) startedAt, (int) now).cardinality() <= UNSTALLED_MILLIS;
   }
 
   /** @param isGone whether all nodes that held the write for certain may have lost it */

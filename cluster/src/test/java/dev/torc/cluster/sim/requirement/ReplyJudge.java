@@ -11,6 +11,7 @@ import dev.torc.cluster.sim.cluster.SimReply;
 import dev.torc.cluster.sim.cluster.SimRequests;
 import dev.torc.cluster.sim.cluster.SimWaiters;
 import dev.torc.cluster.sim.kernel.Invariant;
+import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.HintStep;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.commands.keyspace.MemoryKeyspace;
@@ -39,6 +40,9 @@ import java.util.function.Consumer;
  * Otherwise a read may answer anything, and a write leaves its keys unknown.
  */
 final class ReplyJudge implements SimRequests.Observer {
+  /** An executor, and its wait for a level, each end a tenth earlier than the request. */
+  private static final long EXECUTOR_MILLIS = SimConfig.COORDINATOR.timeoutMillis() * 4 / 5;
+
   private final SimCluster cluster;
   private final Promises promises;
   private final MemoryKeyspace model = new MemoryKeyspace();
@@ -49,6 +53,7 @@ final class ReplyJudge implements SimRequests.Observer {
   /** Whether a request of the open command has failed. */
   private boolean hasFailedRequest;
   private boolean hasDeletedPlainly;
+  private boolean hasMergedElements;
 
   ReplyJudge(SimCluster cluster) {
     this.cluster = cluster;
@@ -82,6 +87,7 @@ final class ReplyJudge implements SimRequests.Observer {
 
   @Override
   public Consumer<Outcome> onRequest(Request request) {
+    hasMergedElements |= request instanceof Request.WriteElements;
     hasDeletedPlainly |= request instanceof Request.Write it && it.content().isTombstone()
         && !Level.STRONG.equals(it.level());
     return outcome -> {
@@ -131,6 +137,7 @@ final class ReplyJudge implements SimRequests.Observer {
   Consumer<SimReply> begin(Issued issued) {
     hasFailedRequest = false;
     hasDeletedPlainly = false;
+    hasMergedElements = false;
     return new Open(issued)::onReply;
   }
 
@@ -145,6 +152,7 @@ final class ReplyJudge implements SimRequests.Observer {
   private final class Open {
     private final Issued issued;
     private final int session;
+    private final long startedAt = cluster.kernel().now();
     private final boolean mustSucceed = cluster.isWell() && !cluster.moves();
     private final boolean seesAtFirst;
     private final List<Promises.Reach> firstReaches;
@@ -165,7 +173,8 @@ final class ReplyJudge implements SimRequests.Observer {
       issued.keys().forEach(key -> key.note(cluster.kernel().now(), issued, given));
       boolean isInDoubt = reply.isUncertain() || Replies.hasFailedPart(issued, reply) || isTrimmingInterrupted();
       if (isInDoubt || reply.isRefused() || Replies.isBadLevel(reply) || hasWaitedInVain()) {
-        check(!mustSucceed || Replies.isBadLevel(reply) || mayNameReapedWrites(), Invariant.RECOVERS, "fails");
+        check(!mustSucceed || Replies.isBadLevel(reply) || mayNameReapedWrites()
+            || cluster.clients().oracle().wasStalled(startedAt, EXECUTOR_MILLIS), Invariant.RECOVERS, "fails");
         issued.keys().forEach(key -> key.isKnown &= !isInDoubt || issued.onlyReads());
       } else {
         onResult();
@@ -205,10 +214,15 @@ final class ReplyJudge implements SimRequests.Observer {
           var first = firstReaches.get(i);
           key.onWritten(first.replicas() > reach.replicas() ? first.atMost(reach.count()) : reach.atMost(first.count()),
               session);
-          key.isKnown &= isExact;
+          key.isKnown &= isExact && !mayStayEmpty(key);
         }
       }
       learn(isExact);
+    }
+
+    /** A key whose last element is removed without a majority goes on to exist. */
+    private boolean mayStayEmpty(KeyModel key) {
+      return hasMergedElements && !cluster.isHealthy() && model.root(key.name()).isEmpty();
     }
 
     private void compare(boolean isExact) {

@@ -229,6 +229,25 @@ class LargeCopyTest {
     assertThat(sizes.last()).isEqualTo(2);
   }
 
+  /** Each node has actors of its own. The versions of the members keep those of a copy that was moved away. */
+  @Test
+  void aCollectionThatMovesToAndFroKeepsItsMembers() {
+    begin();
+    write(FROM, IntStream.range(0, 100), "v");
+    for (int move = 0; move < 6; move++) {
+      var from = move % 2 == 0 ? FROM : TO;
+      var to = move % 2 == 0 ? TO : FROM;
+      moved.clear();
+      var request = new Request.Publish(to, new Request.Publish.Copied(from, true), false, 10L + move,
+          ChosenLevels.MAJORITY);
+      cluster.clients().ask(move % 3, request, -1, false, moved::add);
+      awaitEnd();
+
+      assertThat(done()).isTrue();
+      assertThat(members(to).size()).as("move %d", move).isEqualTo(100);
+    }
+  }
+
   private void begin() {
     begin(Mutant.NONE, 1);
   }
