@@ -29,7 +29,7 @@ public record Requirement(Terms read, Terms write, Conflict conflict, Mode mode)
 
   /** The replicas whose writes an ordered request must see. It always sees those of a majority. */
   public Level orderedRead(int owners) {
-    return atLeastMajority(read.level(), owners);
+    return read.level().isLocal() ? read.level() : atLeastMajority(read.level(), owners);
   }
 
   /**

@@ -28,6 +28,7 @@ public final class Ring {
 
   private final List<RingMember> members;
   private final int replicas;
+  private final int mostReplicas;
   private final long digest;
   private final PositionTable table;
   private final Walk walk;
@@ -64,6 +65,7 @@ public final class Ring {
         slotsAsFirst.merge(list.firstReplica(), end - slot, Integer::sum);
       }
     }
+    this.mostReplicas = shared.keySet().stream().mapToInt(PreferenceList::owners).reduce(replicas, Math::max);
     for (var range : firstReplicaRanges()) {
       rangesOfFirst.computeIfAbsent(firstReplica(range.from()), firstReplica -> new ArrayList<>()).add(range);
     }
@@ -158,6 +160,11 @@ public final class Ring {
   /** N as configured. A preference list is shorter if there are fewer nodes. */
   public int replicas() {
     return replicas;
+  }
+
+  /** N, or the earlier N while a slot still has that many owners. */
+  public int mostReplicas() {
+    return mostReplicas;
   }
 
   public PositionTable table() {

@@ -124,7 +124,7 @@ public final class KeyRequests {
 
   private boolean exceedsMajority(Key key, ChosenLevels chosen, boolean onlyReads) {
     var requirement = requirements.of(key.bytes(), chosen);
-    int owners = replicas(requirement.read());
+    int owners = ring.get().preferenceList(key.slot(), requirement.replicas()).owners();
     return (!chosen.isBlind() && !Level.QUORUM.equals(requirement.orderedRead(owners)))
         || (!onlyReads && !Level.QUORUM.equals(requirement.orderedWrite(owners)));
   }
@@ -150,7 +150,7 @@ public final class KeyRequests {
   /** How many nodes hold a key with these terms. */
   public int replicas(Terms terms) {
     var current = ring.get();
-    return Math.clamp(current.members().size(), 1, terms.replicas() == 0 ? current.replicas() : terms.replicas());
+    return Math.clamp(current.members().size(), 1, terms.replicas() == 0 ? current.mostReplicas() : terms.replicas());
   }
 
   public List<NodeId> replicasOf(Key key) {
@@ -359,7 +359,7 @@ public final class KeyRequests {
   }
 
   SessionRules rules(Session session) {
-    return new SessionRules(session, members(), ring.get().replicas(), reapableHlc());
+    return new SessionRules(session, members(), ring.get().mostReplicas(), reapableHlc());
   }
 
   boolean mayBeReaped(Context context) {

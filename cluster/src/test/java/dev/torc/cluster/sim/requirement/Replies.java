@@ -74,6 +74,10 @@ final class Replies {
     if (rows.stream().anyMatch(row -> row.name().equals("dump") || row.name().equals("kv.lrange"))) {
       return List.of(reply.startsWith("$") ? String.valueOf(reply.equals("$-1")) : words.findFirst().orElseThrow());
     }
+    if (rows.stream().anyMatch(row -> row.name().equals("object|encoding"))) {
+      // The model has no segments, and a string with segments is raw.
+      words = Stream.of(reply.replace("$6 embstr", "$3 raw").split(" ", -1));
+    }
     if (tips.contains("nondeterministic_output") || rows.stream().anyMatch(row -> row.name().equals("memory|usage"))) {
       return words.map(word -> NUMBER.matcher(word).replaceAll(":number")).sorted().toList();
     }

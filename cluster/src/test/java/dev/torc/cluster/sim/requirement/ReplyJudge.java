@@ -191,8 +191,11 @@ final class ReplyJudge implements SimRequests.Observer {
       return hasFailedRequest && BlockingCommand.waits(issued.first()) && reply.text().matches("[*$]-1");
     }
 
+    /** A session cannot tell whether a deletion that it saw only at fallbacks was reaped or is still on its way. */
     private boolean mayNameReapedWrites() {
-      return issued.context().isPresent() && !(issued.first() instanceof StrongCommand.KvCas);
+      return (issued.context().isPresent() && !(issued.first() instanceof StrongCommand.KvCas))
+          || issued.keys().stream().anyMatch(key -> model.root(key.name()).isEmpty()
+              && key.writes.stream().anyMatch(it -> it.reach().count() == 0 && it.sessions().contains(session)));
     }
 
     private void onResult() {
@@ -220,7 +223,7 @@ final class ReplyJudge implements SimRequests.Observer {
       learn(isExact);
     }
 
-    /** A key whose last element is removed without a majority goes on to exist. */
+    /** A key whose last element is removed without a majority still exists. */
     private boolean mayStayEmpty(KeyModel key) {
       return hasMergedElements && !cluster.isHealthy() && model.root(key.name()).isEmpty();
     }

@@ -45,6 +45,26 @@ class OrderedLevelTest {
         .startsWith("-NOREPLICAS write level " + level);
   }
 
+  /** Nodes 0 and 2 are a local quorum. The other three are a majority. */
+  @Test
+  void aReadAtLocalQuorumSeesAWriteThatOnlyItsDataCentreHas() {
+    schedule.begin(SimConfig.calm(5, SimConfig.Sync.ALWAYS, 400).withReplicas(5).withCenters(2), false, "a")
+        .withQuickDisks();
+    var key = IntStream.range(0, 100).mapToObj(i -> "b" + i).filter(it -> schedule.replicas(it)[0] == 4).findFirst()
+        .orElseThrow();
+    var lost = schedule.hold(StoreStep.class, Schedule.ANY, 1, 3, 4);
+    assertThat(schedule.call(schedule.connect(0).at(Level.LOCAL_QUORUM), "SET " + key + " v")).containsExactly("+OK");
+    lost.drop();
+    var late = schedule.hold(StoreStep.class, Schedule.ANY, 0, 2);
+
+    var replies = schedule.pipe(schedule.connect(4).at(Level.LOCAL_QUORUM, Level.QUORUM), "SETNX " + key + " w");
+    schedule.pass(300);
+    late.release();
+    schedule.passUntil(() -> !replies.isEmpty());
+
+    assertThat(replies).containsExactly(":0");
+  }
+
   @Test
   void allIncludesTheReplicasOfTheTwoHundredthKey() {
     schedule.begin(5, false, "a").withQuickDisks();

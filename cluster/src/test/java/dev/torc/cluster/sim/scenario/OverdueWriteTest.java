@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A plain write with UNTIL is delayed on its way, while its client goes on at another node. */
+/** A plain write with UNTIL is delayed on its way, while its client continues at another node. */
 class OverdueWriteTest {
   private final Schedule schedule = new Schedule();
 
