@@ -66,14 +66,18 @@ final class MergedCommands {
         || command instanceof SortedSetCommand.Add || command instanceof SortedSetCommand.Rem);
   }
 
-  /** A write of one key needs no more replicas for its reads than for its writes. */
+  /** A write of one key reads at its write level. A write of several keys reads at the higher of its two levels. */
   private Terms levelOfReads(Key key, Command command, ConnectionTerms by) {
     var requirement = requests.requirement(key.bytes(), by);
-    if (command.onlyReads() || !command.keys().equals(List.of(key.bytes()))) {
+    if (command.onlyReads()) {
       return requirement.read();
     }
-    var terms = requirement.write();
-    return terms.level() == Level.ANY ? terms.at(Level.ONE) : terms;
+    var terms = requirement.write().level() == Level.ANY ? requirement.at(Level.ONE) : requirement.write();
+    int replicas = requests.replicas(terms);
+    return command.keys().equals(List.of(key.bytes()))
+        || terms.level().required(replicas) > requirement.read().level().required(replicas)
+            ? terms
+            : requirement.read();
   }
 
   /**
@@ -87,7 +91,7 @@ final class MergedCommands {
   }
 
   void write(MergedRun run, CommandInterpreter.Executed executed, ConnectionTerms by, Consumer<RespValue> reply) {
-    requests.onSeen(run.greatestHlc());
+
     write(run.writes().iterator(), false, executed, by, reply);
   }
 
@@ -155,7 +159,11 @@ final class MergedCommands {
     private void run() {
       var input = new CommandInput(by.database(), nowMillis, new SeededRandom(seed), false);
       run.run(keyspace -> interpreter.execute(command, keyspace, input))
-          .ifPresentOrElse(executed -> then.accept(run, executed), () -> read(run.needs()));
+          .ifPresentOrElse(executed -> {
+            // New items are named by times, and the write must be later than all of them.
+            requests.onSeen(run.greatestHlc());
+            then.accept(run, executed);
+          }, () -> read(run.needs()));
     }
 
     private void read(List<Need.Look> looks) {

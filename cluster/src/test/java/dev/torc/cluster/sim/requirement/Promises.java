@@ -26,7 +26,10 @@ final class Promises {
     /** N may have changed since the write. A new replica copies from a majority. */
     boolean meets(Reach write) {
       int lacking = write.count == write.replicas ? 0 : Math.max(replicas, write.replicas) - write.count;
-      return count > lacking || (isMajority() && write.isMajority()) || !Collections.disjoint(centers, write.centers);
+      // A local read does not wait for the locks of an ordered write from another data centre.
+      boolean isLocal = !centers.isEmpty() && !isMajority();
+      return (count > lacking && !isLocal) || (isMajority() && write.isMajority())
+          || !Collections.disjoint(centers, write.centers);
     }
 
     Reach atMost(int most) {
@@ -92,7 +95,10 @@ final class Promises {
   }
 
   private static Set<String> centers(Level level, String here) {
-    return level.isLocal() ? Set.of(here) : Level.EACH_QUORUM.equals(level) ? Set.of("center0", "center1") : Set.of();
+    if (Level.EACH_QUORUM.equals(level) || Level.ALL.equals(level)) {
+      return Set.of("center0", "center1");
+    }
+    return level.isLocal() ? Set.of(here) : Set.of();
   }
 
   private static int majority(Reach reach) {

@@ -194,8 +194,8 @@ final class ReplyJudge implements SimRequests.Observer {
     /** A session cannot tell whether a deletion that it saw only at fallbacks was reaped or is still on its way. */
     private boolean mayNameReapedWrites() {
       return (issued.context().isPresent() && !(issued.first() instanceof StrongCommand.KvCas))
-          || issued.keys().stream().anyMatch(key -> model.root(key.name()).isEmpty()
-              && key.writes.stream().anyMatch(it -> it.reach().count() == 0 && it.sessions().contains(session)));
+          || issued.keys().stream()
+              .anyMatch(key -> model.root(key.name()).isEmpty() && key.sessionsAtFallbacks.contains(session));
     }
 
     private void onResult() {
@@ -209,6 +209,9 @@ final class ReplyJudge implements SimRequests.Observer {
       for (int i = 0; i < before.size(); i++) {
         var key = issued.keys().get(i);
         boolean isChanged = before.get(i) != model.fingerprint(key.name());
+        if (key.reported == 0 && session != Setting.NO_SESSION) {
+          key.sessionsAtFallbacks.add(session);
+        }
         if (isExact && (isChanged || (issued.onlyReads() && before.size() == 1 && !reply.text().startsWith("-")))) {
           checkAllWereUp(key);
         }

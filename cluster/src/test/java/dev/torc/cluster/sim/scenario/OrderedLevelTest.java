@@ -81,6 +81,19 @@ class OrderedLevelTest {
   }
 
   @Test
+  void aMergedStoreOfNothingDeletesItsDestinationAtTheWriteLevel() {
+    schedule.begin(3, false, "a").withQuickDisks();
+    var lost = schedule.hold(BatchStep.class, 0, 2);
+    assertThat(schedule.call(schedule.connect(0), "SADD a m")).containsExactly(":1");
+    lost.drop();
+
+    assertThat(schedule.call(schedule.connect(2).at(Level.ONE, Level.LOCAL_QUORUM), "SUNIONSTORE a absent"))
+        .containsExactly(":0");
+
+    assertThat(schedule.call(schedule.connect(0), "SCARD a")).containsExactly(":0");
+  }
+
+  @Test
   void aVoteIsNoMerge() {
     schedule.begin(3, false, "a").withQuickDisks();
     var late = schedule.hold(BatchStep.End.class, Schedule.ANY, 2);
