@@ -97,11 +97,11 @@ class LockDurationTest {
   /** The timeout is below the patience of a batch. Reaping relies on it as the longest life of a message. */
   @Test
   void aBatchThatBeginsLateOutlastsItsRequestByAtMostOneTimeout() {
-    long timeoutMillis = 120;
+    long shortMillis = 120;
     var test = new Schedule() {
       @Override
       public CoordinatorConfig config() {
-        return new CoordinatorConfig(timeoutMillis, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN,
+        return new CoordinatorConfig(shortMillis, 50, SimConfig.LARGE_BYTES, SimConfig.MAX_OPEN,
             SimConfig.SKEW_MILLIS);
       }
     }.begin(3, false, KEY);
@@ -112,9 +112,9 @@ class LockDurationTest {
     var round = test.hold((node, effect) -> effect instanceof Effect.Execute);
     test.sendAlone(test.replicas(KEY)[0], "INCR " + KEY);
     round.awaitOne();
-    test.pass(timeoutMillis / 2);
+    test.pass(shortMillis / 2);
     round.release();
     prepares.awaitOne();
-    assertThat(validMillis).containsOnly(timeoutMillis);
+    assertThat(validMillis).containsOnly(shortMillis);
   }
 }
