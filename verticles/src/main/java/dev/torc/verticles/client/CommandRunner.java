@@ -183,7 +183,7 @@ public final class CommandRunner implements CommandHandler {
         reply.accept(ring.reply(request.version(), connection.localEnd()));
       }
       case KvCommand.Topology request -> topology.run(request, reply);
-      case KvCommand.Backup request -> backups.run(request, connection.session().identity().user(), reply);
+      case KvCommand.Backup request -> backups.run(request, by.identity().user(), reply);
       case KvCommand.PolicyGet request -> reply.accept(policies.get(request));
       case KvCommand.PolicyList request -> reply.accept(policies.list());
       case KvCommand.PolicySet request -> policies.set(request, reply);
