@@ -40,6 +40,8 @@ final class KeyModel {
   boolean isKnown = true;
   /** Whether the open command has asked a fallback for what it holds. */
   boolean hasMetFallback;
+  /** Whether a replica that lacked a value may have stamped a plain deletion. The value is then an older sibling. */
+  boolean mayHideValue;
   /** The sessions of which a request on this key has reached no replica. */
   final Set<Integer> sessionsAtFallbacks = new TreeSet<>();
   /** The fewest replicas that a request of the open command has reported. */

@@ -88,6 +88,10 @@ final class ReplyJudge implements SimRequests.Observer {
   @Override
   public Consumer<Outcome> onRequest(Request request) {
     hasMergedElements |= request instanceof Request.WriteElements;
+    if (request instanceof Request.Write it && it.content().isTombstone() && !Level.STRONG.equals(it.level())
+        && keys.get(it.key()) instanceof KeyModel key) {
+      key.mayHideValue |= key.writes.stream().anyMatch(write -> write.reach().count() < write.reach().replicas());
+    }
     hasDeletedPlainly |= request instanceof Request.Write it && it.content().isTombstone()
         && !Level.STRONG.equals(it.level());
     return outcome -> {
@@ -256,7 +260,7 @@ final class ReplyJudge implements SimRequests.Observer {
       return write.reach().count() < write.reach().replicas() && !write.sessions().contains(session);
     }
 
-    /** A context of a deletion may match nothing after reaping. The empty one matches each key without a value. */
+    /** A context of a deletion may match nothing after reaping. The empty one matches a key without any value. */
     private void onSwap(Bytes context, KeyModel key, boolean isExact) {
       var type = model.root(key.name()).map(Root::type);
       long fingerprint = model.fingerprint(key.name());
@@ -265,7 +269,7 @@ final class ReplyJudge implements SimRequests.Observer {
           ? type.isEmpty()
           : key.contexts.stream().anyMatch(it -> it.text().equals(context) && it.fingerprint() == fingerprint);
       boolean mustMatch = context.size() == 0
-          ? type.isEmpty()
+          ? type.isEmpty() && !key.mayHideValue
           : key.isWhole(context) && type.equals(Optional.of(ValueType.STRING));
       compared += isExact ? 1 : 0;
       check(!isExact || (isSwapped ? mayMatch : !mustMatch), Invariant.SWAPS_MATCH_THEIR_CONTEXT, "is wrong");
@@ -276,6 +280,7 @@ final class ReplyJudge implements SimRequests.Observer {
             Invariant.SWAPS_MATCH_THEIR_CONTEXT, "swaps at replicas that lack a write of its context");
         run(issued.setting().database(), issued.work(), issued.setting().node());
         key.writes.clear();
+        key.mayHideValue = false;
       }
     }
 
