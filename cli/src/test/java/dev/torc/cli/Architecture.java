@@ -39,7 +39,7 @@ record Architecture(String root) {
       "wire",
       "storage", "message", "migration", "copies", "disk",
       "policy", "requirement", "version",
-      "ring", "key", "time");
+      "link", "ring", "key", "time");
 
   /**
    * The packages of each module in their order, the lowest first. A package imports only from lines above its own, and

@@ -19,6 +19,7 @@ import dev.torc.cluster.coordination.write.CoalescedWrites;
 import dev.torc.cluster.coordination.write.PassOnCoordination;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -107,7 +108,8 @@ public final class Coordinator {
     this.clock = clock;
     this.requirements = new Requirements(Level.SLOPPY, Level.SLOPPY, config.maxTimeoutMillis(),
         () -> PolicyTable.EMPTY);
-    this.open = new OpenOperations(random.nextLong(), new Latencies(self, config));
+    this.open = new OpenOperations(random.nextLong(),
+        new PeerEstimates(self, config.speculateAfterMillis(), config.timeoutMillis()));
     this.executor = new Executor(random);
     this.operations = new Operations(executor, writes, contended, gate);
     follow(ring);
@@ -204,6 +206,11 @@ public final class Coordinator {
     values.limitTo(bytes);
   }
 
+  /** The links of this event loop report their bytes and round trips to it. */
+  public PeerEstimates estimates() {
+    return open.estimates();
+  }
+
   /** For the settings of this event loop's executor. */
   public Executor executor() {
     return executor;
@@ -211,7 +218,7 @@ public final class Coordinator {
 
   public void onPeerUp(NodeId peer) {
     live.add(peer);
-    open.latencies().onUp(peer);
+    open.estimates().onUp(peer);
   }
 
   /** The peer is about to stop. It still answers what it was asked, but gets nothing new. */
@@ -449,7 +456,7 @@ public final class Coordinator {
         if (isOfDisk && call.replica().equals(self)) {
           executor.onDiskFailed(event.now);
         } else if (isOfDisk || answer instanceof StoreAnswer.CatchingUp) {
-          open.latencies().onCatchingUp(call.replica(), event.now);
+          open.estimates().onCatchingUp(call.replica(), event.now);
         }
         if (call.replica().equals(self)) {
           call.operation().spend(Spent.onDisk(event.now.steadyMillis() - call.askedAt()));
@@ -535,7 +542,7 @@ public final class Coordinator {
 
   /**
    * Calls what is due. The shell calls this about every 10 ms while anything is open. After a gap of
-   * {@value Latencies#PAUSED_MILLIS} ms the node counts as having been paused.
+   * {@value PeerEstimates#PAUSED_MILLIS} ms the node counts as having been paused.
    */
   public List<Effect> onTick(Moment now) {
     var event = event(now);
@@ -560,7 +567,7 @@ public final class Coordinator {
   }
 
   private CoordinatorEvent event(Moment now) {
-    open.latencies().onAwake(now);
+    open.estimates().onAwake(now);
     return new CoordinatorEvent(this, now);
   }
 }

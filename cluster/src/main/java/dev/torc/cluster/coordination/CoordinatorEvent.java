@@ -12,6 +12,7 @@ import dev.torc.cluster.coordination.operation.StalenessBounds;
 import dev.torc.cluster.coordination.write.ForwardCoordination;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -315,12 +316,12 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public boolean isSlow(NodeId node) {
-    return coordinator.open.latencies().isSlow(node, now);
+    return coordinator.open.estimates().isSlow(node, now);
   }
 
   @Override
   public boolean isBehind(NodeId node) {
-    return coordinator.open.latencies().isBehind(node, now)
+    return coordinator.open.estimates().isBehind(node, now)
         || (!fitness(node).keepsUp() && !node.equals(coordinator.self));
   }
 
@@ -330,8 +331,13 @@ final class CoordinatorEvent implements EventContext {
   }
 
   @Override
+  public PeerEstimates estimates() {
+    return coordinator.estimates();
+  }
+
+  @Override
   public long silentMillis(NodeId node) {
-    return coordinator.open.latencies().silentMillis(node, now);
+    return coordinator.open.estimates().silentMillis(node, now);
   }
 
   @Override
@@ -349,7 +355,7 @@ final class CoordinatorEvent implements EventContext {
 
   @Override
   public long expectedMillis(NodeId node) {
-    return coordinator.open.latencies().expectedMillis(node);
+    return coordinator.open.estimates().expectedMillis(node);
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.table.LongTable;
@@ -28,16 +29,16 @@ final class OpenOperations {
   private final LongTable<Coordination> operations = new LongTable<>();
   private final LongTable<Call> calls = new LongTable<>();
   private final DeadlineQueue deadlines = new DeadlineQueue();
-  private final Latencies latencies;
+  private final PeerEstimates estimates;
   private long nextId;
 
-  OpenOperations(long firstId, Latencies latencies) {
+  OpenOperations(long firstId, PeerEstimates estimates) {
     this.nextId = firstId;
-    this.latencies = latencies;
+    this.estimates = estimates;
   }
 
-  Latencies latencies() {
-    return latencies;
+  PeerEstimates estimates() {
+    return estimates;
   }
 
   int size() {
@@ -90,7 +91,7 @@ final class OpenOperations {
     for (int i = operation.openCalls() - 1; i >= 0; i--) {
       long call = operation.callAt(i);
       if (calls.remove(call) instanceof Call.OfOperation ours) {
-        latencies.onGivenUp(ours, now);
+        estimates.onGivenUp(ours.replica(), ours.isForward(), ours.askedAt(), now);
       }
       operation.removeCall(call);
     }
@@ -103,7 +104,7 @@ final class OpenOperations {
     var call = new Call.OfOperation(id, operation, replica, step, isForward, now.steadyMillis());
     calls.put(id, call);
     operation.addCall(id);
-    latencies.onAsked(replica, isForward, call.askedAt());
+    estimates.onAsked(replica, isForward, call.askedAt());
     return id;
   }
 
@@ -122,7 +123,7 @@ final class OpenOperations {
   long expectMergeFor(long origin, long peersId, NodeId store, int slot, Moment now) {
     long id = nextId++;
     calls.put(id, new Call.OfWriter(origin, peersId, store, slot, now.steadyMillis()));
-    latencies.onAsked(store, false, now.steadyMillis());
+    estimates.onAsked(store, false, now.steadyMillis());
     return id;
   }
 
@@ -131,9 +132,9 @@ final class OpenOperations {
     var call = calls.remove(id);
     if (call instanceof Call.OfOperation ours) {
       ours.operation().removeCall(id);
-      latencies.onAnswer(ours.replica(), ours.isForward(), ours.askedAt(), now);
+      estimates.onAnswer(ours.replica(), ours.isForward(), ours.askedAt(), now);
     } else if (call instanceof Call.OfWriter writer) {
-      latencies.onAnswer(writer.store(), false, writer.askedAt(), now);
+      estimates.onAnswer(writer.store(), false, writer.askedAt(), now);
     }
     return call;
   }
@@ -147,7 +148,7 @@ final class OpenOperations {
     if (calls.find(id) instanceof Call.OfOperation ours) {
       calls.remove(id);
       ours.operation().removeCall(id);
-      latencies.onGivenUp(ours, now);
+      estimates.onGivenUp(ours.replica(), ours.isForward(), ours.askedAt(), now);
       return ours;
     }
     return null;

@@ -13,8 +13,9 @@ import java.util.stream.Stream;
  * @param bits one for each {@link Trouble}, by its ordinal
  * @param quarters of its anchors that the node executes. A node that becomes fit takes them back one by one, and a
  *   saturated one gives some away
+ * @param remoteness its time to a majority in coarse steps, 0 for the shortest. From format 5 on
  */
-public record Fitness(int bits, int quarters) {
+public record Fitness(int bits, int quarters, int remoteness) {
 
   public static final int ALL_QUARTERS = 4;
 
@@ -78,13 +79,21 @@ public record Fitness(int bits, int quarters) {
     }
   }
 
+  public Fitness(int bits, int quarters) {
+    this(bits, quarters, 0);
+  }
+
+  public Fitness withRemoteness(int steps) {
+    return new Fitness(bits, quarters, steps);
+  }
+
   public static Fitness of(Trouble trouble) {
     return FIT.with(trouble, true);
   }
 
   /** Adds the trouble if it applies. */
   public Fitness with(Trouble trouble, boolean applies) {
-    return applies ? new Fitness(bits | bit(trouble), 0) : this;
+    return applies ? new Fitness(bits | bit(trouble), 0, remoteness) : this;
   }
 
   public boolean has(Trouble trouble) {

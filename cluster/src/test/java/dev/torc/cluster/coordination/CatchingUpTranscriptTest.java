@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Outcome.Reason;
 import dev.torc.cluster.ring.NodeId;
@@ -70,7 +71,7 @@ class CatchingUpTranscriptTest extends Transcript {
     answers(2, catchingUp(NEW));
     answers(3, held(NEW));
     says(ask(read(Level.QUORUM)), store(5, fetch()), send(THIRD, 6, fetchIfSmall()));
-    now = now.plus(Latencies.CATCHING_UP_MILLIS);
+    now = now.plus(PeerEstimates.CATCHING_UP_MILLIS);
     says(ask(readTwo()), store(8, fetch()), send(SECOND, 9, fetchIfSmall()));
   }
 
@@ -82,7 +83,7 @@ class CatchingUpTranscriptTest extends Transcript {
     coordinator.onPeerDown(SECOND, now);
     coordinator.onPeerUp(SECOND);
     says(ask(read(Level.QUORUM)), store(4, fetch()), send(THIRD, 5, fetchIfSmall()));
-    now = now.plus(Latencies.NEW_TIMEOUTS * TIMEOUT - 1);
+    now = now.plus(PeerEstimates.NEW_TIMEOUTS * TIMEOUT - 1);
     says(ask(readTwo()), store(7, fetch()), send(THIRD, 8, fetchIfSmall()));
     now = now.plus(1);
     says(ask(readLatest()), store(10, fetch()), send(SECOND, 11, fetchIfSmall()));

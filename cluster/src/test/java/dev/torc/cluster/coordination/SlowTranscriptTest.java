@@ -2,6 +2,7 @@ package dev.torc.cluster.coordination;
 
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.Effect.Event;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Asked;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Replicas that are up but slow. */
 class SlowTranscriptTest extends Transcript {
+  private static final int ENOUGH = 32;
   private static final StoredRecord HELD = record("held", 9, 1);
   private static final List<NodeId> OTHERS = THREE.preferenceList(KEY.slot()).nodes().stream()
       .filter(node -> !node.equals(SELF)).toList();
@@ -161,7 +163,7 @@ class SlowTranscriptTest extends Transcript {
   @Test
   void aPausedNodeCountsNoReplicaAsSlow() {
     ask(read(Level.QUORUM));
-    now = now.plus(Latencies.PAUSED_MILLIS + 1);
+    now = now.plus(PeerEstimates.PAUSED_MILLIS + 1);
     stores(1, held(HELD));
     answers(2, held(HELD));
     says(ask(read(Level.QUORUM)), store(4, fetch()), send(SECOND, 5, fetchIfSmall()));
@@ -169,18 +171,18 @@ class SlowTranscriptTest extends Transcript {
 
   @Test
   void aReplicaBeyondItsUsualLatencyIsReplaced() {
-    for (int i = 0; i < Latency.ENOUGH; i++) {
+    for (int i = 0; i < ENOUGH; i++) {
       readAll();
     }
     ask(read(Level.QUORUM));
     stores(nextId + 1, held(HELD));
-    says(afterMillis(Latencies.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
+    says(afterMillis(PeerEstimates.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
         send(THIRD, nextId + 3, fetchIfSmall()));
   }
 
   @Test
   void aLateNearReplicaIsReplacedBeforeAFarOneWouldBe() {
-    for (int i = 0; i < Latency.ENOUGH; i++) {
+    for (int i = 0; i < ENOUGH; i++) {
       ask(read(Level.ALL));
       stores(nextId + 1, held(HELD));
       now = now.plus(40);
@@ -189,7 +191,7 @@ class SlowTranscriptTest extends Transcript {
       nextId += 4;
     }
     ask(read(Level.QUORUM));
-    says(afterMillis(Latencies.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
+    says(afterMillis(PeerEstimates.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
         send(THIRD, nextId + 3, fetchIfSmall()));
     says(stores(nextId + 1, held(HELD)));
     says(answers(nextId + 2, held(HELD)), reply(found(HELD)));
@@ -198,14 +200,14 @@ class SlowTranscriptTest extends Transcript {
 
     ask(read(Level.QUORUM));
     stores(nextId + 1, held(HELD));
-    says(afterMillis(Latencies.SOONEST_MILLIS + 8));
+    says(afterMillis(PeerEstimates.SOONEST_MILLIS + 8));
     says(afterMillis(20));
     says(afterMillis(20), announce(Event.ASKED_MORE), send(THIRD, nextId + 3, fetchIfSmall()));
   }
 
   @Test
   void aSlowReplicaIsReplacedAfterTwiceTheLatencyOfTheNext() {
-    for (int i = 0; i < Latency.ENOUGH; i++) {
+    for (int i = 0; i < ENOUGH; i++) {
       ask(read(Level.ALL));
       stores(nextId + 1, held(HELD));
       answers(nextId + 3, held(HELD));
@@ -215,8 +217,8 @@ class SlowTranscriptTest extends Transcript {
     }
     ask(read(Level.QUORUM));
     stores(nextId + 1, held(HELD));
-    says(afterMillis(Latencies.SOONEST_MILLIS));
-    says(afterMillis(Latencies.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
+    says(afterMillis(PeerEstimates.SOONEST_MILLIS));
+    says(afterMillis(PeerEstimates.SOONEST_MILLIS + 8), announce(Event.ASKED_MORE),
         send(THIRD, nextId + 3, fetchIfSmall()));
   }
 

@@ -1,6 +1,7 @@
 package dev.torc.cluster.coordination.operation;
 
 import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -46,7 +47,10 @@ public interface EventContext {
   /** What the node, or this node itself, has last reported. */
   Fitness fitness(NodeId node);
 
-  /** For how long the node has sent nothing while it owes the answer to a step. */
+  /** What this event loop has measured of its peers. */
+  PeerEstimates estimates();
+
+  /** For how long, beyond its round trip, no byte of the node has arrived while it owes an answer. */
   long silentMillis(NodeId node);
 
   /** Whether this node's own store may lack records of the slot. */

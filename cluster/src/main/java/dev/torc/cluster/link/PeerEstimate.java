@@ -1,5 +1,6 @@
-package dev.torc.cluster.coordination;
+package dev.torc.cluster.link;
 
+import dev.torc.cluster.time.Probation;
 import java.util.Arrays;
 
 /**
@@ -10,7 +11,7 @@ import java.util.Arrays;
  * Buckets grow with the latency, four for each doubling. So 64 buckets cover one millisecond to two minutes. After
  * {@link #WINDOW} answers all counts are halved. Nothing is allocated after the start.
  */
-final class Latency {
+final class PeerEstimate {
   static final int WINDOW = 512;
   /** With fewer answers there is no p99. */
   static final int ENOUGH = 32;
@@ -33,9 +34,13 @@ final class Latency {
   private long slowAt;
   private int quick;
   private int late;
+  private long bytesAt = Long.MIN_VALUE / 2;
+  final RoundTrip roundTrip = new RoundTrip();
+  /** As an executor; null until it has failed a request. */
+  Probation probation;
 
   /** @param lateAnswers after so many late answers without a series of quick ones between them, the node is slow */
-  Latency(int lateAnswers) {
+  PeerEstimate(int lateAnswers) {
     this.lateAnswers = lateAnswers;
   }
 
@@ -101,9 +106,13 @@ final class Latency {
     return slow;
   }
 
-  /** 0 unless the node owes the answer to a step. */
-  long silentMillis(long since, long now) {
-    return steps == 0 ? 0 : now - Math.max(silentSince, since);
+  void onBytes(long now) {
+    bytesAt = now;
+  }
+
+  /** 0 unless the node owes an answer. */
+  long quietMillis(long since, long now) {
+    return steps + forwards == 0 ? 0 : Math.max(0, now - Math.max(Math.max(silentSince, bytesAt), since));
   }
 
   private void onNoLongerAwaited(boolean isForward) {

@@ -1,33 +1,33 @@
-package dev.torc.cluster.coordination;
+package dev.torc.cluster.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-class LatencyTest {
+class PeerEstimateTest {
   private static final long NEVER_SLOW = Long.MAX_VALUE / 4;
-  private final Latency latency = new Latency(1);
+  private final PeerEstimate latency = new PeerEstimate(1);
   private long now;
 
   @Test
   void aBucketIsAtMostAQuarterTooHigh() {
     for (long millis = 0; millis < 100_000; millis++) {
-      long greatest = Latency.greatestOf(Latency.bucketOf(millis));
+      long greatest = PeerEstimate.greatestOf(PeerEstimate.bucketOf(millis));
       assertThat(greatest).isBetween(millis, millis + millis / 4);
-      assertThat(Latency.bucketOf(greatest)).isEqualTo(Latency.bucketOf(millis));
-      assertThat(Latency.bucketOf(greatest + 1)).isEqualTo(Latency.bucketOf(millis) + 1);
+      assertThat(PeerEstimate.bucketOf(greatest)).isEqualTo(PeerEstimate.bucketOf(millis));
+      assertThat(PeerEstimate.bucketOf(greatest + 1)).isEqualTo(PeerEstimate.bucketOf(millis) + 1);
     }
   }
 
   @Test
   void theLongestTimeIsInTheLastBucket() {
-    assertThat(Latency.bucketOf(Long.MAX_VALUE)).isEqualTo(63);
-    assertThat(Latency.bucketOf(-1)).isZero();
+    assertThat(PeerEstimate.bucketOf(Long.MAX_VALUE)).isEqualTo(63);
+    assertThat(PeerEstimate.bucketOf(-1)).isZero();
   }
 
   @Test
   void aFewAnswersGiveNoP99() {
-    answer(Latency.ENOUGH - 1, 3);
+    answer(PeerEstimate.ENOUGH - 1, 3);
     assertThat(latency.p99Millis()).isEqualTo(-1);
     answer(1, 3);
     assertThat(latency.p99Millis()).isEqualTo(3);
@@ -46,8 +46,8 @@ class LatencyTest {
 
   @Test
   void oldAnswersFade() {
-    answer(Latency.WINDOW, 500);
-    answer(20 * Latency.WINDOW, 3);
+    answer(PeerEstimate.WINDOW, 500);
+    answer(20 * PeerEstimate.WINDOW, 3);
     assertThat(latency.p99Millis()).isEqualTo(3);
   }
 
