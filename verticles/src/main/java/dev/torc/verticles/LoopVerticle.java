@@ -44,6 +44,7 @@ import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.Pulse;
 import dev.torc.verticles.loop.UpkeepShell;
 import dev.torc.verticles.metrics.LoopFigures;
+import dev.torc.verticles.peer.Distances;
 import dev.torc.verticles.peer.PeerLinks;
 import dev.torc.verticles.peer.PeerServer;
 import dev.torc.verticles.time.SystemClock;
@@ -73,9 +74,11 @@ final class LoopVerticle extends VerticleBase {
   private final NodeInterpreter interpreter;
   private final LoopRelay relay;
   private final TorcNode.Listener listener;
+  private final Consumer<List<NodeId>> unconnected;
   private CoordinatorShell shell;
   private LoopMachines machines;
   private PeerLinks links;
+  private Distances distances;
   private PeerWitnesses witnesses;
   private PeerServer peerServer;
   private ClientLoop clients;
@@ -95,6 +98,7 @@ final class LoopVerticle extends VerticleBase {
     this.tasks = tasks;
     this.announce = announce;
     this.figures = figures;
+    this.unconnected = node.shared().links().addLoop();
   }
 
   @Override
@@ -112,6 +116,7 @@ final class LoopVerticle extends VerticleBase {
     machines.upkeep().connect(node.engine());
     var hello = new PeerHello(config.cluster().name(), node.view().self().id(), Format.CURRENT);
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
+    distances = new Distances(shell.estimates(), shell::isLive, node.shared().links());
     links.report(node.engine().disks()::known);
     var pulse = Pulse.of(vertx, this::onPulse, machines::isBusy);
     machines.connect(links, pulse);
@@ -296,13 +301,12 @@ final class LoopVerticle extends VerticleBase {
     if (!tasks.isEmpty() && !ring.isEmpty()) {
       commands.onSecond();
       node.notifications().arrivals().onSecond();
+      distances.onSecond(node.view());
     }
     clients.onTick();
     shell.onSecond();
     links.hangUp();
-    if (!tasks.isEmpty()) {
-      node.shared().onUnconnected(links.unconnected());
-    }
+    unconnected.accept(links.unconnected());
     if (!ring.isEmpty() && 2 * links.live() >= ring.members().size() - 1) {
       node.engine().onContact();
     }

@@ -45,7 +45,7 @@ final class OwnFitness implements AutoCloseable {
     var fitness = judge.judge(node.engine().fitness().with(Trouble.PAUSING, isPausing && isOpen)
         .with(Trouble.CLOCK, !view.trustsClock()).with(Trouble.CUT_OFF, view.self().access().isCutOff())
         .with(Trouble.LINK_FAILING,
-            node.shared().unconnected().stream().flatMap(peer -> view.member(peer).stream())
+            node.shared().links().unconnected().stream().flatMap(peer -> view.member(peer).stream())
                 .anyMatch(peer -> !peer.access().isCutOff()))
         .with(Trouble.CATCHING_UP, catchUp.pending() > 0)
         .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING).with(Trouble.STARTING, !hasAskedForHints),
@@ -54,7 +54,7 @@ final class OwnFitness implements AutoCloseable {
       logged = fitness.complaint();
       LOG.info("this node {}", logged.orElse("is fit"));
     }
-    return load.limit(fitness);
+    return load.limit(fitness).withRemoteness(node.shared().links().remoteness());
   }
 
   private void measurePauses() {

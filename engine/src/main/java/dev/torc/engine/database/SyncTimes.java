@@ -13,6 +13,8 @@ public final class SyncTimes {
   /** An idle disk cannot show that it is quick again. */
   private static final long KEPT_NANOS = 5_000_000_000L;
 
+  private static final int RECENT = 16;
+
   private final LongSupplier nanos;
   private int open;
 
@@ -21,6 +23,7 @@ public final class SyncTimes {
   private int slowInARow;
   private long count;
   private long totalNanos;
+  private long recentNanos;
 
   SyncTimes(LongSupplier nanos) {
     this.nanos = nanos;
@@ -38,6 +41,7 @@ public final class SyncTimes {
     count++;
     progressNanos = nanos.getAsLong();
     totalNanos += progressNanos - begunNanos;
+    recentNanos += (progressNanos - begunNanos - recentNanos) / Math.min(count, RECENT);
     slowInARow = progressNanos - begunNanos > SLOW_NANOS ? Math.min(SLOW_IN_A_ROW, slowInARow + 1) : 0;
   }
 
@@ -48,6 +52,11 @@ public final class SyncTimes {
 
   public synchronized boolean hangs() {
     return open > 0 && nanos.getAsLong() - progressNanos > HUNG_NANOS;
+  }
+
+  /** The moving mean of the recent syncs; 0 before the first one. */
+  public synchronized long recentMicros() {
+    return Math.ceilDiv(recentNanos, 1_000);
   }
 
   public synchronized long count() {

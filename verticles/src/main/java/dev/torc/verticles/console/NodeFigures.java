@@ -23,10 +23,13 @@ import java.util.stream.Stream;
  * @param hints records that the node holds for others
  * @param durations how many commands took up to each time in microseconds, and longer than the time before it
  * @param troubles what an operator should know about that node
+ * @param syncMicros how long its recent syncs took; 0 if that is not known. From format 5 on
+ * @param roundTripsMicros to its live peers, or to some of each zone. From format 5 on
  */
 public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, long requests, long errors,
     long repairs,
-    long hints, long clients, List<Map.Entry<Long, Long>> durations, List<HotKey> hotKeys, List<String> troubles) {
+    long hints, long clients, List<Map.Entry<Long, Long>> durations, List<HotKey> hotKeys, List<String> troubles,
+    long syncMicros, List<Map.Entry<NodeId, Long>> roundTripsMicros) {
 
   /** It reads only counters, so an event loop may call it. */
   public static NodeFigures of(NodeState node) {
@@ -38,7 +41,8 @@ public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, 
         meters.processed(), meters.errors(), repairs,
         node.hints().tally().owners().stream().mapToLong(Owed::hints).sum(),
         node.clients().open(), List.copyOf(meters.allDurations().entrySet()),
-        meters.hotKeys().hottest(SystemClock.steadyWallMillis()), troubles(node));
+        meters.hotKeys().hottest(SystemClock.steadyWallMillis()), troubles(node),
+        node.engine().syncs().recentMicros(), node.shared().links().roundTripsMicros());
   }
 
   private static List<String> troubles(NodeState node) {
@@ -54,21 +58,24 @@ public record NodeFigures(NodeId node, long startedAtMillis, long steadyMillis, 
     return troubles;
   }
 
+  /** Format 4 reads no further than the troubles. */
   public Bytes encoded() {
     return Bytes.of(new ByteWriter(256).i64(node.value()).i64(startedAtMillis).i64(steadyMillis).varint(requests)
         .varint(errors).varint(repairs).varint(hints).varint(clients)
         .all(durations, (bucket, out) -> out.varint(bucket.getKey()).varint(bucket.getValue()))
         .all(hotKeys, (key, out) -> out.u8(key.database()).bytes(key.name()).bool(key.isCut())
             .i64(Double.doubleToLongBits(key.requestsPerSecond())).i64(Double.doubleToLongBits(key.share())))
-        .all(troubles, (trouble, out) -> out.text(trouble)).toArray());
+        .all(troubles, (trouble, out) -> out.text(trouble)).varint(syncMicros)
+        .all(roundTripsMicros, (peer, out) -> out.i64(peer.getKey().value()).varint(peer.getValue())).toArray());
   }
 
-  static NodeFigures decode(Bytes encoded) {
+  public static NodeFigures decode(Bytes encoded) {
     var in = new ByteReader(encoded.array());
     return new NodeFigures(new NodeId(in.i64()), in.i64(), in.i64(), in.varint(), in.varint(), in.varint(), in.varint(),
         in.varint(), in.all(bucket -> Map.entry(bucket.varint(), bucket.varint())),
         in.all(key -> new HotKey(key.u8(), key.bytes(), key.bool(), Double.longBitsToDouble(key.i64()),
             Double.longBitsToDouble(key.i64()))),
-        in.all(ByteReader::text));
+        in.all(ByteReader::text), in.remaining() == 0 ? 0 : in.varint(),
+        in.remaining() == 0 ? List.of() : in.all(peer -> Map.entry(new NodeId(peer.i64()), peer.varint())));
   }
 }

@@ -28,9 +28,8 @@ public final class SharedView {
 
   private final List<Follower> followers = new CopyOnWriteArrayList<>();
   private final ClusterKey key;
+  private final LinkReports links = new LinkReports();
   private volatile ClusterView current;
-  private volatile List<NodeId> unconnected = List.of();
-
   private volatile CouncilState council = CouncilState.NONE;
   private volatile Receiver receiver;
   private volatile Topologies topologies;
@@ -49,13 +48,8 @@ public final class SharedView {
     return key;
   }
 
-  /** Reports the peers that gossip hears, but to which this node cannot connect. */
-  public void onUnconnected(List<NodeId> peers) {
-    unconnected = peers;
-  }
-
-  public List<NodeId> unconnected() {
-    return unconnected;
+  public LinkReports links() {
+    return links;
   }
 
   public ClusterView current() {

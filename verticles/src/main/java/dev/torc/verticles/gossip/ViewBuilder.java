@@ -150,13 +150,13 @@ final class ViewBuilder {
 
   /** Whether this node cannot connect to most of the peers that it hears. */
   boolean isCutOff() {
-    var unconnected = shared.unconnected();
+    var unconnected = shared.links().unconnected();
     return !unconnected.isEmpty() && 2 * unconnected.stream().filter(gossiper::alive).count() > members.stream()
         .filter(it -> !it.id().equals(self.id()) && gossiper.alive(it.id())).count();
   }
 
   private List<NodeId> unconnected() {
-    var own = shared.unconnected();
+    var own = shared.links().unconnected();
     return members.stream().filter(it -> gossiper.alive(it.id()) && (it.access().isCutOff() || own.contains(it.id())))
         .map(Member::id).toList();
   }

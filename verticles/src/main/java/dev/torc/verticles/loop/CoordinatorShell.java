@@ -6,6 +6,7 @@ import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
+import dev.torc.cluster.link.PeerEstimates;
 import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
@@ -115,6 +116,10 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private void onRound(Round<?> round, Optional<String> fault) {
     perform(() -> coordinator.onRound(round, fault, clock.now()));
     turn.finish();
+  }
+
+  public PeerEstimates estimates() {
+    return coordinator.estimates();
   }
 
   public LoopTurn turn() {

@@ -271,6 +271,9 @@ public final class GossipCodec {
       out.varint(sentinel.plain()).varint(sentinel.tls()).varint(sentinel.tlsMaster());
       out.varint(room.batchBytes()).varint(member.load().fitness().bits()).u8(member.load().fitness().quarters());
     }
+    if (out.format() >= 5) {
+      out.u8(member.load().fitness().remoteness());
+    }
   }
 
   private static MemberAccess access(ByteReader in) {
@@ -313,7 +316,7 @@ public final class GossipCodec {
           new Member.SentinelPorts(in.intVarint(), in.intVarint(), in.intVarint()));
     }
     var load = new NodeLoad(keys, diskBytes, startedAtMillis, room.withBatchBytes(in.format() >= 4 ? in.varint() : 0),
-        in.format() >= 4 ? new Fitness(in.intVarint(), in.u8()) : Fitness.FIT);
+        in.format() >= 4 ? new Fitness(in.intVarint(), in.u8(), in.format() >= 5 ? in.u8() : 0) : Fitness.FIT);
     return new Member(digest.id(), name, digest.generation(), digest.version(), digest.heartbeat(), host, clientPort,
         peerPort, zone, dataCenter, weight,
         state, founders, position, load, form, ports, service, access);

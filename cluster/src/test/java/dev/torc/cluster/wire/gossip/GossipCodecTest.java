@@ -3,6 +3,8 @@ package dev.torc.cluster.wire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.GossipMessage;
 import dev.torc.cluster.message.GossipMessage.Ack;
 import dev.torc.cluster.message.GossipMessage.Ack2;
@@ -37,6 +39,15 @@ public class GossipCodecTest {
       GossipMessage message = message(new Random(seed));
       assertThat(GossipCodec.decode(GossipCodec.encode(message))).isEqualTo(message);
     }
+  }
+
+  @Test
+  void theRemotenessOfAMemberIsSentOnlyInFormatFive() {
+    var far = Member.founding(new NodeId(1), "n", 1, "h", 1, 2, "", "", 1)
+        .withLoad(NodeLoad.NONE.with(Fitness.FIT.withRemoteness(3)));
+    assertThat(Stream.of(Format.FOURTH, Format.CURRENT)
+        .map(format -> (Ack2) GossipCodec.decode(GossipCodec.encode(new Ack2("", List.of(far)), format)))
+        .map(read -> read.entries().getFirst().fitness().remoteness())).containsExactly(0, 3);
   }
 
   @Test
