@@ -4,6 +4,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.table.LongTable;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.time.Probation;
+import java.util.List;
 import java.util.TreeMap;
 
 /**
@@ -100,6 +101,15 @@ public final class PeerEstimates {
   /** The round-trip time of the network alone. It is 0 for this node, and before the first ping. */
   public long distanceMicros(NodeId node) {
     return of(node).roundTrip.distanceMicros();
+  }
+
+  /** The greatest distance of these nodes. It has the ceiling of {@link #roundTripMillis}. */
+  public long farthestMillis(List<NodeId> among) {
+    long micros = 0;
+    for (var node : among) {
+      micros = Math.max(micros, distanceMicros(node));
+    }
+    return Math.min(RoundTrip.MAX_MILLIS, micros / 1_000);
   }
 
   /** The time within which the node answers a ping. It includes the variance, and has a ceiling. */

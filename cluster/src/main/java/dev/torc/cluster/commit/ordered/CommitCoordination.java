@@ -275,7 +275,7 @@ final class CommitCoordination extends Coordination {
       context
           .announce(draft.replicas.stream().allMatch(votes::isYes) ? Effect.Event.BATCH_FAST : Effect.Event.BATCH_SLOW);
       votes.awaited().forEach(voter -> executor.voters.onTimed(voter, true));
-      executor.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
+      executor.headers.onVoted(context.now().steadyMillis() - begunMillis, draft.bytes);
       draft.jobs.forEach(job -> job.id().spend(spent()));
       onCommitted(context);
     } else {

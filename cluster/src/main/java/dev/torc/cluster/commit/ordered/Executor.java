@@ -74,6 +74,7 @@ public final class Executor {
 
   final Retries retries;
   final Voters voters = new Voters();
+  final Headers headers = new Headers();
   private final LongScripts longScripts = new LongScripts(this);
   private final Routes routes = new Routes();
   final AbsenceGuess absence = new AbsenceGuess();
@@ -85,9 +86,6 @@ public final class Executor {
   private long scriptRequestMillis;
   private long nextId;
   private long fenceMillis;
-
-  /** How long the slowest votes have taken recently. */
-  private long voteMillis;
 
   private final Map<Long, Execution> byId = new LinkedHashMap<>();
   private Deque<Execution> waiting = new ArrayDeque<>();
@@ -245,7 +243,7 @@ public final class Executor {
    * before their time is over.
    */
   public void onTick(EventContext context) {
-    hasNewsAside |= longScripts.onTick(Math.min(2 * voteMillis, LEAST_PATIENCE_MILLIS), context);
+    hasNewsAside |= longScripts.onTick(Math.min(2 * headers.voteMillis(), LEAST_PATIENCE_MILLIS), context);
     if (!longScripts.keys().isEmpty()) {
       waiting.stream().filter(it -> hasAny(longScripts.keys(), it.keys)).toList().forEach(it -> it.onLongWait(context));
     }
@@ -261,7 +259,7 @@ public final class Executor {
     if (byId.isEmpty() || byId.values().iterator().next().ageMillis(context) <= Routes.SILENT_MILLIS) {
       return;
     }
-    long limitMillis = Math.clamp(2 * voteMillis, Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
+    long limitMillis = Math.clamp(2 * headers.voteMillis(), Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
         + ByteTime.millis(openBytes);
     var stuck = byId.values().stream().takeWhile(it -> it.ageMillis(context) > limitMillis)
         .filter(it -> it.request.mayBeGivenBack() && !it.isAside
@@ -598,7 +596,7 @@ public final class Executor {
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
     }
-    var header = header(draft, context);
+    var header = headers.of(draft, nextId(), fenceMillis, voters.of(draft, context), context);
     if (draft.pieces.isEmpty()) {
       commit(draft, header, Collections.emptyMap(), context);
     } else {
@@ -614,29 +612,7 @@ public final class Executor {
         .open(new CommitCoordination(draft, header, refusals, this, Math.max(leastMillis, draft.leftMillis(context))));
   }
 
-  /** A recovery aborts a batch that has not reached all replicas. So large, slow and repeated batches get more time. */
-  private BatchHeader header(Draft draft, EventContext context) {
-    long deadline = Long.MAX_VALUE;
-    long keep = 0;
-    for (var job : draft.jobs) {
-      deadline = Math.min(deadline, job.id().request.deadlineMillis());
-      keep = Math.max(keep, job.id().request.deadlineMillis());
-    }
-    long patience = Math.max(LEAST_PATIENCE_MILLIS, 3 * voteMillis) + ByteTime.millis(draft.bytes) / 4;
-    patience = draft.pieces.isEmpty() ? patience : StagingCoordination.SILENT_MILLIS;
-    patience <<= Math.clamp(draft.failures() - QUICK_FAILURES, 0, 2);
-    return new BatchHeader(nextId(), context.ring().epoch(), Math.max(context.now().wallMillis(), fenceMillis + 1),
-        deadline,
-        keep, patience, draft.places, voters.of(draft, context));
-  }
-
   // ---- After the votes.
-
-  /** A batch was committed within this time. */
-  void onVoted(long millis, long bytes) {
-    long usual = Math.min(millis - ByteTime.millis(bytes) / 4, 2 * voteMillis + LEAST_PATIENCE_MILLIS / 3);
-    voteMillis = Math.max(usual, voteMillis - voteMillis / 8 - 1);
-  }
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
