@@ -227,7 +227,9 @@ final class LoopVerticle extends VerticleBase {
     var newcomer = request.newcomer();
     var names = NewcomerName.of(request, node.view().ringMembers());
     var refusal = newcomer.format() < node.view().format()
-        ? Optional.of("the cluster has format " + node.view().format() + ", and this node has an older release")
+        ? Optional
+            .of("the cluster has format " + node.view().format() + ", and this node has an older release, of format "
+                + newcomer.format() + "; upgrade this node")
         : names.refusal();
     if (refusal.isPresent()) {
       answer.accept(JoinRequest.Answer.refused(refusal.get()));

@@ -92,7 +92,7 @@ public final class Coordinator {
   Ring ring;
   private SharedSlots shared;
   private boolean trustsClock = true;
-  int format = Format.THIRD;
+  int format = Format.FOURTH;
   Requirements requirements;
   IntPredicate isCatchingUp = slot -> false;
   /** Null unless the times of requests are reported. */
@@ -160,7 +160,7 @@ public final class Coordinator {
     return node.equals(self) || live.contains(node);
   }
 
-  /** @param ofCluster the lowest format of all members; format 3 until this is called */
+  /** @param ofCluster the lowest format of all members; format 4 until this is called */
   public void onFormat(int ofCluster) {
     format = ofCluster;
   }

@@ -1,6 +1,5 @@
 package dev.torc.cluster.membership;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.MemberState;
 import dev.torc.cluster.ring.Copies;
@@ -86,10 +85,7 @@ public final class Founding {
 
   private static int position(Member self, Collection<Member> members, int replicas) {
     var places = members.stream().map(Founding::unplaced).toList();
-    var placement = members.stream().allMatch(it -> it.format() > Format.THIRD)
-        ? Placement.suiting(self.dataCenter(), places, Copies.spread(replicas))
-        : Placement.RING;
-    return placement.rank(unplaced(self), places);
+    return Placement.suiting(self.dataCenter(), places, Copies.spread(replicas)).rank(unplaced(self), places);
   }
 
   private static RingMember unplaced(Member founder) {

@@ -145,7 +145,7 @@ public record Member(NodeId id, String name, long generation, long version, long
     return version & REVISION - 1;
   }
 
-  /** A member of format 3 reports only its service and its connections. */
+  /** What the member reports, with its service and its connections. */
   public Fitness fitness() {
     return load.fitness().with(Fitness.Trouble.STARTING, service == Service.STARTING)
         .with(Fitness.Trouble.STOPPING, service == Service.STOPPING).with(Fitness.Trouble.CUT_OFF, access.isCutOff());

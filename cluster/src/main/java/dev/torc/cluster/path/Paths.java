@@ -1,6 +1,5 @@
 package dev.torc.cluster.path;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.path.CommandPath.Ordered;
 import dev.torc.cluster.path.CommandPath.Unordered;
 import dev.torc.cluster.path.request.ConnectionTerms;
@@ -14,7 +13,6 @@ import dev.torc.protocol.command.CollectionCommand;
 import dev.torc.protocol.command.Command;
 import dev.torc.protocol.command.DataCommand;
 import dev.torc.protocol.command.KvCommand.Mode;
-import dev.torc.protocol.command.StreamCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TransactionCommand;
 import dev.torc.protocol.command.option.Expiry;
@@ -95,14 +93,6 @@ public final class Paths {
     return mayBeOrdered && needsPast
         ? Ordered.ELSE_PLAIN
         : new CommandPath.Plain(mayJoin && by.requestId().isEmpty(), merges ? Unordered.MERGED : Ordered.ELSE_PLAIN);
-  }
-
-  /** Whether an executor of the former release could get the command, and would not know it. */
-  public boolean needsUpgrade(Command command) {
-    boolean isNew = command instanceof StrongCommand.MSetEx || command instanceof StreamCommand.DelEach
-        || (command instanceof StreamCommand.Add add && add.trimming().references().isPresent())
-        || (command instanceof StreamCommand.Trim trim && trim.trimming().references().isPresent());
-    return isNew && requests.format() <= Format.THIRD;
   }
 
   /** Whether it is a single command that the interpreter runs on the keys that it names. */

@@ -1,7 +1,6 @@
 package dev.torc.cluster.reaping;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.SlotRange;
 import dev.torc.cluster.storage.StoreAnswer;
@@ -55,7 +54,7 @@ public final class EarlyExpiries implements BackgroundTask {
   @Override
   public void onTick(TaskContext context) {
     long now = context.now().steadyMillis();
-    if (open > 0 || now < nextMillis || context.format() <= Format.THIRD || context.ring().isEmpty()) {
+    if (open > 0 || now < nextMillis || context.ring().isEmpty()) {
       return;
     }
     if (!from.isEnd()) {

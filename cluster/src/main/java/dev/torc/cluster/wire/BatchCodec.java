@@ -122,13 +122,11 @@ public final class BatchCodec {
 
   static void write(BatchAnswer answer, ByteWriter out) {
     switch (answer) {
-      case BatchAnswer.Yes it when out.format() >= 4 -> writeNodes(it.unsettled(), out.u8(YES));
-      case BatchAnswer.Yes it -> out.u8(YES);
+      case BatchAnswer.Yes it -> writeNodes(it.unsettled(), out.u8(YES));
       case BatchAnswer.Conflicting it -> out.u8(CONFLICTING).all(it.conflicts(),
           (conflict, to) -> to.put(conflict.key()).u8(conflict.kind().ordinal()).u16(conflict.anchor()));
-      case BatchAnswer.Done it when out.format() >= 4 ->
+      case BatchAnswer.Done it ->
         writePlaces(it.places(), out.u8(DONE).all(it.replies(), BatchCodec::write));
-      case BatchAnswer.Done it -> out.u8(DONE).all(it.replies(), BatchCodec::write);
       case BatchAnswer.Fenced it -> out.u8(FENCED).i64(it.stampMillis());
       case BatchAnswer.Promised it ->
         out.u8(PROMISED).bool(it.hasVotedYes()).optional(it.accepted(), BatchCodec::write);
@@ -151,10 +149,10 @@ public final class BatchCodec {
   static BatchAnswer readAnswer(ByteReader in) {
     int kind = in.u8();
     return switch (kind) {
-      case YES -> new BatchAnswer.Yes(in.format() >= 4 ? readNodes(in) : List.of());
+      case YES -> new BatchAnswer.Yes(readNodes(in));
       case CONFLICTING -> new BatchAnswer.Conflicting(
           in.all(from -> new Conflict(Key.read(from), from.oneOf(Conflict.Kind.values()), readSlot(from))));
-      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply), in.format() >= 4 ? readPlaces(in) : List.of());
+      case DONE -> new BatchAnswer.Done(in.all(BatchCodec::readReply), readPlaces(in));
       case FENCED -> new BatchAnswer.Fenced(in.i64());
       case PROMISED -> new BatchAnswer.Promised(in.bool(), in.optional(BatchCodec::readProposal));
       case ACCEPTED -> new BatchAnswer.Accepted();

@@ -43,9 +43,7 @@ final class OrderedCodec {
     }
     out.bool(request.onlyReads()).bool(request.wantsVersions()).u16(request.anchor()).u8(request.sending().ordinal())
         .varint(request.leftMillis()).bool(request.mayTakeLonger());
-    if (out.format() >= 4) {
-      writeLevels(request.levels(), out).bool(request.mayBeGivenBack()).u8(request.passing().ordinal());
-    }
+    writeLevels(request.levels(), out).bool(request.mayBeGivenBack()).u8(request.passing().ordinal());
   }
 
   private static ByteWriter writeLevels(ChosenLevels levels, ByteWriter out) {
@@ -69,11 +67,11 @@ final class OrderedCodec {
   static Request.Execute readRequest(ByteReader in) {
     return new Request.Execute(in.i64(), in.varint(), in.all(BatchCodec::readKey), readWork(in), in.bool(), in.bool(),
         BatchCodec.readSlot(in), in.oneOf(Request.Sending.values()), in.varint(), in.bool(), readLevels(in),
-        in.format() >= 4 && in.bool(), in.format() >= 4 ? in.oneOf(Request.Passing.values()) : Request.Passing.NEVER);
+        in.bool(), in.oneOf(Request.Passing.values()));
   }
 
   private static ChosenLevels readLevels(ByteReader in) {
-    if (in.format() < Format.FOURTH || !in.bool()) {
+    if (!in.bool()) {
       return ChosenLevels.MAJORITY;
     }
     return in.format() == Format.FOURTH

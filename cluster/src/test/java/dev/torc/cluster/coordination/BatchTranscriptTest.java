@@ -96,7 +96,9 @@ class BatchTranscriptTest extends Transcript {
   @Test
   void aWriteOfManyKeysOfOtherReplicasIsForwardedInOneMessageAndItsOutcomesComeInOne() {
     coordinator = coordinator(ring(1, B), KEYS, B);
-    var forwards = sends(askAll(writes())).get(B);
+    var unlent = ALL.stream().<Request>map(key -> Asked.write(key, Content.of(Bytes.of("value")), Level.EACH_QUORUM))
+        .toList();
+    var forwards = sends(askAll(unlent)).get(B);
     assertThat(forwards.parts()).hasSize(KEYS).allMatch(part -> part instanceof PeerMessage.Forward);
     var outcome = written(HELD);
     var done = new Together(forwards.parts()

@@ -74,7 +74,7 @@ class SlowTranscriptTest extends Transcript {
   @Test
   void aWriteIsCoordinatedByAnotherReplicaWhileThisNodesOwnDiskIsSlow() {
     ownDiskSleeps();
-    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
+    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
     var outcome = written(HELD);
     says(coordinator.onPeerMessage(0, new PeerMessage.Forwarded(FIRST + 5, 0, outcome), now), reply(outcome));
   }
@@ -82,10 +82,10 @@ class SlowTranscriptTest extends Transcript {
   @Test
   void oneLateAnswerOfItsOwnDiskDoesNotMakeANodeForwardButTwoDo() {
     performsLateForPeer(0);
-    says(ask(write("v", Level.QUORUM)), store(2, put("v")));
+    says(ask(write("v", Level.ALL)), store(2, put("v")));
     stores(2, failed(StoreAnswer.Cause.BAD_CONTEXT, "no"));
     performsLateForPeer(3);
-    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
+    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 5));
   }
 
   private void performsLateForPeer(long id) {
@@ -116,13 +116,13 @@ class SlowTranscriptTest extends Transcript {
 
   /** A write on one line of a client. */
   private static Request.Write write(String value, long line) {
-    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Asked.terms(Level.QUORUM), line);
+    return new Request.Write(KEY, Content.of(Bytes.of(value)), false, Causality.BLIND, Asked.terms(Level.ALL), line);
   }
 
   @Test
   void anUndeliveredWriteReturnsToTheSlowDisk() {
     ownDiskSleeps();
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     says(undelivered(5), forward(THIRD, 6));
     says(undelivered(6), store(8, put("v")));
   }
@@ -139,7 +139,7 @@ class SlowTranscriptTest extends Transcript {
   void aForwardedWriteIsNotForwardedAgainBySlowDisks() {
     ownDiskSleeps();
     says(coordinator.onPeerMessage(3,
-        new PeerMessage.Forward(9, now.wallMillis(), 0, write("v", Level.QUORUM)), now), store(5, put("v")));
+        new PeerMessage.Forward(9, now.wallMillis(), 0, write("v", Level.ALL)), now), store(5, put("v")));
   }
 
   @Test
@@ -147,17 +147,17 @@ class SlowTranscriptTest extends Transcript {
     performsForPeer(0);
     performsForPeer(1);
     afterMillis(LATE + 8);
-    says(ask(write("v", Level.QUORUM)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 3));
+    says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER), forward(SECOND, 3));
     stores(0, merged());
     stores(1, merged());
     for (int i = 3; i < 7; i++) {
-      says(ask(write("v", Level.ONE)), announce(Event.SLOW_PASSED_OVER),
+      says(ask(write("v", Level.ALL)), announce(Event.SLOW_PASSED_OVER),
           new Effect.Send(SECOND, new PeerMessage.Forward(FIRST + 3L * i - 4, now.wallMillis() + TIMEOUT, 0,
-              write("v", Level.ONE))));
+              write("v", Level.ALL))));
       performsForPeer(3L * i - 3);
       stores(3L * i - 3, merged());
     }
-    says(ask(write("v", Level.QUORUM)), store(17, put("v")));
+    says(ask(write("v", Level.ALL)), store(17, put("v")));
   }
 
   @Test
@@ -246,7 +246,7 @@ class SlowTranscriptTest extends Transcript {
   }
 
   private Effect forward(NodeId to, long id) {
-    return forward(to, id, write("v", Level.QUORUM));
+    return forward(to, id, write("v", Level.ALL));
   }
 
   private void readAll() {

@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Nodes of two releases in one cluster. {@link GossipNet} checks that no node gets a datagram of a format that it does
@@ -14,9 +12,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RollingUpgradeTest {
 
-  @ParameterizedTest
-  @ValueSource(ints = {Format.THIRD, Format.FOURTH})
-  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields(int former) {
+  @Test
+  void theClusterHasANewFormatOnceTheLastMemberIsUpgradedAndThenAllKnowItsNewFields() {
+    int former = Format.FOURTH;
     for (int seed = 0; seed < 20; seed++) {
       var net = new GossipNet(seed, GossipNet.defaults("c", 5));
       net.loss = seed % 4 * 0.1;
@@ -45,13 +43,30 @@ class RollingUpgradeTest {
     var net = GossipNet.formed(1, 3, 120_000);
     var down = net.nodes.get(2);
     down.kill();
-    down.format = Format.THIRD;
+    down.format = Format.FOURTH;
     down.start();
     net.run(5_000);
     down.kill();
     net.run(30_000);
     assertThat(net.nodes.get(0).gossiper.alive(down.id)).isFalse();
-    assertThat(format(net.nodes.get(0))).isEqualTo(Format.THIRD);
+    assertThat(format(net.nodes.get(0))).isEqualTo(Format.FOURTH);
+  }
+
+  /** A node that is upgraded later may get format 4, so the entries on the disk hold the format there. */
+  @Test
+  void nodesWhoseStoredEntriesSayFormatThreeHaveFormatFourUntilTheLastOneHasStarted() {
+    var net = GossipNet.formed(1, 3, 120_000);
+    net.nodes.forEach(GossipNet.Node::kill);
+    for (var node : net.nodes) {
+      node.disk = node.disk.stream().map(it -> it.inFormat(Format.THIRD)).toList();
+    }
+    for (var node : net.nodes.subList(0, 2)) {
+      node.start();
+      net.run(10_000);
+      assertThat(format(node)).isEqualTo(Format.FOURTH);
+    }
+    net.nodes.get(2).start();
+    net.runUntil(60_000, () -> net.nodes.stream().allMatch(node -> format(node) == Format.CURRENT));
   }
 
   private static int format(GossipNet.Node node) {

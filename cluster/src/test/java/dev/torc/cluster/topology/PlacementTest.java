@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.key.Slot;
 import dev.torc.cluster.membership.Founding;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Placement;
@@ -40,8 +39,8 @@ class PlacementTest {
   }
 
   private static Ring ofFormerRelease(int nodes) {
-    return founded(IntStream.rangeClosed(1, nodes)
-        .mapToObj(number -> founder(number, 3).inFormat(number == 1 ? Format.THIRD : Format.CURRENT)));
+    return Ring.of(IntStream.rangeClosed(1, nodes)
+        .mapToObj(number -> new RingMember(new NodeId(number), number - 1, 1, "z" + number % 3, "dc")).toList(), 3);
   }
 
   private static OperatorChange join(int number, Optional<NodeId> replaced) {

@@ -38,8 +38,18 @@ class FormatOneTest {
     });
     byte[] first = samples("gossip").getFirst();
     assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.FIRST)))).isTrue();
-    assertThat(GossipCodec.isTooOld(first, synOf(MEMBER.inFormat(Format.THIRD)))).isFalse();
-    assertThat(GossipCodec.format(first)).isEqualTo(Format.THIRD);
+  }
+
+  @Test
+  void inTheFormOfFormatThreeOnlyTheFirstMessageOfFormatFourIsAnswered() {
+    for (int sender : new int[] {Format.THIRD, Format.FOURTH}) {
+      byte[] syn = GossipCodec.encode(synOf(MEMBER.inFormat(sender)), Format.THIRD);
+      assertThat(GossipCodec.isTooOld(syn, GossipCodec.decode(syn))).isEqualTo(sender == Format.THIRD);
+      assertThat(GossipCodec.format(syn)).isEqualTo(Format.FOURTH);
+
+      byte[] other = GossipCodec.encode(new Ack2("c", List.of(MEMBER.inFormat(sender))), Format.THIRD);
+      assertThat(GossipCodec.isTooOld(other, GossipCodec.decode(other))).isTrue();
+    }
   }
 
   private static GossipMessage synOf(Member sender) {
@@ -72,7 +82,7 @@ class FormatOneTest {
   void membersOfTheFirstFormatNameNone() throws IOException {
     assertThat(MEMBER.inFormat(Format.FIRST).revised().revised().format()).isEqualTo(Format.FIRST);
     assertThat(MEMBER.revised().inLife(99).format()).isEqualTo(Format.CURRENT);
-    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.THIRD);
+    assertThat(Format.ofCluster(List.of(MEMBER, MEMBER.inFormat(Format.FIRST)))).isEqualTo(Format.FOURTH);
     assertThat(Format.ofCluster(List.of(MEMBER, MEMBER))).isEqualTo(Format.CURRENT);
   }
 

@@ -60,6 +60,21 @@ class MixedFormatsTest {
     }
   }
 
+  @Test
+  void aClusterWhoseFormatHasRisenRefusesANodeOfTheFormerReleaseWithTheReason() throws IOException {
+    var former = FormerRelease.of(FormerRelease.FORMAT_4);
+    password = Files.writeString(Cluster.fresh("mixed-password").resolve("password"), PASSWORD);
+    nodes.logInWith(PASSWORD);
+    try (nodes) {
+      start(Torc::start, 0, "server");
+      nodes.awaitService(0);
+      start(former::start, 1, "join", address(0));
+
+      assertThat(nodes.assertEnds("n2")).isEqualTo(1);
+      assertThat(nodes.log("n2")).contains("the cluster has format 5, and this node has an older release, of format 4");
+    }
+  }
+
   private String address(int node) {
     return "127.0.0.1:" + nodes.port(node);
   }

@@ -2,6 +2,7 @@ package dev.torc.compat.availability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.torc.cluster.message.Format;
 import dev.torc.compat.process.Cluster;
 import dev.torc.compat.process.Eventually;
 import dev.torc.compat.process.FormerRelease;
@@ -143,13 +144,23 @@ class OfflineUpgradeTest {
   }
 
   @Test
-  void aClusterOfTheThirdFormatIsUpgradedAsAWhole() {
+  void aClusterOfTheThirdFormatRefusesNewNodesAndIsUpgradedAsAWhole() {
     var former = FormerRelease.of(FormerRelease.FORMAT_3);
     try (nodes) {
       startThree(former::start);
       write();
+      nodes.start("early", "join", "127.0.0.1:" + nodes.port(0), "--port", "" + nodes.port(3));
+      assertThat(nodes.assertEnds("early")).isEqualTo(1);
+      assertThat(nodes.log("early")).contains(Format.TOO_OLD);
+      nodes.stop("n1");
+      nodes.start("n1", server(0));
+      Eventually.that("n1 names the reason", LIMIT, () -> nodes.log("n1").contains(Format.TOO_OLD));
+
       IntStream.range(0, 3).forEach(node -> nodes.stop(name(node)));
       startThree(Torc::start);
+      nodes.start(former::start, "older", "join", "127.0.0.1:" + nodes.port(0), "--port", "" + nodes.port(3));
+      assertThat(nodes.assertEnds("older")).isEqualTo(1);
+      assertThat(nodes.log("older")).contains("this node has an older release, of format 3");
       nodes.start("n4", "join", "127.0.0.1:" + nodes.port(0), "--name", "n4", "--port", "" + nodes.port(3));
       nodes.awaitService(3);
       assertHasWhatTheFormerReleaseWrote();

@@ -1,6 +1,5 @@
 package dev.torc.engine.database;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.slot.Strays;
@@ -115,9 +114,9 @@ public final class Database implements AutoCloseable {
     return format;
   }
 
-  /** Whether every member has format 3 or a later one, so that the database may get what an earlier one cannot read. */
+  /** Whether the cluster's format is known, so that the database may get what formats 1 and 2 cannot read. */
   public boolean mayUpgrade() {
-    return format >= Format.THIRD && refusalOfAll() == null;
+    return format != 0 && refusalOfAll() == null;
   }
 
   /** Of how many slots this node holds records without owning them. */

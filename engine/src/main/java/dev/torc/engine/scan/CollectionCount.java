@@ -102,9 +102,8 @@ final class CollectionCount {
     this.isIndexed = !isEmpty;
   }
 
-  /** @param withNames whether the cluster has format 4. An earlier release would count such a row again */
-  byte[] encode(boolean withNames) {
-    boolean hasNames = withNames && (type == ValueType.LIST || type == ValueType.STREAM);
+  byte[] encode() {
+    boolean hasNames = type == ValueType.LIST || type == ValueType.STREAM;
     boolean hasOrders = orders != null && (!isIndexed || isSmall(count, orderBytes));
     boolean hasBounds = first != null && !hasOrders;
     var out = new ByteWriter(160 + (hasOrders ? (int) (orderBytes + count) : 0))

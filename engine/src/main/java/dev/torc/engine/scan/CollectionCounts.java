@@ -1,7 +1,6 @@
 package dev.torc.engine.scan;
 
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.element.RecentElements;
 import dev.torc.cluster.storage.element.Selected;
 import dev.torc.cluster.version.Element;
@@ -338,7 +337,7 @@ public final class CollectionCounts {
     if (count.isEmpty()) {
       tables.delete(batch, Table.SUMMARIES, row);
     } else {
-      tables.put(batch, Table.SUMMARIES, row, count.encode(database.format() > Format.THIRD));
+      tables.put(batch, Table.SUMMARIES, row, count.encode());
     }
   }
 

@@ -190,7 +190,7 @@ public final class KeySearch {
   }
 
   private byte[] stateRequest() {
-    return new StateRequest(config.cluster().name(), Format.THIRD).encode();
+    return new StateRequest(config.cluster().name(), Format.FOURTH).encode();
   }
 
   private Found withoutDemand(Address node, byte[] answer) {

@@ -1,6 +1,5 @@
 package dev.torc.verticles.backup;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.restore.BackupRound.Step;
 import dev.torc.cluster.time.Moment;
 import dev.torc.protocol.Bytes;
@@ -151,8 +150,8 @@ public final class NodeBackups implements AutoCloseable {
   private String lead(String address, String name, boolean isNamed) throws InterruptedException {
     if (address.isEmpty()) {
       throw new BackupException("this node has no torc.backup.target; give torc backup a NAME, or a target with --to");
-    } else if (!host.view().get().isFormed() || host.view().get().format() <= Format.THIRD) {
-      throw new BackupException("a backup at a target needs a formed cluster with format 4 on all nodes");
+    } else if (!host.view().get().isFormed()) {
+      throw new BackupException("a backup at a target needs a formed cluster");
     } else if (isUploading() || !isLeading.compareAndSet(false, true)) {
       throw new BackupException(BUSY);
     }

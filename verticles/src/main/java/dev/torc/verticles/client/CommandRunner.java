@@ -23,7 +23,6 @@ import dev.torc.protocol.command.ServerCommand;
 import dev.torc.protocol.command.StrongCommand;
 import dev.torc.protocol.command.TableCommand;
 import dev.torc.protocol.command.TransactionCommand;
-import dev.torc.protocol.command.error.ErrorCode;
 import dev.torc.protocol.command.spec.CommandSpec;
 import dev.torc.protocol.command.table.CommandReplies;
 import dev.torc.protocol.resp.RespValue;
@@ -119,13 +118,6 @@ public final class CommandRunner implements CommandHandler {
   @Override
   public CommandPath choose(CommandSpec row, Command command, ConnectionTerms by) {
     return keys.paths().choose(row, command, by);
-  }
-
-  @Override
-  public String refusalOfFormat(Command command) {
-    return keys.paths().needsUpgrade(command)
-        ? ErrorCode.TRYAGAIN.text("this command needs format 4 on all nodes, and a member has an older release")
-        : null;
   }
 
   @Override

@@ -120,7 +120,6 @@ public final class ConsoleRoutes {
     return vertx.executeBlocking(() -> json.call().toBuffer());
   }
 
-  /** A node of an older release cannot read the question. */
   private void pollFigures(Consumer<List<NodeFigures>> result) {
     var own = NodeFigures.of(node);
     node.clients().polls().ask(PeerMessage.Subject.FIGURES, Bytes.EMPTY, node.shared(), vertx,

@@ -60,7 +60,7 @@ public final class CoordinatorShell implements PeerEvents, Requests {
   private final OpenRequests waiting = new OpenRequests();
   /** When the last request began. */
   private Moment requested;
-  private int format = Format.THIRD;
+  private int format = Format.FOURTH;
 
   /** @param announce receives each event, on the loop */
   public CoordinatorShell(Coordinator coordinator, List<StorageShard> stores, Context context, LoopTurn turn,

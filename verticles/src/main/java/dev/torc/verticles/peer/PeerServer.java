@@ -236,10 +236,11 @@ public final class PeerServer {
           return greeting;
         }
       } catch (MalformedException other) {
-        LOG.debug("refused a peer: {}", other.getMessage());
+        frames.send(REFUSAL);
+        throw other;
       }
       frames.send(REFUSAL);
-      throw new MalformedException("a node of another cluster, or of another version");
+      throw new MalformedException("a node of another cluster");
     }
   }
 }

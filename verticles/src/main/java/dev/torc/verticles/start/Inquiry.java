@@ -44,6 +44,9 @@ public final class Inquiry {
   /** The nodes that have accepted a connection for the last question, and ended it. Empty if another one answered. */
   private final Set<Address> ending = ConcurrentHashMap.newKeySet();
 
+  /** The nodes whose last answer had a format before 4. They cannot read a request to join. */
+  private final Set<Address> tooOld = ConcurrentHashMap.newKeySet();
+
   public Inquiry(NodeConfig config) {
     this.config = config;
     this.key = ClusterKey.read(config.data(), config.tls().secrets());
@@ -97,8 +100,7 @@ public final class Inquiry {
       if (answer.isEmpty()) {
         ending.add(node);
       }
-      return answer
-          .map(bytes -> GossipCodec.decode(bytes) instanceof GossipMessage.State it ? new Answer(node, it) : null);
+      return answer.flatMap(bytes -> read(node, bytes));
     } catch (IOException | MalformedException unreached) {
       if (isEnding(unreached)) {
         ending.add(node);
@@ -106,6 +108,16 @@ public final class Inquiry {
       LOG.debug("{} did not answer which members it knows: {}", node, unreached.toString());
       return Optional.empty();
     }
+  }
+
+  private Optional<Answer> read(Address node, byte[] answer) {
+    var message = GossipCodec.decode(answer);
+    if (!GossipCodec.isTooOld(answer, message)) {
+      tooOld.remove(node);
+    } else if (tooOld.add(node)) {
+      LOG.warn("this node cannot work with {}: {}", node, Format.TOO_OLD);
+    }
+    return message instanceof GossipMessage.State state ? Optional.of(new Answer(node, state)) : Optional.empty();
   }
 
   /** Whether the other node has accepted the connection, and then ended it. */
@@ -116,6 +128,9 @@ public final class Inquiry {
 
   /** Blocks. Empty if the node does not answer. A node that ends the connection instead refuses the request. */
   public Optional<JoinRequest.Answer> join(Address node, Member self) {
+    if (tooOld.contains(node)) {
+      return Optional.of(JoinRequest.Answer.refused(node + " cannot take this node in: " + Format.TOO_OLD));
+    }
     var request = new JoinRequest(config.cluster().name(), self, config.topology().replaces(), false);
     try {
       var answer = call.ask(node, request.encode(), JOIN_MILLIS).map(JoinRequest.Answer::decode);

@@ -94,13 +94,14 @@ class PeerServerTest {
   }
 
   @Test
-  void aHelloOfTheFirstFormatIsRefused() throws Exception {
+  void aHelloOfAFormatBeforeFourIsRefused() throws Exception {
     assertRefused(new PeerHello("torc", RawPeer.ID, Format.FIRST).encode());
+    assertRefused(new PeerHello("torc", RawPeer.ID, Format.THIRD).encode());
   }
 
   @Test
   void aHelloIsAnsweredInTheLowerFormatOfBothNodes() throws Exception {
-    for (int format : new int[] {Format.THIRD, Format.CURRENT, 77}) {
+    for (int format : new int[] {Format.FOURTH, Format.CURRENT, 77}) {
       try (var peer = RawPeer.to(port())) {
         peer.send(new PeerHello("torc", RawPeer.ID, format).encode());
         assertThat(PeerHello.decode(peer.receiveBytes()).format()).isEqualTo(Math.min(format, Format.CURRENT));

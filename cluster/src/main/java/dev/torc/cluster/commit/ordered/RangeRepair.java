@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreAnswer.ElementSums;
@@ -29,9 +28,6 @@ import java.util.stream.IntStream;
  * Makes the live elements of one range of places equal. Replicas compare the checksums of its parts, and each part that
  * differs becomes a range of its own. A range with few elements is listed instead. The records of the elements that
  * differ are then fetched piece by piece, tombstones included, and merged everywhere.
- *
- * <p>
- * A replica of format 3 sends no checksums, so all elements are listed then.
  */
 final class RangeRepair extends Coordination {
 
@@ -65,8 +61,8 @@ final class RangeRepair extends Coordination {
   }
 
   /** @param elements the most that a replica has */
-  static RangeRepair ofAll(RepairCoordination repair, ValueType type, long elements, EventContext context) {
-    return new RangeRepair(repair, type, PlaceRange.ALL, elements <= MOST_LISTED || context.format() <= Format.THIRD
+  static RangeRepair ofAll(RepairCoordination repair, ValueType type, long elements) {
+    return new RangeRepair(repair, type, PlaceRange.ALL, elements <= MOST_LISTED
         ? page(repair.key, new Selected.Page(type, 0, PAGE))
         : new StoreStep.SumElements(repair.key, type, PlaceRange.ALL,
             elements <= PAGE ? PARTS : StoreStep.SumElements.MOST_PARTS),

@@ -198,7 +198,7 @@ final class RepairCoordination extends Coordination {
     } else if (differ(it -> it.summary().checksum()) && Summary.typeOf(merged) != ValueType.STRING) {
       context.values().release(this);
       long most = seen.values().stream().mapToLong(it -> it.summary().count()).max().orElseThrow();
-      begin(List.of(RangeRepair.ofAll(this, Summary.typeOf(merged), most, context)), context);
+      begin(List.of(RangeRepair.ofAll(this, Summary.typeOf(merged), most)), context);
     } else {
       end(heard.keySet(), context);
     }

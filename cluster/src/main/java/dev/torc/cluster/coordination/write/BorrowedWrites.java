@@ -5,7 +5,6 @@ import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.coordination.operation.Refusals;
 import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.PreferenceList;
@@ -84,7 +83,7 @@ public final class BorrowedWrites {
 
   private static boolean mayBorrow(Request.Write write, EventContext context) {
     var replicas = replicas(write, context);
-    return wouldForward(write, replicas, context) && context.format() > Format.THIRD
+    return wouldForward(write, replicas, context)
         && write.level().required(replicas.owners()) <= Level.QUORUM.required(replicas.owners())
         && !Level.STRONG.equals(write.level()) && !Level.EACH_QUORUM.equals(write.level())
         && !SegmentedValues.areSeenBy(write.causality()) && context.affinity().coordinator(write) == null;

@@ -2,7 +2,6 @@ package dev.torc.cluster.path.order;
 
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
@@ -273,7 +272,7 @@ public final class Line extends CommandScope {
   }
 
   private List<KeyName> awaited(Set<Key> keys) {
-    return !sender.blocked.isAwaited() || sender.requests.format() <= Format.THIRD
+    return !sender.blocked.isAwaited()
         ? List.of()
         : sender.blocked.ask(
             all -> keys.stream().filter(all::hasWaiter).map(key -> new KeyName(key.database(), key.bytes())).toList());

@@ -3,7 +3,6 @@ package dev.torc.cluster.path.order;
 import dev.torc.cluster.commit.batch.KeptReply;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.ChosenLevels;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.path.port.Action;
@@ -81,7 +80,7 @@ public final class PopReceipts {
   /** Empty if the attempt needs none. A client of KV.ONCE asks for a lost reply itself. */
   Optional<Receipt> issue(CommandCall call) {
     if (!(call.command() instanceof ListCommand.BlockingPop) || call.by().requestId().isPresent()
-        || call.caller().isClusterClient() || requests.format() <= Format.THIRD
+        || call.caller().isClusterClient()
         || witnesses.filter(Witnesses::areNeeded).isEmpty()) {
       return Optional.empty();
     }

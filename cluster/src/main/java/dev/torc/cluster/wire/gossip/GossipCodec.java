@@ -72,17 +72,17 @@ public final class GossipCodec {
 
   /** The format for the answer to a datagram that {@link #decode} has read. */
   public static int format(byte[] datagram) {
-    return Math.max(Format.THIRD, datagram[0] - VERSION_OF_FORMAT);
+    return Math.max(Format.FOURTH, datagram[0] - VERSION_OF_FORMAT);
   }
 
   /**
    * Whether the datagram is dropped for its format. Earlier formats are read for two purposes: the members on the disk
-   * may have them, and a node of format 3 uses format 2 in its first {@link Syn} to a seed.
+   * may have them, and a node of format 4 uses format 3 in its first {@link Syn} to a seed.
    */
   public static boolean isTooOld(byte[] datagram, GossipMessage decoded) {
-    return datagram[0] - VERSION_OF_FORMAT < Format.THIRD
+    return datagram[0] - VERSION_OF_FORMAT < Format.FOURTH
         && !(decoded instanceof Syn syn && !syn.entries().isEmpty()
-            && syn.entries().getFirst().format() >= Format.THIRD);
+            && syn.entries().getFirst().format() >= Format.FOURTH);
   }
 
   public static byte[] sealed(ByteWriter body) {

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Writes at a coordinator that is no replica of the key. */
+/** Writes at a coordinator that is no replica of the key. Above a quorum it borrows nothing, and forwards them. */
 class ForwardTranscriptTest extends Transcript {
   private final List<NodeId> replicas = ring(3, B, C, D).preferenceList(KEY.slot()).nodes();
 
@@ -28,7 +28,7 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void aWriteGoesToTheFirstReplicaAndItsOutcomeBack() {
-    says(ask(write("v", Level.QUORUM)), forward(0, 1));
+    says(ask(write("v", Level.ALL)), forward(0, 1));
     var outcome = new Outcome.Written(new Dot(9, 1), true, Context.NOTHING, 2);
     says(forwarded(1, outcome), reply(outcome));
     nothingIsOpen();
@@ -36,7 +36,7 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void aRepeatedAnswerIsIgnored() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     var outcome = new Outcome.Written(new Dot(9, 1), true, Context.NOTHING, 2);
     says(forwarded(1, outcome), reply(outcome));
     says(forwarded(1, outcome));
@@ -44,18 +44,18 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void anUndeliveredWriteGoesToTheNextReplica() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     says(undelivered(1), forward(1, 2));
     says(undelivered(2), forward(2, 3));
     says(undelivered(3), reply(new Outcome.Refused(Reason.WRITE_LEVEL,
-        "write level quorum needs 2 of the key's 3 replicas, 0 can be reached")));
+        "write level all needs 3 of the key's 3 replicas, 0 can be reached")));
     nothingIsOpen();
   }
 
   /** For example a full disk: nothing was applied, and the other replicas may accept the write. */
   @Test
   void aRefusalThatConcernsOneReplicaGoesToTheNext() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     says(forwarded(1, new Outcome.Refused(Reason.DISK, "full")), forward(1, 2));
     says(forwarded(2, new Outcome.Refused(Reason.CLOCK, "off")), forward(2, 3));
     var busy = new Outcome.Refused(Reason.BUSY, "busy");
@@ -65,7 +65,7 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void aRefusalThatConcernsTheRequestIsFinal() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     var full = new Outcome.Refused(Reason.SIBLINGS, "too many");
     says(forwarded(1, full), reply(full));
     nothingIsOpen();
@@ -74,7 +74,7 @@ class ForwardTranscriptTest extends Transcript {
   /** At another replica, it could be applied before an earlier write. */
   @Test
   void oneOfSeveralOpenWritesOfAKeyIsNotRetried() {
-    var write = new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Asked.terms(Level.QUORUM), 5);
+    var write = new Request.Write(KEY, Content.of(Bytes.of("v")), false, Causality.BLIND, Asked.terms(Level.ALL), 5);
     ask(write);
     ask(write);
     var full = new Outcome.Refused(Reason.DISK, "full");
@@ -84,7 +84,7 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void aWriteOnABrokenConnectionIsUncertainAndNotRetried() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     says(coordinator.onPeerDown(replicas.get(0), now), reply(
         new Outcome.Uncertain("the connection to the coordinating replica broke, the write may be applied")));
     nothingIsOpen();
@@ -92,16 +92,16 @@ class ForwardTranscriptTest extends Transcript {
 
   @Test
   void aReplicaThatIsAboutToStopAnswersWhatItHasAndGetsNothingNew() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     coordinator.onPeerStopping(replicas.get(0));
-    says(ask(write("v", Level.QUORUM)), forward(1, 3));
+    says(ask(write("v", Level.ALL)), forward(1, 3));
     var outcome = new Outcome.Written(new Dot(9, 1), true, Context.NOTHING, 2);
     says(forwarded(1, outcome), reply(outcome));
   }
 
   @Test
   void aWriteWithoutAnAnswerIsUncertain() {
-    ask(write("v", Level.QUORUM));
+    ask(write("v", Level.ALL));
     says(timeOut(), reply(
         new Outcome.Uncertain("the coordinating replica did not answer in 1000 ms, the write may be applied")));
     nothingIsOpen();
@@ -120,6 +120,6 @@ class ForwardTranscriptTest extends Transcript {
   }
 
   private Effect forward(int place, long id) {
-    return forward(replicas.get(place), id, write("v", Level.QUORUM));
+    return forward(replicas.get(place), id, write("v", Level.ALL));
   }
 }

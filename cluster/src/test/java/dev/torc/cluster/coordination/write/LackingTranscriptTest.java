@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Writes at a replica whose store lacks records of the key's slot. */
+/** Writes at a replica whose store lacks records of the key's slot. Above a quorum it borrows nothing. */
 class LackingTranscriptTest extends Transcript {
   private static final List<NodeId> OTHERS = THREE.preferenceList(KEY.slot()).nodes().stream()
       .filter(node -> !node.equals(SELF)).toList();
@@ -28,20 +28,20 @@ class LackingTranscriptTest extends Transcript {
 
   @Test
   void aWriteWithoutAContextGoesToAReplicaThatHoldsTheSlot() {
-    says(ask(write("v", Level.QUORUM)), forward(OTHERS.get(0), 1));
+    says(ask(write("v", Level.ALL)), forward(OTHERS.get(0), 1));
   }
 
   @Test
   void aWriteWithAContextIsCoordinatedHere() {
     var causality = Causality.after(Context.NOTHING);
     var content = Content.of(Bytes.of("v"));
-    says(ask(new Request.Write(KEY, content, false, causality, Asked.terms(Level.QUORUM))),
+    says(ask(new Request.Write(KEY, content, false, causality, Asked.terms(Level.ALL))),
         store(1, new StoreStep.Put(KEY, content, causality, 0)));
   }
 
   @Test
   void afterUndeliveredForwardsTheWriteIsCoordinatedHere() {
-    ask(write("v", Level.ONE));
+    ask(write("v", Level.ALL));
     undelivered(1);
     says(undelivered(2), store(4, put("v")));
   }
@@ -62,6 +62,6 @@ class LackingTranscriptTest extends Transcript {
 
   private Effect forward(NodeId to, long id) {
     return new Effect.Send(to,
-        new PeerMessage.Forward(FIRST + id, now.wallMillis() + TIMEOUT, 0, write("v", Level.QUORUM)));
+        new PeerMessage.Forward(FIRST + id, now.wallMillis() + TIMEOUT, 0, write("v", Level.ALL)));
   }
 }

@@ -158,14 +158,14 @@ class SloppyTranscriptTest extends Transcript {
     var replicas = OUTSIDE.preferenceList(KEY.slot()).nodes();
     var other = OUTSIDE.fallbacks(KEY.slot()).stream().filter(node -> !node.equals(SELF)).findFirst().orElseThrow();
     says(ask(write("v", Level.SLOPPY)),
-        store(3, new HintStep.PutKept(replicas, (StoreStep.Put) put("v"), StoredRecord.EMPTY)));
-    says(stores(3, stored(MINE)), send(other, 4, HLC, keep(replicas.get(1), MINE)),
-        store(5, keep(replicas.get(2), MINE)));
-    says(answers(4, merged()), reply(written(MINE, 0)));
-    stores(5, merged());
+        store(7, new HintStep.PutKept(replicas, (StoreStep.Put) put("v"), StoredRecord.EMPTY)));
+    says(stores(7, stored(MINE)), send(other, 8, HLC, keep(replicas.get(1), MINE)),
+        store(9, keep(replicas.get(2), MINE)));
+    says(answers(8, merged()), reply(written(MINE, 0)));
+    stores(9, merged());
     nothingIsOpen();
     says(ask(write("v", Level.ANY)),
-        store(8, new HintStep.PutKept(replicas, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC,
+        store(14, new HintStep.PutKept(replicas, new StoreStep.Put(KEY, Content.of(Bytes.of("v")), Causality.BLIND, HLC,
             ((StoreStep.Put) put("v")).limits()), StoredRecord.EMPTY)));
   }
 

@@ -3,7 +3,6 @@ package dev.torc.cluster.sim.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.torc.cluster.effect.Effect;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
@@ -11,8 +10,7 @@ import dev.torc.cluster.wire.PeerCodec;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.Test;
 
 /** One replica is dead, and the other two hold different elements of a large set. */
 class StaleCopyTest {
@@ -26,10 +24,8 @@ class StaleCopyTest {
     assertThat(schedule.cluster.violations().found()).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"4, 60000", "3, 9000000"})
-  void theRepairSendsChecksumsAndTheDifference(int format, long mostBytes) {
-    schedule.cluster.nodes().forEach(node -> node.coordinator().onFormat(format));
+  @Test
+  void theRepairSendsChecksumsAndTheDifference() {
     call(0, "SADD", 0, ELEMENTS);
     schedule.pass(100);
     schedule.hold(StoreStep.class, 0, 2);
@@ -42,9 +38,9 @@ class StaleCopyTest {
     assertThat(call(2, "SADD", 0, ELEMENTS / 1_000)).isEqualTo(":5");
     assertThat(schedule.call(schedule.connect(1), "SCARD a")).containsExactly(":" + (ELEMENTS + 7));
     var messages = answers.stream().map(it -> ((Effect.Answer) it).message()).toList();
-    assertThat(messages.stream().mapToLong(it -> PeerCodec.encode(it).length).sum()).isLessThan(mostBytes);
+    assertThat(messages.stream().mapToLong(it -> PeerCodec.encode(it).length).sum()).isLessThan(60_000);
     assertThat(messages.stream().anyMatch(it -> it instanceof PeerMessage.Performed done
-        && done.answer() instanceof StoreAnswer.ElementSums)).isEqualTo(format > Format.THIRD);
+        && done.answer() instanceof StoreAnswer.ElementSums)).isTrue();
   }
 
   private String call(int node, String command, int from, int to) {

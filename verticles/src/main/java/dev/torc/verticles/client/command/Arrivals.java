@@ -100,10 +100,8 @@ public final class Arrivals {
   }
 
   void announce(Precedence precedence) {
-    if (shared.current().format() > Format.THIRD) {
-      var text = precedence.write(new ByteWriter(64).i64(shared.current().self().id().value()));
-      shared.postToAll(new Notice(PeerMessage.Subject.PRECEDENCE, Bytes.EMPTY, text.finish()));
-    }
+    var text = precedence.write(new ByteWriter(64).i64(shared.current().self().id().value()));
+    shared.postToAll(new Notice(PeerMessage.Subject.PRECEDENCE, Bytes.EMPTY, text.finish()));
   }
 
   public void onPrecedence(Notice notice) {

@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.command;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
@@ -73,7 +72,7 @@ public final class NodeSentinel implements Masters.Effects {
         .filter(serving::contains).toList();
     masters
         .onTick(
-            new Masters.Outlook(linked.stream().filter(it -> it.format() > Format.THIRD).map(Member::id).toList(), fit,
+            new Masters.Outlook(linked.stream().map(Member::id).toList(), fit,
                 view.isFormed() && !self.access().isCutOff()
                     && (2 * (reached + 1) >= view.ring().members().size()
                         || (near.size() > 1 && 2 * (linked.size() + 1) > near.size()))),

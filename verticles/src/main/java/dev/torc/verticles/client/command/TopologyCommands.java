@@ -1,7 +1,6 @@
 package dev.torc.verticles.client.command;
 
 import dev.torc.cluster.fitness.StopCheck;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Member;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Placement;
@@ -154,8 +153,6 @@ public final class TopologyCommands {
     if (change.isEmpty()) {
       reply.accept(
           ErrorCode.ERR.error("PLACEMENT '" + command.node().text() + "' is not allowed, allowed is zones or ring"));
-    } else if (Format.ofCluster(shared.current().members()) <= Format.THIRD) {
-      reply.accept(ErrorCode.ERR.error("the placement can change when all nodes are upgraded"));
     } else if (change.get().centers(topology).isEmpty()) {
       reply.accept(ErrorCode.ERR.error("placement by zones needs several zones, as many as replicas; N is "
           + topology.terms().copies() + ", and the zones are "

@@ -204,7 +204,6 @@ final class CommandDispatch {
     var refusal = refusal(words, spec);
     var parsed = refusal == null ? parse(words, spec) : refusal;
     var excess = words.size() <= FEW_WORDS ? null : input.refusal(words.size(), parsed.keys().size());
-    excess = excess == null ? loop.handler().refusalOfFormat(parsed) : excess;
     if (excess != null) {
       refusal = new Command.Refused(excess);
       parsed = refusal;

@@ -30,11 +30,6 @@ public interface CommandHandler {
     return CommandPath.Unordered.OWN;
   }
 
-  /** The error if a member of the cluster has a release that lacks the command; else null. */
-  default String refusalOfFormat(Command command) {
-    return null;
-  }
-
   /** Runs any command on the path that was chosen for it. */
   default void follow(CommandPath path, CommandCall call, ClientConnection connection) {
     run(call.command(), connection, call.by(), call.reply());

@@ -56,7 +56,7 @@ public record SentinelReplies(ClusterView view, LocalEnd end) {
   public List<String> address(NodeId master) {
     var member = view.member(master).orElse(view.self());
     int secure = member.ports().sentinel().tlsMaster();
-    // A member of format 3 announces only the port for its cluster clients with TLS.
+    // A copy of an entry from a first message has only the port for cluster clients with TLS.
     int port = !end.isSecure() ? member.clientPort() : secure != 0 ? secure : NodeNames.port(member, end);
     return List.of(NodeNames.host(member, view.self(), end), Integer.toString(port));
   }

@@ -3,7 +3,6 @@ package dev.torc.verticles.client.script;
 import dev.torc.cluster.commit.execution.Interpreter;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.keyspace.Keyspace;
@@ -119,11 +118,7 @@ public final class NodeInterpreter implements Interpreter {
     Consumer<List<Bytes>> answer = others -> reply
         .accept(
             here.equals(KILLED) || others.contains(KILLED) ? RespValue.OK : RespValue.error(Errors.SCRIPT_NOT_BUSY));
-    if (node.view().format() > Format.THIRD) {
-      node.clients().polls().ask(PeerMessage.Subject.KILL, Bytes.EMPTY, node.shared(), vertx, answer);
-    } else {
-      answer.accept(List.of());
-    }
+    node.clients().polls().ask(PeerMessage.Subject.KILL, Bytes.EMPTY, node.shared(), vertx, answer);
   }
 
   /** Ends the long scripts that this node runs now. The result is empty if there is none. */
@@ -135,11 +130,9 @@ public final class NodeInterpreter implements Interpreter {
   /** Any member may have to vote on a script, or to run it after this node. */
   private long largeBatchBytes() {
     var view = node.view();
-    return view.format() <= Format.THIRD
-        ? 0
-        : view.members().stream().filter(member -> view.isAlive(member.id()))
-            .mapToLong(member -> member.load().room().batchBytes())
-            .filter(bytes -> bytes > 0).reduce(node.config().memory().heap().largeBatchBytes(), Math::min);
+    return view.members().stream().filter(member -> view.isAlive(member.id()))
+        .mapToLong(member -> member.load().room().batchBytes())
+        .filter(bytes -> bytes > 0).reduce(node.config().memory().heap().largeBatchBytes(), Math::min);
   }
 
   /** For one run of one request. */
@@ -179,7 +172,7 @@ public final class NodeInterpreter implements Interpreter {
 
     @Override
     public Segmentation segmentation() {
-      return node.view().format() > Format.THIRD ? Segmentation.USUAL : Segmentation.NEVER;
+      return Segmentation.USUAL;
     }
 
     @Override

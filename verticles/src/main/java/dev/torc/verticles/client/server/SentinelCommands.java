@@ -1,6 +1,5 @@
 package dev.torc.verticles.client.server;
 
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.path.request.ConnectionTerms;
 import dev.torc.cluster.ring.NodeId;
@@ -61,10 +60,9 @@ record SentinelCommands(Vertx vertx, NodeState node) {
     });
   }
 
-  /** A member of format 3 does not know the question. */
   private void askForPresence(NodeId master, Consumer<Boolean> result) {
     var view = node.view();
-    if (master.equals(view.self().id()) || view.member(master).filter(it -> it.format() > Format.THIRD).isEmpty()) {
+    if (master.equals(view.self().id()) || view.member(master).isEmpty()) {
       result.accept(true);
     } else {
       node.clients().polls().askOne(master, PeerMessage.Subject.PRESENCE, node.shared(), vertx, result);

@@ -46,9 +46,7 @@ public final class TimeReports {
         entries -> reply.accept(RespValue.array(entries.stream().map(it -> details(it, user)).toList())));
   }
 
-  /**
-   * The latest slow commands of all nodes. A node of an older release has no slow log, and cannot read the question.
-   */
+  /** The latest slow commands of all nodes. */
   public void ofCluster(int count, Vertx vertx, Consumer<List<AtNode>> result) {
     var question = Bytes.of(new ByteWriter(2).varint(count).toArray());
     Consumer<List<Bytes>> merge = answers -> result.accept(
