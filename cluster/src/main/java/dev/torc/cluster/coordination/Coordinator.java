@@ -331,6 +331,7 @@ public final class Coordinator {
       case PeerMessage.Forwarded done -> {
         if (open.answered(done.id(), event.now) instanceof Call.OfOperation call) {
           executor.routes().onAnswer(call.replica());
+          estimates().onOrderedAnswer(call.replica(), event.now);
           if (done.outcome() instanceof Outcome.Executed executed) {
             call.operation().spend(executed.spent());
           }
@@ -363,7 +364,7 @@ public final class Coordinator {
       event.answer(origin, forward, full());
     } else if (ring.isEmpty() || (!replicas.contains(self) && !(forward.request() instanceof Request.Execute))) {
       event.answer(origin, forward, new Outcome.Refused(Reason.BUSY, RINGS_DIFFER));
-    } else if (origin >= 0 && forward.request() instanceof Request.Execute it && Routes.hasFitter(it.anchor(), event)) {
+    } else if (origin >= 0 && forward.request() instanceof Request.Execute it && Routes.declines(it, event)) {
       event.announce(Effect.Event.EXECUTION_DECLINED);
       event.answer(origin, forward, Routes.DECLINED);
     } else {
@@ -451,6 +452,7 @@ public final class Coordinator {
       case Call.OfOperation call -> {
         if (call.step() instanceof BatchStep) {
           executor.routes().onAnswer(call.replica());
+          estimates().onOrderedAnswer(call.replica(), event.now);
         }
         boolean isOfDisk = answer instanceof StoreAnswer.Failed failed && failed.isOfDisk();
         if (isOfDisk && call.replica().equals(self)) {

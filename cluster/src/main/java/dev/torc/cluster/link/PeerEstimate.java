@@ -38,6 +38,8 @@ final class PeerEstimate {
   final RoundTrip roundTrip = new RoundTrip();
   /** As an executor; null until it has failed a request. */
   Probation probation;
+  /** When its ledger or one of its executors has last answered. */
+  long orderedAnswerAt = Long.MIN_VALUE / 2;
 
   /** @param lateAnswers after so many late answers without a series of quick ones between them, the node is slow */
   PeerEstimate(int lateAnswers) {

@@ -122,6 +122,15 @@ public final class PeerEstimates {
     return of(node).quietMillis(awakeSince, now.steadyMillis());
   }
 
+  /** The ledger of the node, or one of its executors, has answered. They may hang while its link is lively. */
+  public void onOrderedAnswer(NodeId node, Moment now) {
+    of(node).orderedAnswerAt = now.steadyMillis();
+  }
+
+  public long sinceOrderedAnswerMillis(NodeId node, Moment now) {
+    return now.steadyMillis() - of(node).orderedAnswerAt;
+  }
+
   /** The node has not served a request as its executor. Other nodes execute in its place for a while. */
   public void onPassedOver(NodeId node, Moment now) {
     var estimate = of(node);

@@ -118,12 +118,19 @@ public record Fitness(int bits, int quarters, int remoteness) {
     return isFitTo(Duty.VOTE) && isFitTo(Duty.STORE);
   }
 
-  /** Of the owners of an anchor, one with the least number executes. */
+  /** Whether it has no trouble, and takes the requests of this anchor. */
+  public boolean executes(int anchor) {
+    return bits == 0 && quarterOf(anchor) < quarters;
+  }
+
+  /** 0 without troubles, 1 if it still stores and serves, and else 2. */
+  public int unfitness() {
+    return bits == 0 ? 0 : isFitTo(Duty.STORE) && isFitTo(Duty.SERVE) ? 1 : 2;
+  }
+
+  /** Of the owners of an anchor, one with the least number executes. Troubles count first, then remoteness. */
   public int reluctance(int anchor) {
-    if (bits == 0) {
-      return quarterOf(anchor) < quarters ? 0 : 1;
-    }
-    return isFitTo(Duty.STORE) && isFitTo(Duty.SERVE) ? 2 : 3;
+    return unfitness() << Short.SIZE | remoteness << 1 | (executes(anchor) ? 0 : 1);
   }
 
   public static int quarterOf(int anchor) {

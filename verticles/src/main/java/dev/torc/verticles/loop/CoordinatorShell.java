@@ -16,7 +16,6 @@ import dev.torc.cluster.path.port.Requests;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
@@ -68,8 +67,6 @@ public final class CoordinatorShell implements PeerEvents, Requests {
     this.coordinator = coordinator;
     this.isAwaited = coordinator::isAwaited;
     coordinator.reportTimes(waiting::onSpent);
-    coordinator.executor()
-        .pauseBy(new Gathering(turn::nanos, nanos -> turn.after(nanos, () -> perform(List::of)), turn::lacksCores));
     this.turn = turn;
     this.clock = turn.clock();
     this.requested = clock.now();

@@ -10,12 +10,14 @@ import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Spent;
+import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +31,8 @@ final class Execution extends CompositeCoordination {
   private static final long LONGEST_PAUSE_MILLIS = 100;
 
   private static final int MOST_CLAIMED = 64;
+  private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
+      "the other replicas answer the executor late or not at all");
 
   enum Stage {
     /** In the executor's queue, a round or a fetch. */
@@ -172,7 +176,9 @@ final class Execution extends CompositeCoordination {
       contested = Stream.concat(lost.stream(), contested.stream()).distinct().limit(MOST_CLAIMED).toList();
     } else if (!lost.isEmpty() && (failures > Executor.QUICK_FAILURES || tookMillis > LONGEST_PAUSE_MILLIS)) {
       claimed = Stream.concat(claimed.stream(), lost.stream()).distinct().limit(MOST_CLAIMED).toList();
-      claim(claimed, Math.min(leftMillis(context), 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
+      // If this executor dies, the requests of others must outlast its claim.
+      long mostMillis = Math.min(leftMillis(context), context.config().timeoutMillis());
+      claim(claimed, Math.min(mostMillis, 2 * (tookMillis + LONGEST_PAUSE_MILLIS)), context);
     }
   }
 
@@ -267,11 +273,43 @@ final class Execution extends CompositeCoordination {
     mayBeApplied = true;
   }
 
-  /** Whether half of its time has passed in waits that another executor may not have. */
-  boolean isOverdue(EventContext context) {
+  /**
+   * A node may receive requests while its own messages are lost or late. It gives the request of a peer back early, so
+   * that another executor has time. Any other request ends after one timeout if the replicas of its level are silent.
+   */
+  void endIfStuck(EventContext context) {
+    if (isAside || stage == Stage.ANSWERED) {
+      return;
+    }
+    long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
+    if (request.mayBeGivenBack() && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context))) {
+      refuse(UNANSWERED, context);
+    } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
+      refuseForTrouble(" in " + timeoutMillis + " ms", context);
+    }
+  }
+
+  /** Whether half of the time has passed in waits that another executor may not have. */
+  private boolean isOverdue(long timeoutMillis, EventContext context) {
     long waitedMillis = ageMillis(context) - (executor.ranMillis(context) - ranBeforeMillis);
-    return waitedMillis > request.leftMillis() / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
-        && !isAside && !hasMetLongScript;
+    return waitedMillis > timeoutMillis / 2 && !awaitsRepair && stage != Stage.GATHERING && !isApplied
+        && !hasMetLongScript;
+  }
+
+  /** Whether the replicas that were not silent for so long are too few. */
+  private boolean isCutOff(long silentMillis, EventContext context) {
+    Predicate<NodeId> answers = node -> node.equals(context.self())
+        || (context.isLive(node) && context.silentMillis(node) <= silentMillis);
+    var place = executor.place(request.key(), context);
+    if (!place.hasMajority(answers)) {
+      return true;
+    }
+    if (request.levels().isMajority() || request.mayBeGivenBack()) {
+      return false;
+    }
+    var levels = KeyLevels.of(request, context);
+    var level = levels.read(request.key()).and(levels.write(request.key()));
+    return !LevelCheck.isReached(level, place, answers, context.ring());
   }
 
   long ageMillis(EventContext context) {
@@ -361,10 +399,14 @@ final class Execution extends CompositeCoordination {
       answer(new Outcome.LacksTime(ANY_BYTES), context);
       return;
     }
+    refuseForTrouble(within(context), context);
+  }
+
+  private void refuseForTrouble(String within, EventContext context) {
     var reason = request.onlyReads() ? Outcome.Reason.READ_LEVEL : Outcome.Reason.WRITE_LEVEL;
     refuse(trouble != null
-        ? new Outcome.Refused(trouble.reason(), trouble.detail() + within(context))
-        : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within(context)), context);
+        ? new Outcome.Refused(trouble.reason(), trouble.detail() + within)
+        : new Outcome.Refused(reason, "a majority of the replicas did not answer" + within), context);
   }
 
   /** Its own run or those before it have used up its time. Redis lets it take long, so it gets the longest time. */

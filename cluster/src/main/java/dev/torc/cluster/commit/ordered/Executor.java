@@ -13,7 +13,6 @@ import dev.torc.cluster.coordination.operation.ReplyTarget;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
@@ -21,7 +20,6 @@ import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.ByteTime;
-import dev.torc.cluster.time.Gathering;
 import dev.torc.cluster.time.Moment;
 import dev.torc.cluster.version.Outlines;
 import java.util.ArrayDeque;
@@ -58,8 +56,6 @@ public final class Executor {
   static final int BYTES_OF_A_KEY = 100;
   static final String NOTHING_APPLIED = "; nothing was applied";
 
-  private static final Outcome.Refused UNANSWERED = new Outcome.Refused(Outcome.Reason.BUSY,
-      "the other replicas answer the executor late or not at all");
   private static final int MOST_OF_A_ROUND = 512;
 
   /** No round begins while the open batches and checks hold more bytes. */
@@ -90,18 +86,14 @@ public final class Executor {
   private final Map<Long, Execution> byId = new LinkedHashMap<>();
   private Deque<Execution> waiting = new ArrayDeque<>();
   private final Set<Key> held = new LinkedHashSet<>();
-  private long openBytes;
-
-  /** The same with checks, and with what was read. */
+  /** Of the open batches and checks, with what they have read. */
   private long heldBytes;
-  /** New requests wait for a batch in flight until the next tick. Without a clock, there is no further pause. */
-  private Gathering gathering = new Gathering(() -> 0, nanos -> {}, () -> false);
-
+  private final BatchWindow window = new BatchWindow();
   /** Whether a request may be able to run that could not at the last look. */
   private boolean hasNews;
 
   private boolean hasNewsAside;
-  /** A read shares no batch, so it does not wait for the gathering of one. */
+  /** A read shares no batch, so it does not wait for a place in the window. */
   private boolean hasNewReads;
 
   /** Null while no round runs on the executor's own thread. */
@@ -197,7 +189,7 @@ public final class Executor {
     }
     byId.put(execution.request.id(), execution);
     context.announce(Effect.Event.STRONG);
-    routes.onArrived(execution.request);
+    routes.onArrived(execution.request, window.isFull(), context.now());
     if (execution.gathers(context)) {
       return;
     }
@@ -231,17 +223,12 @@ public final class Executor {
   /** Whether {@link #beginRound} may find requests. */
   public boolean wantsRound() {
     return hasNewsAside || (hasNews && round == null && heldBytes < MOST_OPEN_BYTES
-        && !waiting.isEmpty() && (hasNewReads || !gathering.holdsBack(waiting.size())));
+        && !waiting.isEmpty() && (hasNewReads || !window.holdsBack(waiting.size())));
   }
 
-  public void pauseBy(Gathering timed) {
-    gathering = timed;
-  }
+  
 
-  /**
-   * A node may receive requests while its own messages are lost or late. It then gives the requests of its peers back,
-   * before their time is over.
-   */
+  
   public void onTick(EventContext context) {
     hasNewsAside |= longScripts.onTick(Math.min(2 * headers.voteMillis(), LEAST_PATIENCE_MILLIS), context);
     if (!longScripts.keys().isEmpty()) {
@@ -252,22 +239,14 @@ public final class Executor {
       waiting.stream().filter(it -> it.fetched.bytes() > Outlines.LARGE_BYTES
           && (hasAny(held, it.keys) || hasAny(longScripts.keys(), it.keys))).forEach(it -> it.forgetFetched(context));
     }
-    gathering.awaitGroup(false);
+    window.onTick();
     if (!context.fitness(context.self()).isFitTo(Fitness.Duty.STORE)) {
       onDiskFailed(context.now());
     }
-    if (byId.isEmpty() || byId.values().iterator().next().ageMillis(context) <= Routes.SILENT_MILLIS) {
-      return;
+    if (!byId.isEmpty()) {
+      byId.values().stream().takeWhile(it -> it.ageMillis(context) > ExecutorWatch.SILENT_MILLIS).toList()
+          .forEach(it -> it.endIfStuck(context));
     }
-    long limitMillis = Math.clamp(2 * headers.voteMillis(), Routes.SILENT_MILLIS, 2 * Routes.SILENT_MILLIS)
-        + ByteTime.millis(openBytes);
-    var stuck = byId.values().stream().takeWhile(it -> it.ageMillis(context) > limitMillis)
-        .filter(it -> it.request.mayBeGivenBack() && !it.isAside
-            && (it.isOverdue(context) || !place(it.request.key(), context)
-                .hasMajority(node -> node.equals(context.self())
-                    || (context.isLive(node) && context.silentMillis(node) <= limitMillis))))
-        .toList();
-    stuck.forEach(it -> it.refuse(UNANSWERED, context));
   }
 
   /**
@@ -287,16 +266,13 @@ public final class Executor {
       script.packedLevel = script.packedLevel.and(isWritten ? levels.write(key) : CommitLevel.MAJORITY)
           .and(declared.contains(key) ? CommitLevel.MAJORITY : levels.read(key));
       return place(key, levels.requirements().replicas(key), levels.ring());
-    }, script.request.anchor())).filter(any -> context.format() > Format.THIRD);
+    }, script.request.anchor()));
     return new Round<>(List.of(script.job()), setting(context), new CopyCache(),
         new Lane(true, script.mayTakeLonger() ? LongScripts.TRIAL_MILLIS : script.leftMillis(context), pieces));
   }
 
   private Optional<Round<?>> shortRound(EventContext context) {
-    boolean isOfReads = hasNewReads && gathering.holdsBack(waiting.size());
-    if (!isOfReads) {
-      gathering.onBegun();
-    }
+    boolean isOfReads = hasNewReads && window.holdsBack(waiting.size());
     if (!wantsRound()) {
       return Optional.empty();
     }
@@ -590,8 +566,7 @@ public final class Executor {
     }
     if (!draft.isAside()) {
       hold(draft.keys);
-      openBytes += draft.bytes;
-      gathering.awaitGroup(true);
+      window.onOpened(draft.replicas, context);
     }
     for (int i = 1; i < draft.jobs.size(); i++) {
       context.announce(Effect.Event.STRONG_JOINED);
@@ -616,7 +591,7 @@ public final class Executor {
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
-    gathering.onAnswered(waiting.size() + draft.jobs.size());
+    
     cache.onCommitted(draft.keys);
     learnFence(votes, false, context);
     retries.onPassed(votes, context);
@@ -653,8 +628,7 @@ public final class Executor {
     discharge(draft);
     if (!draft.isAside()) {
       release(draft.keys);
-      openBytes -= draft.bytes;
-      gathering.awaitGroup(false);
+      window.onEnded();
     }
   }
 

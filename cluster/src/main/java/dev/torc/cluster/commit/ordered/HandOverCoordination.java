@@ -7,10 +7,7 @@ import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
-import dev.torc.cluster.time.ByteTime;
-import java.util.List;
 
 /**
  * Passes a request on to another node, so that two executors do not abort each other's batches. That happens if only
@@ -30,8 +27,7 @@ final class HandOverCoordination extends Coordination {
   private final Request.Execute request;
   private final NodeId next;
   private final Routes routes;
-  private long askedMillis;
-  private boolean isProbing;
+  private ExecutorWatch watch;
 
   /** @param request as the next node gets it */
   HandOverCoordination(Request.Execute request, NodeId next, Routes routes, ReplyTarget target) {
@@ -43,31 +39,21 @@ final class HandOverCoordination extends Coordination {
 
   @Override
   public void start(EventContext context) {
-    askedMillis = context.now().steadyMillis();
     context.announce(Effect.Event.EXECUTION_DECLINED);
     context.forward(this, next, request);
-    context.lateAfter(this, Routes.PROBE_MILLIS + ByteTime.millis(request.work().bytes()));
+    watch = new ExecutorWatch(this, next, request.work().bytes(), ExecutorWatch.SILENT_MILLIS, context);
   }
 
   @Override
   public void onLate(EventContext context) {
-    if (context.now().steadyMillis() - askedMillis < Routes.PROBE_MILLIS) {
-      return;
-    }
-    if (isProbing) {
-      routes.onLate(next, askedMillis - Routes.PROBE_MILLIS);
+    if (watch.isSilent(context)) {
       onTimeout(context);
-    } else {
-      isProbing = true;
-      askedMillis = context.now().steadyMillis();
-      context.ask(this, next, new BatchStep.Await(List.of(), 0));
-      context.lateAfter(this, Routes.PROBE_MILLIS);
     }
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    isProbing = false;
+    watch.onAnswer();
   }
 
   @Override

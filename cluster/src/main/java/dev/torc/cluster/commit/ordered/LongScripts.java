@@ -2,7 +2,6 @@ package dev.torc.cluster.commit.ordered;
 
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
-import dev.torc.cluster.message.Format;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,7 +26,8 @@ final class LongScripts {
   /** A script that takes longer needs a later deadline, and so does a request that has waited so long for one. */
   static final long TRIAL_MILLIS = 200;
   private static final long RENEW_MILLIS = 500;
-  private static final long CLAIM_MILLIS = 8_000;
+  /** If the executor dies, an ordered request of another one outlasts its claims. */
+  private static final long CLAIM_MILLIS = 3_000;
 
   private final Executor executor;
   /** In the order of their arrival. The first ones have the lanes. */
@@ -95,7 +95,7 @@ final class LongScripts {
     boolean waits = false;
     for (var aside : inLanes()) {
       boolean isNew = aside.isWaiting && aside.startMillis == Long.MIN_VALUE;
-      if (needsClaim(aside, context) && (isNew || now >= aside.renewMillis)) {
+      if (needsClaim(aside) && (isNew || now >= aside.renewMillis)) {
         claim(aside, aside.keys, context);
         aside.startMillis = isNew ? now + settleMillis : aside.startMillis;
       }
@@ -109,10 +109,9 @@ final class LongScripts {
     return scripts.isEmpty() ? List.of() : scripts.values().stream().limit(LANES).toList();
   }
 
-  private static boolean needsClaim(Aside aside, EventContext context) {
+  private static boolean needsClaim(Aside aside) {
     var execution = aside.execution;
-    return context.format() > Format.THIRD
-        && (!execution.mayTakeLonger() || execution.failures + execution.differences > 0);
+    return !execution.mayTakeLonger() || execution.failures + execution.differences > 0;
   }
 
   private void claim(Aside aside, List<Key> wanted, EventContext context) {
@@ -128,7 +127,7 @@ final class LongScripts {
     long now = context.now().steadyMillis();
     for (var aside : inLanes()) {
       if (aside.isWaiting && isFree.test(aside.keys)
-          && (aside.startMillis == Long.MIN_VALUE ? !needsClaim(aside, context) : aside.startMillis <= now)) {
+          && (aside.startMillis == Long.MIN_VALUE ? !needsClaim(aside) : aside.startMillis <= now)) {
         aside.isWaiting = false;
         aside.startMillis = now;
         aside.epoch = context.ring().epoch();

@@ -15,10 +15,8 @@ import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.message.Terms;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.storage.BatchStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
-import dev.torc.cluster.time.ByteTime;
 import dev.torc.cluster.version.Causality;
 import dev.torc.cluster.version.Content;
 import dev.torc.cluster.version.Context;
@@ -29,13 +27,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * An ordered request at its client's node. It goes to the executor of its <em>anchor</em>, which is a slot. So requests
- * that share keys meet at one executor, and are committed together.
+ * An ordered request at its client's node. {@link Routes} chooses its executor: a near replica, or the executor of its
+ * <em>anchor</em>, which is a slot. So requests that share keys meet at one executor, and are committed together.
+ *
+ * <p>
+ * <b>One deadline.</b> It is fixed at the start, and leaves time for a second executor. Only long work earns a later
+ * one. The request then gets a new id, because replicas keep a reply until the deadline of its id.
  *
  * <p>
  * <b>Exactly once.</b> If the executor is lost or silent, the request goes to the next replica under the same id. The
@@ -47,9 +48,8 @@ public final class OrderedCoordination extends Coordination {
   /** The executor ends earlier by this part of the time, so that its answer arrives. */
   private static final int MARGIN_PARTS = 10;
 
-  /** A request behind so many others may queue at its executor. So it gets several timeouts. */
-  private static final int CROWD = 16;
-  private static final int CROWD_TIMEOUTS = 5;
+  /** One timeout is for an executor that fails, and one for the next. */
+  private static final int TIMEOUTS = 2;
 
   private final List<Key> keys;
   private final Work work;
@@ -66,22 +66,12 @@ public final class OrderedCoordination extends Coordination {
   private long untilMillis = Causality.ANY_TIME;
   private long requestId;
   private long deadlineMillis;
-  /**
-   * The deadline is so much later than the timeout. The request gets this time if an executor fails it, or others delay
-   * it.
-   */
-  private long spareMillis;
-  /**
-   * The deadline is later by this time too, for a crowd that may follow. Replicas keep the reply until the deadline, so
-   * only a cold node allows for that.
-   */
-  private long reserveMillis;
   private KeyLevels levels;
 
   /** Whether a majority is enough for the declared keys. */
   private boolean isAtMajority;
   private int anchor;
-  private boolean hasBegun;
+  
   private boolean isNearby;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
@@ -93,11 +83,11 @@ public final class OrderedCoordination extends Coordination {
 
   // Of the last send.
   private int sends;
-  private long firstAskedMillis;
+  private long firstSentMillis;
   private NodeId executor;
   private long sentMillis;
-  private long askedMillis;
-  private boolean isProbing;
+  /** Null if the executor is on this node. */
+  private ExecutorWatch watch;
   private boolean mayBeGivenBack;
 
   private OrderedCoordination(List<Key> keys, Work work, ChosenLevels chosen, long timeoutMillis, boolean onlyReads,
@@ -204,19 +194,27 @@ public final class OrderedCoordination extends Coordination {
       return;
     }
     allowFor(work.bytes() + (long) Executor.BYTES_OF_A_KEY * keys.size(), terms, context.config());
-    if (routes.open() >= CROWD && terms.timeoutMillis() == 0 && once == null) {
-      allowUpTo(crowdMillis(context), context.config());
+    if (terms.timeoutMillis() == 0 && once == null) {
+      var config = context.config();
+      allowUpTo(Math.min(timeoutMillis(config) + (TIMEOUTS - 1) * config.timeoutMillis(), config.maxTimeoutMillis()),
+          config);
     }
     takeId(context);
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
-    routes.onBegun(this, context.now());
-    hasBegun = true;
-    // Another node's executor costs a round trip. A read takes no lock, and a write that is alone shares no batch. So
-    // they stay here, unless they meet the locks of another executor.
-    isNearby = !sending.isAgain() && (keys.isEmpty() || noted.isEmpty() && (onlyReads || routes.isAlone(context.now()))
-        && own.place(mainKey(), context).nodes().isOwner(context.self()) && !Routes.hasFitter(anchor, context));
-    send(context);
+    // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
+    if (sending.isAgain() || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && routes.usesAnchors(context.now()))))) {
+      send(context);
+    } else {
+      sendNearby(context);
+    }
+  }
+
+  /** If the nearest replica is the executor of the anchor, the request may share the batches of that anchor. */
+  private void sendNearby(EventContext context) {
+    var nearest = keys.isEmpty() ? context.self() : Routes.nearest(own.place(mainKey(), context).nodes(), anchor, context);
+    isNearby = nearest.equals(context.self()) || !nearest.equals(routes.choose(anchor, passedOver, context));
+    sendTo(nearest, context);
   }
 
   /** An executor of format 4 has one level for all writes of a request. */
@@ -231,27 +229,9 @@ public final class OrderedCoordination extends Coordination {
     }
   }
 
-  private static long crowdMillis(EventContext context) {
-    return Math.min(CROWD_TIMEOUTS * context.config().timeoutMillis(), context.config().maxTimeoutMillis());
-  }
-
   private void takeId(EventContext context) {
-    var config = context.config();
-    boolean mayTakeLonger = once == null && terms.timeoutMillis() == 0;
-    spareMillis = mayTakeLonger
-        ? Math.clamp(config.maxTimeoutMillis() - leftMillis(context), 0, config.timeoutMillis())
-        : 0;
-    reserveMillis = mayTakeLonger && routes.isCold()
-        ? Math.max(0, crowdMillis(context) - timeoutMillis(config) - spareMillis)
-        : 0;
     requestId = once == null ? own.nextId() : once.id();
-    deadlineMillis = deadlineMillis(context);
-  }
-
-  private long deadlineMillis(EventContext context) {
-    return once == null
-        ? context.now().wallMillis() + leftMillis(context) + spareMillis + reserveMillis
-        : once.deadlineMillis();
+    deadlineMillis = once == null ? context.now().wallMillis() + leftMillis(context) : once.deadlineMillis();
   }
 
   /** This node cannot know what has become of an earlier attempt of the client. */
@@ -280,9 +260,7 @@ public final class OrderedCoordination extends Coordination {
   }
 
   private void send(EventContext context) {
-    // An executor of format 3 would ignore the level.
-    boolean staysHere = isNearby || (!isAtMajority && context.format() <= Format.THIRD);
-    sendTo(staysHere ? context.self() : routes.choose(anchor, passedOver, context), context);
+    sendTo(isNearby ? executor : routes.choose(anchor, passedOver, context), context);
   }
 
   private void sendTo(NodeId next, EventContext context) {
@@ -298,130 +276,69 @@ public final class OrderedCoordination extends Coordination {
     var request = new Request.Execute(requestId, deadlineMillis, keys, work, onlyReads, wantsVersions, anchor,
         isNearby ? Request.Sending.NEARBY : sending, Math.max(1, left - left / MARGIN_PARTS),
         !isProlonged && !sending.isAgain() && terms.timeoutMillis() == 0, chosen, mayBeGivenBack, passing(context));
-    askedMillis = context.now().steadyMillis();
-    sentMillis = askedMillis;
+    sentMillis = context.now().steadyMillis();
     if (sends++ == 0) {
-      firstAskedMillis = askedMillis;
+      firstSentMillis = sentMillis;
     } else {
-      onRetry(askedMillis - firstAskedMillis);
+      onRetry(sentMillis - firstSentMillis);
     }
-    isProbing = false;
+    watch = null;
     if (executor.equals(context.self())) {
       context.openHere(request, new ReplyTarget.Part(this, sends));
     } else {
       context.forward(this, executor, request);
-      context.lateAfter(this, Routes.PROBE_MILLIS + ByteTime.millis(work.bytes()));
+      // Another executor would have to begin long work again.
+      watch = new ExecutorWatch(this, executor, work.bytes(),
+          isLong ? StagingCoordination.SILENT_MILLIS : ExecutorWatch.SILENT_MILLIS, context);
     }
   }
 
   /** A node that passes a request on has little patience, and cannot tell long work from silence. */
   private Request.Passing passing(EventContext context) {
-    return isNearby || isProlonged || wasGivenBack || !isAtMajority || context.format() <= Format.THIRD
-        ? Request.Passing.NEVER
+    return isNearby || isProlonged || wasGivenBack || !isAtMajority ? Request.Passing.NEVER
         : Request.Passing.ALLOWED;
   }
 
-  /** A request may take long because it is large. So only a node that answers nothing counts as silent. */
   @Override
   public void onLate(EventContext context) {
-    long now = context.now().steadyMillis();
-    if (executor.equals(context.self()) || now - askedMillis < Routes.PROBE_MILLIS) {
-      return;
-    }
-    if (isProbing && isLong && now - askedMillis < StagingCoordination.SILENT_MILLIS) {
-      // Another executor would have to begin the long work again.
-      context.lateAfter(this, Routes.PROBE_MILLIS);
-      return;
-    }
-    if (isProbing && (isLong || routes.silentMillis(executor, context.now()) > 0)) {
+    if (watch != null && watch.isSilent(context)) {
       passOver(Request.Sending.AGAIN, context);
-      return;
     }
-    isProbing = true;
-    if (!isLong) {
-      routes.onLate(executor, now - Routes.PROBE_MILLIS);
-    }
-    askedMillis = now;
-    context.ask(this, executor, new BatchStep.Await(List.of(), 0));
-    context.lateAfter(this, Routes.PROBE_MILLIS);
   }
 
   @Override
   public void onAnswer(NodeId replica, StoreAnswer answer, EventContext context) {
-    isProbing = false;
+    watch.onAnswer();
   }
 
   /** It is not known whether the request or only a question was lost. */
   @Override
   public void onFailure(NodeId replica, Failure failure, EventContext context) {
-    boolean wasSent = failure == Failure.LOST || isProbing || openCalls() > 0;
+    boolean wasSent = failure == Failure.LOST || watch.isProbing() || openCalls() > 0;
     passOver(!wasSent ? sending : failure == Failure.LOST ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN,
         context);
   }
 
   /** If the executor has cost the request time, later requests avoid it for a while. */
   private void passOver(Request.Sending next, EventContext context) {
-    if (context.now().steadyMillis() - sentMillis >= Routes.SILENT_MILLIS) {
-      routes.onFailed(executor, context.now());
-      takeSpareTime(context);
+    if (context.now().steadyMillis() - sentMillis >= ExecutorWatch.SILENT_MILLIS
+        + context.estimates().distanceMicros(executor) / 1_000) {
+      context.estimates().onPassedOver(executor, context.now());
     }
     passedOver.add(executor);
     context.announce(Effect.Event.STRONG_HANDED_ON);
-    sendAgain(next, context);
-  }
-
-  private void takeSpareTime(EventContext context) {
-    allowUpTo(timeoutMillis(context.config()) + spareMillis, context.config());
-    spareMillis = 0;
-  }
-
-  private void sendAgain(Request.Sending next, EventContext context) {
+    isNearby = false;
     noteSending(next);
     send(context);
   }
 
   private void noteSending(Request.Sending next) {
     sending = next.compareTo(sending) > 0 ? next : sending;
-    isNearby &= !sending.isAgain();
-  }
-
-  /**
-   * Whether its time is over for a reason that passes. A crowd also delays the requests that came before it. And while
-   * a majority answers, the request waits for other batches, such as those of a slow executor.
-   */
-  private boolean isOnlyDelayed(EventContext context) {
-    return spareMillis + reserveMillis > 0 && !hasTimeLeft(context) && (routes.open() >= CROWD || keys.stream()
-        .allMatch(key -> isAnswered(key, context)));
-  }
-
-  private boolean isAnswered(Key key, EventContext context) {
-    var place = own.place(key, context);
-    Predicate<NodeId> answering = node -> answers(node, context);
-    return place.hasMajority(answering)
-        && (isAtMajority
-            || LevelCheck.isReached(levels.read(key).and(levels.write(key)), place, answering, context.ring()));
-  }
-
-  private static boolean answers(NodeId node, EventContext context) {
-    return node.equals(context.self())
-        || (context.isLive(node) && context.silentMillis(node) <= context.config().timeoutMillis() / 2);
+    
   }
 
   private boolean hasTimeLeft(EventContext context) {
     return leftMillis(context) > timeoutMillis(context.config()) / MARGIN_PARTS;
-  }
-
-  /** If no batch has the request, it can begin again under a new id, with the time of a crowd. */
-  private void tryLonger(Request.Sending next, EventContext context) {
-    if (!next.isAgain() && timeoutMillis(context.config()) < crowdMillis(context)) {
-      allowUpTo(crowdMillis(context), context.config());
-      takeId(context);
-    } else {
-      spareMillis += reserveMillis;
-      reserveMillis = 0;
-      takeSpareTime(context);
-    }
-    sendAgain(next, context);
   }
 
   @Override
@@ -441,13 +358,10 @@ public final class OrderedCoordination extends Coordination {
         finish(it, context);
       }
       case Outcome.Uncertain it when it.equals(HandOverCoordination.FAILED) || it.equals(HandOverCoordination.LOST) -> {
-        takeSpareTime(context);
         noteSending(it.equals(HandOverCoordination.LOST) ? Request.Sending.AFTER_LOSS : Request.Sending.AGAIN);
         // A new choice could be the node that has just failed.
         sendTo(executor, context);
       }
-      case Outcome.Uncertain it when isOnlyDelayed(context) -> tryLonger(Request.Sending.AGAIN, context);
-      case Outcome.Refused it when isOnlyDelayed(context) -> tryLonger(sending, context);
       case Outcome.Uncertain it when mayBeGivenBack && (mayPassOver || onlyReads) ->
         passOver(Request.Sending.AGAIN, context);
       case Outcome.LacksTime it -> prolong(it, context);
@@ -473,7 +387,7 @@ public final class OrderedCoordination extends Coordination {
    * again under a new id. A script goes to its anchor, where the other requests for its keys wait without attempts.
    */
   private void prolong(Outcome.LacksTime lack, EventContext context) {
-    requestId = once == null ? own.nextId() : requestId;
+    
     isProlonged = true;
     allowFor(lack.bytes(), context.config());
     isLong = lack.equals(Outcome.LacksTime.FOR_SCRIPT);
@@ -481,9 +395,7 @@ public final class OrderedCoordination extends Coordination {
       isNearby &= keys.isEmpty();
       allowUpTo(own.scriptRequestMillis(), context.config());
     }
-    spareMillis = 0;
-    reserveMillis = 0;
-    deadlineMillis = deadlineMillis(context);
+    takeId(context);
     send(context);
   }
 
@@ -499,10 +411,6 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   public void onTimeout(EventContext context) {
-    if (isOnlyDelayed(context)) {
-      tryLonger(Request.Sending.AGAIN, context);
-      return;
-    }
     finish(onlyReads
         ? new Outcome.Refused(Outcome.Reason.READ_LEVEL, "the executor gave no answer" + within(context))
         : new Outcome.Uncertain("the executor gave no answer" + within(context) + ", the command may be applied"),
@@ -511,9 +419,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
-    if (hasBegun) {
-      routes.onEnded(this);
-    }
+    
     context.end(this);
     context.reply(this, shaped.apply(outcome));
   }

@@ -82,6 +82,10 @@ final class Retries {
     if (!differing.isEmpty()) {
       behind = behind.afterDifference(votes.differing.contains(context.self()) ? List.of() : differing);
     }
+    if (!votes.conflicts.isEmpty() && draft.needsBatch()
+        && draft.jobs.stream().anyMatch(job -> job.id().request.sending() == Request.Sending.NEARBY)) {
+      executor.routes().onNearbyConflict(context.now());
+    }
     var atOnce = new ArrayList<Execution>();
     for (var job : draft.jobs) {
       var execution = job.id();

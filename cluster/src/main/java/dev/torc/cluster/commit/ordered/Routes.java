@@ -1,16 +1,15 @@
 package dev.torc.cluster.commit.ordered;
 
-import dev.torc.cluster.coordination.operation.Coordination;
 import dev.torc.cluster.coordination.operation.EventContext;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.message.Fitness;
+import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.Outcome;
 import dev.torc.cluster.message.Request;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.PreferenceList;
 import dev.torc.cluster.ring.SplitMix64;
 import dev.torc.cluster.time.Moment;
-import dev.torc.cluster.time.Probation;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,34 +18,36 @@ import java.util.OptionalInt;
 import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
-/** What a node has learned about where requests go. None of it matters for safety. */
+/**
+ * Where ordered requests run. None of it matters for safety.
+ *
+ * <p>
+ * A request runs at the nearest fit replica, which is mostly its own node. If its keys have met a conflict, they have a
+ * note, and it goes to the executor of their anchor. All requests do so for a time if the batches of this event loop
+ * queue or often meet conflicts, because one executor then makes larger batches.
+ */
 public final class Routes {
   public static final Outcome DECLINED = new Outcome.Refused(Outcome.Reason.BUSY,
       "the executor is unfit, and another replica is not" + Executor.NOTHING_APPLIED);
 
-  /** An executor whose ledger has answered nothing for so long is passed over. */
-  static final long SILENT_MILLIS = 200;
-
-  /** After this time without an answer, a question finds out whether the executor's node answers at all. */
-  static final long PROBE_MILLIS = SILENT_MILLIS / 2;
-
   /** Requests are passed on for this time after a conflict, and after each one that another node has then executed. */
   private static final long RIVALRY_MILLIS = 1_000;
 
-  /** Within this time, a node that answers again finds out that it has missed writes. */
-  private static final long PROBATION_MILLIS = 1_000;
   private static final int MOST_NOTES = 16_384;
   private static final long NOTE_MILLIS = 60_000;
 
   /** A node that is not asked cannot answer. So it is tried again after this time. */
   private static final long SILENCE_KEPT_MILLIS = 10_000;
 
-  /** After two requests have met, none counts as alone for this time. */
-  private static final long COMPANY_MILLIS = 1_000;
-
-  /** Java has compiled the code of ordered requests after about so many of them. */
-  private static final long WARM_REQUESTS = 10_000;
+  /** Replicas whose round trips differ by less are equally near. */
+  private static final long SAME_DISTANCE_MICROS = 5_000;
+  /** What a request adds to the pressure if it must queue, and what an aborted batch adds. Others take 1 away. */
+  private static final int QUEUED_PRESSURE = 2;
+  private static final int CONFLICT_PRESSURE = 4;
+  /** From this pressure on, all requests go to their anchors. It may reach twice as much. */
+  private static final int HIGH_PRESSURE = 16;
 
   private record Note(int anchor, long untilMillis) {}
 
@@ -55,15 +56,9 @@ public final class Routes {
   /** Since when a node owes an answer and has sent none. */
   private final Map<NodeId, Long> silentSince = new TreeMap<>();
 
-  /** Of the executors that were down, or have left a request without an answer. */
-  private final Map<NodeId, Probation> failed = new TreeMap<>();
-
-  /** The request that began last; null after its end. */
-  private Coordination latest;
   private final long[] arrived = new long[Fitness.ALL_QUARTERS];
-  private int open;
-  private long ended;
-  private long aloneFromMillis = Long.MIN_VALUE;
+  private int pressure;
+  private long anchorsUntilMillis = Long.MIN_VALUE;
   private long rivalUntilMillis = Long.MIN_VALUE;
 
   /**
@@ -96,14 +91,48 @@ public final class Routes {
    */
   NodeId choose(int anchor, List<NodeId> passedOver, EventContext context) {
     return first(anchor,
-        node -> !passedOver.contains(node) && (node.equals(context.self()) || isTrusted(node, context)), context);
+        node -> !passedOver.contains(node) && isTrusted(node, context), context);
+  }
+
+  /** The nearest of the fittest owners. Among equally near ones it is this node, or else the first executor. */
+  static NodeId nearest(PreferenceList replicas, int anchor, EventContext context) {
+    var self = context.self();
+    if (replicas.isOwner(self) && context.fitness(self).executes(anchor)) {
+      return self;
+    }
+    NodeId best = null;
+    for (var node : executors(replicas)) {
+      if (isTrusted(node, context) && (best == null || isBetter(node, best, anchor, context))) {
+        best = node;
+      }
+    }
+    return best == null ? self : best;
+  }
+
+  private static boolean isBetter(NodeId node, NodeId other, int anchor, EventContext context) {
+    var fitness = context.fitness(node);
+    var others = context.fitness(other);
+    long nearerMicros = context.estimates().distanceMicros(other) - context.estimates().distanceMicros(node);
+    if (fitness.unfitness() != others.unfitness()) {
+      return fitness.unfitness() < others.unfitness();
+    }
+    if (Math.abs(nearerMicros) >= SAME_DISTANCE_MICROS) {
+      return nearerMicros > 0;
+    }
+    return fitness.executes(anchor) == others.executes(anchor) ? node.equals(context.self()) : fitness.executes(anchor);
+  }
+
+  /** Nodes of format 4 neither report their remoteness nor choose by it. */
+  private static int reluctance(NodeId node, int anchor, EventContext context) {
+    var fitness = context.fitness(node);
+    return (context.format() > Format.FOURTH ? fitness : fitness.withRemoteness(0)).reluctance(anchor);
   }
 
   private static NodeId first(int anchor, Predicate<NodeId> among, EventContext context) {
     var best = context.self();
     int least = Integer.MAX_VALUE;
     for (var node : executors(context.ring().preferenceList(anchor))) {
-      int reluctance = context.fitness(node).reluctance(anchor);
+      int reluctance = reluctance(node, anchor, context);
       if (reluctance < least && among.test(node)) {
         best = node;
         least = reluctance;
@@ -119,7 +148,7 @@ public final class Routes {
    */
   NodeId handOver(Request.Execute request, EventContext context) {
     var self = context.self();
-    Predicate<NodeId> answers = node -> context.isLive(node) && silentMillis(node, context.now()) < SILENT_MILLIS;
+    Predicate<NodeId> answers = node -> answers(node, context) && !stillHangs(node, context);
     return switch (request.passing()) {
       case NEVER -> self;
       case ALLOWED -> context.now().steadyMillis() < rivalUntilMillis
@@ -147,27 +176,66 @@ public final class Routes {
   }
 
   /** A node that was down does not know yet what it has missed, so it is on probation like a silent one. */
-  private boolean isTrusted(NodeId node, EventContext context) {
-    if (!context.isLive(node) || silentMillis(node, context.now()) >= SILENT_MILLIS) {
-      onFailed(node, context.now());
+  private static boolean isTrusted(NodeId node, EventContext context) {
+    if (node.equals(context.self())) {
+      return true;
     }
-    return !(failed.get(node) instanceof Probation it && it.lasts(context.now()));
+    if (!answers(node, context)) {
+      context.estimates().onPassedOver(node, context.now());
+    }
+    return !context.estimates().isOnProbation(node, context.now());
   }
 
-  /** Whether a live owner of the anchor is fitter to execute than this node. */
-  public static boolean hasFitter(int anchor, EventContext context) {
-    int own = context.fitness(context.self()).reluctance(anchor);
+  private static boolean answers(NodeId node, EventContext context) {
+    return context.isLive(node) && context.silentMillis(node) < ExecutorWatch.SILENT_MILLIS;
+  }
+
+  /** A node that stands in for an executor gets its votes, if that one works again. */
+  private static boolean stillHangs(NodeId node, EventContext context) {
+    var estimates = context.estimates();
+    return estimates.isOnProbation(node, context.now()) && estimates.sinceOrderedAnswerMillis(node,
+        context.now()) >= ExecutorWatch.SILENT_MILLIS + estimates.roundTripMillis(node);
+  }
+
+  /** Whether a peer's request goes back, because a live owner of its anchor is a better executor than this node. */
+  public static boolean declines(Request.Execute request, EventContext context) {
+    int anchor = request.anchor();
+    ToIntFunction<NodeId> rank = node -> request.sending() == Request.Sending.NEARBY
+        ? context.fitness(node).unfitness()
+        : reluctance(node, anchor, context);
+    int own = rank.applyAsInt(context.self());
     return own > 0 && context.ring().preferenceList(anchor).owned().nodes().stream()
-        .anyMatch(node -> context.isLive(node) && context.fitness(node).reluctance(anchor) < own);
+        .anyMatch(node -> context.isLive(node) && rank.applyAsInt(node) < own);
   }
 
-  void onFailed(NodeId executor, Moment now) {
-    failed.computeIfAbsent(executor, first -> new Probation(PROBATION_MILLIS)).onFault(now);
+  /** @param isQueued whether the request, which runs here, must wait for batches with other keys */
+  void onArrived(Request.Execute request, boolean isQueued, Moment now) {
+    if (request.sending() != Request.Sending.NEARBY) {
+      arrived[Fitness.quarterOf(request.anchor())]++;
+    } else if (!request.onlyReads()) {
+      press(isQueued ? QUEUED_PRESSURE : -1, now);
+    }
   }
 
-  /** A request runs here. */
-  void onArrived(Request.Execute request) {
-    arrived[Fitness.quarterOf(request.anchor())] += request.sending() == Request.Sending.NEARBY ? 0 : 1;
+  /** A batch with requests without a note has met a conflict. */
+  void onNearbyConflict(Moment now) {
+    press(CONFLICT_PRESSURE, now);
+  }
+
+  private void press(int more, Moment now) {
+    pressure = Math.clamp((long) pressure + more, 0, 2 * HIGH_PRESSURE);
+    if (more > 0 && pressure >= HIGH_PRESSURE) {
+      useAnchors(now);
+    }
+  }
+
+  /** For a time, requests that write go to their anchors, also without a note. */
+  public void useAnchors(Moment now) {
+    anchorsUntilMillis = now.steadyMillis() + RIVALRY_MILLIS;
+  }
+
+  boolean usesAnchors(Moment now) {
+    return now.steadyMillis() < anchorsUntilMillis;
   }
 
   /** How many requests have come here for their anchors since the last call, by quarter. */
@@ -175,32 +243,6 @@ public final class Routes {
     var taken = Arrays.stream(arrived).boxed().toList();
     Arrays.fill(arrived, 0);
     return taken;
-  }
-
-  /** How many requests of this event loop are in flight. */
-  int open() {
-    return open;
-  }
-
-  boolean isCold() { return ended < WARM_REQUESTS; }
-
-  void onBegun(Coordination request, Moment now) {
-    open++;
-    if (latest != null) {
-      aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
-    }
-    latest = request;
-  }
-
-  void onEnded(Coordination request) {
-    open--;
-    ended++;
-    latest = latest == request ? null : latest;
-  }
-
-  /** Whether requests have lately come one at a time, and have met none of another executor. */
-  boolean isAlone(Moment now) {
-    return now.steadyMillis() >= aloneFromMillis;
   }
 
   /** The least anchor that is noted for any of the keys. */
@@ -214,7 +256,7 @@ public final class Routes {
   }
 
   void note(Key key, int anchor, Moment now) {
-    aloneFromMillis = now.steadyMillis() + COMPANY_MILLIS;
+    
     notes.putLast(key,
         new Note(Math.min(anchor, anchor(List.of(key), now).orElse(anchor)), now.steadyMillis() + NOTE_MILLIS));
     while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {

@@ -14,7 +14,6 @@ import dev.torc.cluster.path.request.KeyRequests;
 import dev.torc.cluster.path.request.OutcomeReplies;
 import dev.torc.cluster.path.request.RequestId;
 import dev.torc.cluster.ring.NodeId;
-import dev.torc.cluster.time.Gathering;
 import dev.torc.commands.keyspace.KeyName;
 import dev.torc.commands.program.Program;
 import dev.torc.commands.program.ProgramRequest;
@@ -56,9 +55,6 @@ public final class Line extends CommandScope {
   private final Deque<Place> places = new ArrayDeque<>(2);
   private final Action schedule = this::schedule;
   private final Action send = () -> runNow(this::send);
-  /** Null until commands have arrived during two requests in a row. Then the client has several callers. */
-  private Gathering gathering;
-  private boolean hadLatecomers;
   private boolean isScheduled;
   /** Whether the executor of the last request has lacked the text of a script. */
   private boolean sendsTexts;
@@ -181,9 +177,7 @@ public final class Line extends CommandScope {
     while (!places.isEmpty() && places.peek().hasLeft) {
       places.poll();
     }
-    if (gathering != null && gathering.holdsBack(places.size())) {
-      return;
-    }
+    
     if (places.isEmpty()) {
       sender.admission.release(schedule, false);
       sender.onEmpty.accept(connection, this);
@@ -250,9 +244,7 @@ public final class Line extends CommandScope {
         texts.putAll(place.work.texts());
       }
     }
-    if (gathering != null) {
-      gathering.onBegun();
-    }
+    
     var by = sent.getFirst().by;
     readers = onlyReads ? List.of() : remoteReaders(keys, by);
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
@@ -272,7 +264,7 @@ public final class Line extends CommandScope {
   }
 
   private List<KeyName> awaited(Set<Key> keys) {
-    return !sender.blocked.isAwaited()
+    return !sender.blocked.isAwaited() 
         ? List.of()
         : sender.blocked.ask(
             all -> keys.stream().filter(all::hasWaiter).map(key -> new KeyName(key.database(), key.bytes())).toList());
@@ -283,7 +275,7 @@ public final class Line extends CommandScope {
   private void onOutcome(List<Place> sent, Outcome outcome) {
     sender.admission.release(schedule, outcome instanceof Outcome.Executed);
     if (outcome instanceof Outcome.Executed executed) {
-      gather(places.size() > sent.size());
+      
       onResults(sent, ProgramResult.decode(executed.reply()));
     } else if (outcome instanceof Outcome.Refused && sent.size() > 1) {
       for (var place : sent) {
@@ -304,17 +296,6 @@ public final class Line extends CommandScope {
     } else {
       place.onError.accept(errorOf(place.work, outcome));
     }
-  }
-
-  /** A pipeline that arrives in two parts has latecomers once. Its client sends no more, so it gets no pause. */
-  private void gather(boolean hasLatecomers) {
-    if (gathering != null) {
-      gathering.onAnswered(places.size());
-    } else if (hasLatecomers && hadLatecomers) {
-      gathering = new Gathering(sender.loop::nanos, nanos -> sender.loop.after(nanos, this::schedule),
-          sender.loop::lacksCores);
-    }
-    hadLatecomers = hasLatecomers;
   }
 
   /**

@@ -67,6 +67,8 @@ class RivalExecutorsTest {
     schedule.cluster.network()
         .disturbConnections(it -> it.from() == nodes[0] && isAnswer(it.message()) ? SimNetwork.LOST : 0);
     schedule.passUntil(() -> duplicates() > duplicates);
+    // Each request whose answer is lost must find the silence.
+    schedule.pass(300);
     schedule.cluster.network().disturbConnections(it -> 0);
   }
 

@@ -153,11 +153,14 @@ class Schedule extends Mutant {
     return sent;
   }
 
-  /** The commands go to the executor of their first key, because they follow two requests that overlap. */
+  /** The commands go to the executor of their first key, as on a node whose batches queue. */
   Sent send(int node, String... lines) {
-    sendAlone(node, "PING");
-    sendAlone(node, "PING");
+    useAnchors(node);
     return sendAlone(node, lines);
+  }
+
+  void useAnchors(int node) {
+    cluster.node(node).coordinator().executor().routes().useAnchors(cluster.node(node).moment());
   }
 
   Sent sendAlone(int node, String... lines) {

@@ -2,7 +2,7 @@ package dev.torc.cluster.sim.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.torc.cluster.effect.Effect;
+import dev.torc.cluster.sim.cluster.SimNetwork;
 import dev.torc.cluster.sim.cluster.SimNode;
 import dev.torc.cluster.storage.BatchStep;
 import java.util.List;
@@ -12,9 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Requests are delayed for longer than a timeout, as when many clients return to nodes that have just started. */
-class CrowdTest {
-
+/** An ordered request has one deadline, of two timeouts. It ends after one only if its replicas are silent. */
+class DeadlineTest {
   private static final int CLIENTS = 40;
 
   private final Schedule schedule = new Schedule().begin(3, false, "n").withQuickDisks();
@@ -28,7 +27,7 @@ class CrowdTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
-  void theRequestsBeforeACrowdSucceedOnceWithIt(int place) {
+  void requestsOutlastVotesThatAreLaterThanOneTimeout(int place) {
     var votes = schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
     var replies = increment(replicas[place], CLIENTS);
     schedule.pass(delayMillis);
@@ -40,15 +39,13 @@ class CrowdTest {
   }
 
   @Test
-  void onAColdNodeTheyGetTheTimeOfTheCrowdAlsoIfABatchMayHaveThem() {
-    var votes = schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
+  void manyRequestsGetNoMoreTimeThanOne() {
+    schedule.hold(BatchStep.Prepare.class, Schedule.ANY);
     var replies = increment(replicas[0], CLIENTS);
-    schedule.pass(2 * delayMillis);
-    votes.release();
-    schedule.passUntil(() -> replies.stream().noneMatch(List::isEmpty));
 
-    assertThat(replies.stream().map(List::getFirst))
-        .containsExactlyInAnyOrderElementsOf(IntStream.rangeClosed(1, CLIENTS).mapToObj(count -> ":" + count).toList());
+    schedule.pass(2 * schedule.config().timeoutMillis());
+
+    assertThat(replies).allSatisfy(reply -> assertThat(reply).singleElement().asString().startsWith("-"));
   }
 
   @Test
@@ -74,7 +71,7 @@ class CrowdTest {
     var recoveries = schedule.hold(BatchStep.Recover.class, Schedule.ANY);
     schedule.call(schedule.connect(replicas[1]), "INCR n");
     var reply = increment(replicas[0], 1).getFirst();
-    schedule.pass(2 * delayMillis);
+    schedule.pass(delayMillis);
     List.of(ends, recoveries).forEach(Schedule.Hold::drop);
     schedule.passUntil(() -> !reply.isEmpty());
 
@@ -83,7 +80,7 @@ class CrowdTest {
 
   @Test
   void aRequestAloneBesideSilentReplicasEndsWithItsTimeout() {
-    schedule.hold((node, effect) -> effect instanceof Effect.Answer);
+    schedule.cluster.network().disturbConnections(it -> SimNetwork.LOST);
     var reply = increment(replicas[0], 1).getFirst();
     schedule.pass(delayMillis);
 
