@@ -41,9 +41,7 @@ final class BatchWindow {
     hasTicked = true;
   }
 
-  boolean isFull() {
-    return open >= limit;
-  }
+  boolean isFull() { return open >= limit; }
 
   /** Whether the next round of writes must wait. */
   boolean holdsBack(int waiting) {

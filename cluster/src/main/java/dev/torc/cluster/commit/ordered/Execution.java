@@ -282,7 +282,8 @@ final class Execution extends CompositeCoordination {
       return;
     }
     long timeoutMillis = Math.min(request.leftMillis(), context.config().timeoutMillis());
-    if (request.mayBeGivenBack() && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context))) {
+    if (request.mayBeGivenBack()
+        && (isOverdue(timeoutMillis, context) || isCutOff(ExecutorWatch.SILENT_MILLIS, context))) {
       refuse(UNANSWERED, context);
     } else if (ageMillis(context) >= timeoutMillis && request.mayTakeLonger() && isCutOff(timeoutMillis / 2, context)) {
       refuseForTrouble(" in " + timeoutMillis + " ms", context);

@@ -226,9 +226,6 @@ public final class Executor {
         && !waiting.isEmpty() && (hasNewReads || !window.holdsBack(waiting.size())));
   }
 
-  
-
-  
   public void onTick(EventContext context) {
     hasNewsAside |= longScripts.onTick(Math.min(2 * headers.voteMillis(), LEAST_PATIENCE_MILLIS), context);
     if (!longScripts.keys().isEmpty()) {
@@ -591,7 +588,7 @@ public final class Executor {
 
   void onCommitted(Draft draft, Votes votes, EventContext context) {
     end(draft);
-    
+
     cache.onCommitted(draft.keys);
     learnFence(votes, false, context);
     retries.onPassed(votes, context);

@@ -35,9 +35,7 @@ final class ExecutorWatch {
   }
 
   /** Whether the question to the ledger is open. */
-  boolean isProbing() {
-    return isProbing;
-  }
+  boolean isProbing() { return isProbing; }
 
   void onAnswer() {
     isProbing = false;
@@ -51,7 +49,8 @@ final class ExecutorWatch {
     long roundTripMillis = context.estimates().roundTripMillis(executor);
     if (context.silentMillis(executor) >= limitMillis
         || (isProbing && now - askedMillis >= limitMillis - SILENT_MILLIS / 2 + roundTripMillis
-            && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= limitMillis + roundTripMillis)) {
+            && context.estimates().sinceOrderedAnswerMillis(executor, context.now()) >= limitMillis
+                + roundTripMillis)) {
       return true;
     }
     if (!isProbing) {

@@ -71,7 +71,7 @@ public final class OrderedCoordination extends Coordination {
   /** Whether a majority is enough for the declared keys. */
   private boolean isAtMajority;
   private int anchor;
-  
+
   private boolean isNearby;
   private boolean isProlonged;
   /** Whether a node that answers has failed it. Then it is not passed on, because it could come back to that node. */
@@ -203,7 +203,8 @@ public final class OrderedCoordination extends Coordination {
     var noted = routes.anchor(keys, context.now());
     anchor = noted.orElse(keys.isEmpty() ? Slot.COUNT - 1 : mainKey().slot());
     // A read takes no lock and shares no batch. So it goes to an anchor only after it has met a lock.
-    if (sending.isAgain() || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && routes.usesAnchors(context.now()))))) {
+    if (sending.isAgain()
+        || (!keys.isEmpty() && (noted.isPresent() || (!onlyReads && routes.usesAnchors(context.now()))))) {
       send(context);
     } else {
       sendNearby(context);
@@ -212,7 +213,9 @@ public final class OrderedCoordination extends Coordination {
 
   /** If the nearest replica is the executor of the anchor, the request may share the batches of that anchor. */
   private void sendNearby(EventContext context) {
-    var nearest = keys.isEmpty() ? context.self() : Routes.nearest(own.place(mainKey(), context).nodes(), anchor, context);
+    var nearest = keys.isEmpty()
+        ? context.self()
+        : Routes.nearest(own.place(mainKey(), context).nodes(), anchor, context);
     isNearby = nearest.equals(context.self()) || !nearest.equals(routes.choose(anchor, passedOver, context));
     sendTo(nearest, context);
   }
@@ -295,7 +298,8 @@ public final class OrderedCoordination extends Coordination {
 
   /** A node that passes a request on has little patience, and cannot tell long work from silence. */
   private Request.Passing passing(EventContext context) {
-    return isNearby || isProlonged || wasGivenBack || !isAtMajority ? Request.Passing.NEVER
+    return isNearby || isProlonged || wasGivenBack || !isAtMajority
+        ? Request.Passing.NEVER
         : Request.Passing.ALLOWED;
   }
 
@@ -334,7 +338,7 @@ public final class OrderedCoordination extends Coordination {
 
   private void noteSending(Request.Sending next) {
     sending = next.compareTo(sending) > 0 ? next : sending;
-    
+
   }
 
   private boolean hasTimeLeft(EventContext context) {
@@ -387,7 +391,7 @@ public final class OrderedCoordination extends Coordination {
    * again under a new id. A script goes to its anchor, where the other requests for its keys wait without attempts.
    */
   private void prolong(Outcome.LacksTime lack, EventContext context) {
-    
+
     isProlonged = true;
     allowFor(lack.bytes(), context.config());
     isLong = lack.equals(Outcome.LacksTime.FOR_SCRIPT);
@@ -419,7 +423,7 @@ public final class OrderedCoordination extends Coordination {
 
   @Override
   protected void finish(Outcome outcome, EventContext context) {
-    
+
     context.end(this);
     context.reply(this, shaped.apply(outcome));
   }

@@ -256,7 +256,7 @@ public final class Routes {
   }
 
   void note(Key key, int anchor, Moment now) {
-    
+
     notes.putLast(key,
         new Note(Math.min(anchor, anchor(List.of(key), now).orElse(anchor)), now.steadyMillis() + NOTE_MILLIS));
     while (notes.size() > MOST_NOTES || notes.firstEntry().getValue().untilMillis <= now.steadyMillis()) {

@@ -177,7 +177,7 @@ public final class Line extends CommandScope {
     while (!places.isEmpty() && places.peek().hasLeft) {
       places.poll();
     }
-    
+
     if (places.isEmpty()) {
       sender.admission.release(schedule, false);
       sender.onEmpty.accept(connection, this);
@@ -244,7 +244,7 @@ public final class Line extends CommandScope {
         texts.putAll(place.work.texts());
       }
     }
-    
+
     var by = sent.getFirst().by;
     readers = onlyReads ? List.of() : remoteReaders(keys, by);
     var request = new ProgramRequest(sender.loop.wallMicros(), sender.loop.random().nextLong(),
@@ -264,7 +264,7 @@ public final class Line extends CommandScope {
   }
 
   private List<KeyName> awaited(Set<Key> keys) {
-    return !sender.blocked.isAwaited() 
+    return !sender.blocked.isAwaited()
         ? List.of()
         : sender.blocked.ask(
             all -> keys.stream().filter(all::hasWaiter).map(key -> new KeyName(key.database(), key.bytes())).toList());
@@ -275,7 +275,7 @@ public final class Line extends CommandScope {
   private void onOutcome(List<Place> sent, Outcome outcome) {
     sender.admission.release(schedule, outcome instanceof Outcome.Executed);
     if (outcome instanceof Outcome.Executed executed) {
-      
+
       onResults(sent, ProgramResult.decode(executed.reply()));
     } else if (outcome instanceof Outcome.Refused && sent.size() > 1) {
       for (var place : sent) {
