@@ -14,6 +14,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Pulse;
 import dev.torc.cluster.topology.OperatorChange;
 import dev.torc.cluster.upkeep.BackgroundTask;
 import dev.torc.cluster.upkeep.Upkeep;
@@ -41,7 +42,6 @@ import dev.torc.verticles.loop.LoopBacklog;
 import dev.torc.verticles.loop.LoopMachines;
 import dev.torc.verticles.loop.LoopRelay;
 import dev.torc.verticles.loop.LoopTurn;
-import dev.torc.verticles.loop.Pulse;
 import dev.torc.verticles.loop.UpkeepShell;
 import dev.torc.verticles.metrics.LoopFigures;
 import dev.torc.verticles.peer.Distances;
@@ -118,7 +118,7 @@ final class LoopVerticle extends VerticleBase {
     links = new PeerLinks(vertx, hello, config.peer(), node.shared().key(), node.memory(), machines, turn);
     distances = new Distances(shell.estimates(), shell::isLive, node.shared().links());
     links.report(node.engine().disks()::known);
-    var pulse = Pulse.of(vertx, this::onPulse, machines::isBusy);
+    var pulse = new Pulse(turn::every, this::onPulse, machines::isBusy);
     machines.connect(links, pulse);
     peerServer = new PeerServer(vertx, hello, config.peer(), node.memory(), machines, turn, links, this::onJoin,
         address -> node.clients().isProtected() && !Loopback.has(address));

@@ -111,7 +111,7 @@ public final class Simulation {
     }
   }
 
-  /** Starts the timers of all nodes, except for syncing disks. */
+  /** Starts the timers of all nodes, except for syncing disks. An event loop has a pulse of its own. */
   public static void tick(SimCluster cluster) {
     var kernel = cluster.kernel();
     kernel.every(TICK_MILLIS, () -> cluster.nodes().forEach(SimNode::tick));

@@ -17,6 +17,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.time.Moment;
+import dev.torc.cluster.time.Pulse;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;
 import dev.torc.verticles.time.NodeClock;

@@ -3,6 +3,7 @@ package dev.torc.verticles.loop;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
+import dev.torc.cluster.time.Pulse;
 import java.util.function.Consumer;
 
 /**

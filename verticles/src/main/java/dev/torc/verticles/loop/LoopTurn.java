@@ -87,6 +87,12 @@ public final class LoopTurn implements Loop {
     return timer::cancel;
   }
 
+  /** Runs the task periodically. The result stops that. */
+  public Runnable every(long millis, Runnable task) {
+    long timer = context.owner().setPeriodic(millis, due -> task.run());
+    return () -> context.owner().cancelTimer(timer);
+  }
+
   private void schedule() {
     if (!scheduled) {
       scheduled = true;

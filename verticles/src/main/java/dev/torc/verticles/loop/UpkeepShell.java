@@ -6,6 +6,7 @@ import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.storage.StoreAnswer;
+import dev.torc.cluster.time.BackgroundTicks;
 import dev.torc.cluster.upkeep.Upkeep;
 import dev.torc.engine.RocksEngine;
 import dev.torc.engine.StorageShard;

@@ -12,6 +12,7 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.RingMember;
 import dev.torc.cluster.time.HybridClock;
+import dev.torc.cluster.time.Pulse;
 import dev.torc.cluster.wire.PeerHello;
 import dev.torc.verticles.OneNode;
 import dev.torc.verticles.config.PeerSettings;
@@ -20,7 +21,6 @@ import dev.torc.verticles.loop.ByteBudget;
 import dev.torc.verticles.loop.CoordinatorShell;
 import dev.torc.verticles.loop.LoopTurn;
 import dev.torc.verticles.loop.NodeMemory;
-import dev.torc.verticles.loop.Pulse;
 import dev.torc.verticles.loop.ValueSizes;
 import dev.torc.verticles.security.ClusterKey;
 import dev.torc.verticles.security.PeerTls;
@@ -72,7 +72,7 @@ final class LinkFixture implements AutoCloseable {
     onLoop(() -> {
       links = new PeerLinks(vertx, new PeerHello("torc", SELF, Format.CURRENT), settings,
           ClusterKey.none(Optional.empty()), memory, shell, turn);
-      var pulse = Pulse.of(vertx, shell::onTick, () -> true);
+      var pulse = new Pulse(turn::every, shell::onTick, () -> true);
       shell.connect(links, pulse);
       pulse.quicken();
       links.onView(view);

@@ -80,6 +80,11 @@ public class Mutant {
     return 1;
   }
 
+  /** Whether links carry pings, and are closed when they are dead. */
+  public boolean watchesLinks() {
+    return true;
+  }
+
   /** The terms with which a command runs. */
   public ConnectionTerms terms(ConnectionTerms ofConnection) {
     return ofConnection;

@@ -1,6 +1,7 @@
 package dev.torc.cluster.sim.cluster;
 
 import dev.torc.cluster.commit.execution.Interpreter;
+import dev.torc.cluster.coordination.operation.CoordinatorConfig;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.key.Key;
 import dev.torc.cluster.policy.PolicyTable;
@@ -47,6 +48,7 @@ public final class SimCluster {
   private final SimNetwork network;
   private final SimLinks links;
   private final Clients clients;
+  private final SimCosts costs = new SimCosts();
   private final List<SimNode> nodes = new ArrayList<>();
   private final TreeMap<NodeId, Integer> indexes = new TreeMap<>();
   private final Topology founded;
@@ -60,6 +62,8 @@ public final class SimCluster {
   private boolean compares;
 
   private boolean gossips;
+  private boolean isExact;
+  private int requestsPerSecond = 50_000;
   private boolean isWell;
   private boolean delaysOutcomes;
   private boolean delaysShards;
@@ -360,6 +364,32 @@ public final class SimCluster {
 
   public boolean gossips() {
     return gossips;
+  }
+
+  public CoordinatorConfig coordinatorConfig() {
+    var chosen = mutant.config();
+    return gossips && chosen.equals(SimConfig.COORDINATOR) ? SimConfig.PROLONGING : chosen;
+  }
+
+  /** From now on only the network and the syncs take time, and threads take none. */
+  public void useExactTime(long syncMillis) {
+    isExact = true;
+    nodes.forEach(node -> node.disk().syncIn(syncMillis));
+  }
+
+  boolean isExact() { return isExact; }
+
+  /** So many ordered requests in a second use up the cores of a node, as its {@link SimPlacement} sees it. */
+  public void saturateAt(int requests) {
+    requestsPerSecond = requests;
+  }
+
+  int requestsPerSecond() {
+    return requestsPerSecond;
+  }
+
+  public SimCosts costs() {
+    return costs;
   }
 
   /** Starts anti-entropy at all nodes. */

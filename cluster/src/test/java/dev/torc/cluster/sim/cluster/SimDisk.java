@@ -60,6 +60,9 @@ public final class SimDisk {
   boolean isNearlyFull;
   /** The time of each batch and each sync; 0 if it is random. */
   private long fixedMillis;
+  /** The time of each sync, while other steps take none; 0 if {@link #latency} applies to both. */
+  private long syncMillis;
+  private long syncBeginMillis = Long.MIN_VALUE / 2;
   private final BitSet stalls = new BitSet();
   private long life;
   private long losses;
@@ -274,6 +277,12 @@ public final class SimDisk {
   /** From now on each batch and each sync takes this time. */
   public void take(long millis) {
     fixedMillis = millis;
+    syncMillis = 0;
+  }
+
+  /** From now on each sync takes this time, and other steps take none. */
+  public void syncIn(long millis) {
+    syncMillis = millis;
   }
 
   public void fail(boolean fails) {
@@ -353,7 +362,7 @@ public final class SimDisk {
     long lossesBefore = losses;
     boolean synced = batch.stream().anyMatch(asked -> cluster.mutant().isSynced(asked.step()));
     boolean early = cluster.mutant().answersBeforeSync();
-    cluster.kernel().after(latency(), () -> {
+    cluster.kernel().after(latency(batch), () -> {
       if (startedIn == life) {
         if (synced || cluster.config().sync() == SimConfig.Sync.ALWAYS && !early) {
           sync();
@@ -497,7 +506,7 @@ public final class SimDisk {
 
   Fitness fitness() {
     return Fitness.FIT.with(Fitness.Trouble.DISK_FAILING, isFull || failing).with(Fitness.Trouble.DISK_SLOW,
-        fixedMillis > SLOW_MILLIS);
+        Math.max(fixedMillis, syncMillis) > SLOW_MILLIS);
   }
 
   boolean failsToRead() {
@@ -513,7 +522,30 @@ public final class SimDisk {
     return stalls;
   }
 
-  long latency() {
+  /** One sync runs at a time. The writes that arrive meanwhile share the next one. */
+  long syncLatency() {
+    if (syncMillis == 0) {
+      return latency();
+    }
+    long now = cluster.kernel().now();
+    if (now > syncBeginMillis) {
+      syncBeginMillis = Math.max(now, syncBeginMillis + syncMillis);
+      cluster.costs().onSync();
+    }
+    return syncBeginMillis + syncMillis - now;
+  }
+
+  /** With a fixed time for syncs, those that the witnesses of disks cause are left out. */
+  private long latency(List<Effect.Store> batch) {
+    boolean syncs = syncMillis > 0 && batch.stream().map(Effect.Store::step)
+        .anyMatch(step -> cluster.mutant().isSynced(step) && !(step instanceof DiskStep));
+    return syncs ? syncLatency() : latency();
+  }
+
+  private long latency() {
+    if (syncMillis > 0) {
+      return 0;
+    }
     if (fixedMillis > 0) {
       return fixedMillis;
     }

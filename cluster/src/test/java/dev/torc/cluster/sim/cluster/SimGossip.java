@@ -57,15 +57,37 @@ final class SimGossip {
     boolean isPausing = pauses.onSlept(now - tickedMillis);
     tickedMillis = now;
     var before = fitness;
-    fitness = judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
+    var judged = judge.judge(node.disk().fitness().with(Trouble.PAUSING, isPausing)
         .with(Trouble.CLOCK, !trustsClock).with(Trouble.CATCHING_UP, node.disk().store().isCatchingUp())
         .with(Trouble.AWAITING_HINTS, hints == AwaitedHints.State.ARRIVING), false, machine);
+    fitness = node.placement().applyTo(judged);
     if (now >= beatMillis || !fitness.equals(before)) {
       beatMillis = now + BEAT_MILLIS;
       compareClocks(machine);
-      cluster.nodes().stream().filter(peer -> peer.isUp() && (peer.equals(node) || reaches(node, peer)))
-          .forEach(peer -> peer.coordinators().forEach(coordinator -> coordinator.onFitness(node.id(), fitness)));
+      spread(node, fitness);
     }
+  }
+
+  /** The report reaches each peer that datagrams reach, after the delay of the network. */
+  static void spread(SimNode of, Fitness report) {
+    var cluster = of.cluster();
+    var id = of.id();
+    for (var peer : cluster.nodes()) {
+      Runnable arrival = () -> peer.coordinators().forEach(coordinator -> coordinator.onFitness(id, report));
+      long millis = cluster.network().delayMillis(of.index(), peer.index());
+      if (!peer.isUp() || (!peer.equals(of) && !reaches(of, peer))) {
+        continue;
+      }
+      if (millis == 0) {
+        arrival.run();
+      } else {
+        cluster.kernel().after(millis, arrival);
+      }
+    }
+  }
+
+  Fitness fitness() {
+    return fitness;
   }
 
   private void compareClocks(Moment machine) {

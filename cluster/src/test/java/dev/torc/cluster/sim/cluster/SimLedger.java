@@ -105,7 +105,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
     }
     waiting.add(new Ledger.Asked<>(asked, changed));
     if (waiting.size() == 1) {
-      later(cluster.kernel().between(0, 1), this::performWaiting);
+      later(cluster.isExact() ? 0 : cluster.kernel().between(0, 1), this::performWaiting);
     }
   }
 
@@ -123,7 +123,7 @@ public final class SimLedger implements LedgerStore, LedgerState {
     deliver(atOnce);
     if (!afterSync.isEmpty()) {
       long losses = disk.losses();
-      later(disk.latency(), () -> {
+      later(disk.syncLatency(), () -> {
         if (losses == disk.losses() && !disk.failsToWrite()) {
           disk.sync();
         } else {

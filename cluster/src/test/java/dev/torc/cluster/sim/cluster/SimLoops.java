@@ -4,7 +4,6 @@ import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
-import dev.torc.cluster.time.HybridClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,24 +19,22 @@ import java.util.stream.IntStream;
 final class SimLoops {
   private static final long FETCHED_BYTES = 64 << 20;
 
-  record Loop(int number, Coordinator coordinator, HybridClock clock) {}
-
-  private final List<Loop> all;
+  private final List<SimLoop> all;
   private final List<Coordinator> coordinators;
   private final RandomGenerator random;
   /** By the ids of messages and steps. Those of the first loop are left out. */
-  private final TreeMap<Long, Loop> askers = new TreeMap<>();
-  private Loop ofClient;
+  private final TreeMap<Long, SimLoop> askers = new TreeMap<>();
+  private SimLoop ofClient;
 
-  SimLoops(int count, IntFunction<Loop> loop, RandomGenerator random) {
+  SimLoops(int count, IntFunction<SimLoop> loop, RandomGenerator random) {
     this.all = IntStream.range(0, count).mapToObj(loop).toList();
-    this.coordinators = all.stream().map(Loop::coordinator).toList();
+    this.coordinators = all.stream().map(SimLoop::coordinator).toList();
     this.random = random;
     this.ofClient = first();
-    all.forEach(it -> it.coordinator.executor().share(it.number, count, FETCHED_BYTES));
+    all.forEach(it -> it.coordinator().executor().share(it.number(), count, FETCHED_BYTES));
   }
 
-  List<Loop> all() {
+  List<SimLoop> all() {
     return all;
   }
 
@@ -45,12 +42,12 @@ final class SimLoops {
     return coordinators;
   }
 
-  Loop first() {
+  SimLoop first() {
     return all.getFirst();
   }
 
   /** The loop of the next request, which also gets what its client has seen. */
-  Loop ofNextClient() {
+  SimLoop ofNextClient() {
     return ofClient;
   }
 
@@ -60,7 +57,7 @@ final class SimLoops {
   }
 
   /** The writes of one connection stay on one loop. */
-  Loop takeFor(Request request) {
+  SimLoop takeFor(Request request) {
     var taken = request instanceof Request.Write write && write.line() != Request.Write.NO_LINE
         ? all.get(Math.floorMod(write.line(), all.size()))
         : ofClient;
@@ -68,11 +65,11 @@ final class SimLoops {
     return taken;
   }
 
-  private Loop any() {
+  private SimLoop any() {
     return all.get(random.nextInt(all.size()));
   }
 
-  void onEffects(Loop of, List<Effect> effects) {
+  void onEffects(SimLoop of, List<Effect> effects) {
     for (var effect : of == first() ? List.<Effect>of() : effects) {
       if (effect instanceof Effect.Store store) {
         askers.put(store.ticket(), of);
@@ -82,7 +79,7 @@ final class SimLoops {
     }
   }
 
-  Loop asker(long id) {
+  SimLoop asker(long id) {
     return askers.getOrDefault(id, first());
   }
 
@@ -92,7 +89,7 @@ final class SimLoops {
     var receivers = new TreeMap<Integer, List<PeerMessage.Single>>();
     for (var part : parts) {
       var loop = part instanceof PeerMessage.Ask ? asked : asker(part.id());
-      receivers.computeIfAbsent(loop.number, none -> new ArrayList<>()).add(part);
+      receivers.computeIfAbsent(loop.number(), none -> new ArrayList<>()).add(part);
     }
     return receivers;
   }

@@ -3,11 +3,16 @@ package dev.torc.cluster.sim.cluster;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.sim.kernel.SimConfig;
+import dev.torc.cluster.storage.DiskStep;
+import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.wire.PeerCodec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The network between the nodes. It loses, duplicates and delays messages. Some arrive so late that the process which
@@ -16,6 +21,10 @@ import java.util.function.ToLongFunction;
  * <p>
  * A link that is cut loses its messages, a clogged one holds them back. Several faults may affect a link at once. It
  * works again when all of them have ended. Each message passes through its binary form.
+ *
+ * <p>
+ * Two nodes that were given a distance have a {@link Wire} in each direction, and only faults change the order of its
+ * messages. Between other nodes a message takes 1 to 6 ms, in any order.
  */
 public final class SimNetwork {
 
@@ -31,7 +40,16 @@ public final class SimNetwork {
   /** The delay of a message that is lost. */
   public static final long LOST = -1;
 
+  // A fault of connections sees a ping as a request, and its pong as an answer.
+  private static final PeerMessage PING = new PeerMessage.Perform(0, 0, 0, new DiskStep.Raise(false));
+  private static final PeerMessage PONG = new PeerMessage.Performed(0, 0,
+      new StoreAnswer.Failed(StoreAnswer.Cause.BUSY, "pong"));
+  private static final int PING_BYTES = 8;
+
   private final SimCluster cluster;
+  private final Wire[][] wires;
+  private final RandomGenerator ofPings;
+  private long idleTimeoutMillis = Long.MAX_VALUE;
   private final int[][] cuts;
   private final int[][] clogs;
   private final List<Held> held = new ArrayList<>();
@@ -42,6 +60,8 @@ public final class SimNetwork {
 
   SimNetwork(SimCluster cluster, SimConfig config) {
     this.cluster = cluster;
+    this.wires = new Wire[config.nodes()][config.nodes()];
+    this.ofPings = cluster.kernel().stream("pings", 0);
     this.cuts = new int[config.nodes()][config.nodes()];
     this.clogs = new int[config.nodes()][config.nodes()];
     this.loss = config.loss();
@@ -61,9 +81,53 @@ public final class SimNetwork {
     return parts(message).getFirst() instanceof PeerMessage.Ask;
   }
 
+  static boolean isAnswer(PeerMessage message) {
+    var first = parts(message).getFirst();
+    return first instanceof PeerMessage.Performed || first instanceof PeerMessage.Forwarded;
+  }
+
+  /**
+   * Gives two nodes a distance, also while they run.
+   *
+   * @param megabits per second in each direction; 0 for no limit
+   */
+  public void setDistance(int one, int other, long roundTripMillis, long megabits) {
+    wire(Math.min(one, other), Math.max(one, other)).set(Math.ceilDiv(roundTripMillis, 2), megabits);
+    wire(Math.max(one, other), Math.min(one, other)).set(roundTripMillis / 2, megabits);
+  }
+
+  private Wire wire(int from, int to) {
+    if (wires[from][to] == null) {
+      wires[from][to] = new Wire(cluster.kernel());
+    }
+    return wires[from][to];
+  }
+
+  /** The delay in one direction; 0 if the nodes were given no distance. */
+  public long delayMillis(int from, int to) {
+    return wires[from][to] == null ? 0 : wires[from][to].delayMillis();
+  }
+
+  /**
+   * A firewall forgets the open connections between two nodes, without a packet to either. Gossip and new ones pass.
+   */
+  public void forgetConnections(int one, int other) {
+    Stream.concat(cluster.node(one).links(other), cluster.node(other).links(one))
+        .forEach(link -> link.setForgotten(true));
+  }
+
+  /** From now on a firewall forgets each connection that is idle for longer. */
+  public void forgetIdleConnections(long afterMillis) {
+    idleTimeoutMillis = afterMillis;
+  }
+
+  long idleTimeoutMillis() {
+    return idleTimeoutMillis;
+  }
+
   /** Whether no gossip passes from one node to the other now. */
   boolean isSilent(int from, int to) {
-    return cuts[from][to] > 0 || clogs[from][to] > 0 || from == withoutDatagrams || to == withoutDatagrams;
+    return isBlocked(from, to) || from == withoutDatagrams || to == withoutDatagrams;
   }
 
   /** The node's gossip is lost, and its connections work. */
@@ -97,6 +161,8 @@ public final class SimNetwork {
     for (int from = 0; from < cuts.length; from++) {
       Arrays.fill(cuts[from], 0);
       Arrays.fill(clogs[from], 0);
+      IntStream.range(0, cuts.length).boxed().flatMap(cluster.node(from)::links)
+          .forEach(link -> link.setForgotten(false));
     }
     letGo();
     loss = 0;
@@ -115,7 +181,10 @@ public final class SimNetwork {
   void send(SimNode from, NodeId receiver, PeerMessage message) {
     var kernel = cluster.kernel();
     int to = cluster.indexOf(receiver);
-    var envelope = new Envelope(from.index(), from.id(), receiver, transferred(message), from.moment().wallMillis());
+    // Topologies are large and immutable, so they are passed on as they are.
+    var encoded = message instanceof PeerMessage.OfTopology ? new byte[0] : PeerCodec.encode(message);
+    var envelope = new Envelope(from.index(), from.id(), receiver,
+        encoded.length == 0 ? message : PeerCodec.decode(encoded), from.moment().wallMillis());
     boolean mayDouble = true;
     for (var part : parts(message)) {
       mayDouble &= !(part instanceof PeerMessage.Forward);
@@ -124,14 +193,49 @@ public final class SimNetwork {
     for (int i = 0; i < copies; i++) {
       long moreMillis = hiddenMillis.applyAsLong(envelope);
       if (cuts[from.index()][to] == 0 && moreMillis != LOST) {
-        kernel.after(delay() + moreMillis, () -> arrive(envelope, to));
+        carry(envelope, to, encoded.length, moreMillis);
       }
     }
   }
 
-  /** Topologies are large and immutable, so they are passed on as they are. */
-  private static PeerMessage transferred(PeerMessage message) {
-    return message instanceof PeerMessage.OfTopology ? message : PeerCodec.decode(PeerCodec.encode(message));
+  private void carry(Envelope envelope, int to, int bytes, long moreMillis) {
+    var kernel = cluster.kernel();
+    var wire = wires[envelope.from()][to];
+    long lateMillis = moreMillis + (kernel.happens(tail) ? tailMillis() : wire == null ? kernel.between(1, 6) : 0);
+    Runnable arrival = () -> arrive(envelope, to);
+    if (wire == null) {
+      kernel.after(lateMillis, arrival);
+    } else {
+      wire.carry(bytes, () -> onBytes(envelope, to), after(lateMillis, arrival));
+    }
+  }
+
+  private Runnable after(long millis, Runnable arrival) {
+    return millis == 0 ? arrival : () -> cluster.kernel().after(millis, arrival);
+  }
+
+  private void onBytes(Envelope envelope, int to) {
+    if (!isBlocked(envelope.from(), to) && isAnswer(envelope.message())) {
+      cluster.node(to).onBytes(envelope.from(), envelope.message());
+    }
+  }
+
+  private boolean isBlocked(int from, int to) {
+    return cuts[from][to] > 0 || clogs[from][to] > 0;
+  }
+
+  /** Carries a ping or a pong. Returns false if a fault drops it. */
+  boolean signal(SimNode from, SimNode to, boolean isPing, Runnable arrival) {
+    long moreMillis = hiddenMillis.applyAsLong(new Envelope(from.index(), from.id(), to.id(), isPing ? PING : PONG, 0));
+    if (moreMillis == LOST || isBlocked(from.index(), to.index())) {
+      return false;
+    }
+    if (wires[from.index()][to.index()] instanceof Wire wire) {
+      wire.carry(PING_BYTES, () -> {}, after(moreMillis, arrival));
+    } else {
+      cluster.kernel().after(ofPings.nextLong(1, 7) + moreMillis, arrival);
+    }
+    return true;
   }
 
   private void arrive(Envelope envelope, int to) {
@@ -142,11 +246,8 @@ public final class SimNetwork {
     }
   }
 
-  private long delay() {
+  private long tailMillis() {
     var kernel = cluster.kernel();
-    if (kernel.happens(tail)) {
-      return kernel.happens(0.3) ? kernel.between(1_000, 9_000) : kernel.between(20, 1_000);
-    }
-    return kernel.between(1, 6);
+    return kernel.happens(0.3) ? kernel.between(1_000, 9_000) : kernel.between(20, 1_000);
   }
 }

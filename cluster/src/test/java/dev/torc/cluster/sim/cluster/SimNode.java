@@ -5,6 +5,7 @@ import dev.torc.cluster.coordination.Coordinator;
 import dev.torc.cluster.effect.Bundles;
 import dev.torc.cluster.effect.Effect;
 import dev.torc.cluster.effect.SingleEffects;
+import dev.torc.cluster.message.Fitness;
 import dev.torc.cluster.message.Format;
 import dev.torc.cluster.message.PeerMessage;
 import dev.torc.cluster.message.Request;
@@ -12,7 +13,6 @@ import dev.torc.cluster.ring.NodeId;
 import dev.torc.cluster.ring.Ring;
 import dev.torc.cluster.ring.Topology;
 import dev.torc.cluster.ring.TopologyMember.Standing;
-import dev.torc.cluster.sim.cluster.SimLoops.Loop;
 import dev.torc.cluster.sim.kernel.Invariant;
 import dev.torc.cluster.sim.kernel.SimConfig;
 import dev.torc.cluster.storage.BatchStep;
@@ -20,6 +20,7 @@ import dev.torc.cluster.storage.EpochStep;
 import dev.torc.cluster.storage.StoreAnswer;
 import dev.torc.cluster.storage.StoreStep;
 import dev.torc.cluster.storage.slot.ProofState;
+import dev.torc.cluster.time.BackgroundTicks;
 import dev.torc.cluster.time.Hlc;
 import dev.torc.cluster.time.HybridClock;
 import dev.torc.cluster.time.Moment;
@@ -73,6 +74,10 @@ public final class SimNode {
   private SimLoops loops;
   private SimWaiters waiters;
   private Upkeep upkeep;
+  private BackgroundTicks backgroundTicks;
+  private SimPlacement placement;
+  /** What a node without {@link #gossip} has spread last. */
+  private Fitness reported = Fitness.FIT;
   private ProofState proof = ProofState.NONE;
 
   /** Null unless the run checks liveness. */
@@ -128,6 +133,15 @@ public final class SimNode {
 
   public SimTopology topology() {
     return topology;
+  }
+
+  SimPlacement placement() {
+    return placement;
+  }
+
+  /** What the node reports of itself. */
+  public Fitness fitness() {
+    return gossip == null ? reported : gossip.fitness();
   }
 
   public boolean isUp() { return up; }
@@ -215,6 +229,10 @@ public final class SimNode {
     disk.store().onOwners(ring, id);
     loops = new SimLoops(cluster.mutant().loops(), number -> newLoop(number, floor),
         cluster.kernel().stream("loops", starts * 100 + index));
+    loops.all().forEach(SimLoop::quicken);
+    placement = new SimPlacement(this);
+    backgroundTicks = new BackgroundTicks(() -> turn(() -> upkeep.onTick(moment())),
+        () -> upkeep.open() > 0 || moment().steadyMillis() >= disk.ledger().overdueAtMillis());
     waiters = new SimWaiters(this);
     upkeep = new Upkeep(id, loops.first().clock(), cluster.kernel().stream("upkeep", starts++ * 100 + index),
         Stream.concat(SimTasks.of(cluster, disk, ceiling, topology::onProgress, state -> proof = state).stream(),
@@ -232,16 +250,15 @@ public final class SimNode {
     return proof;
   }
 
-  private Loop newLoop(int number, long floor) {
+  private SimLoop newLoop(int number, long floor) {
     var clock = new HybridClock(floor, cluster.mutant().clockSkewMillis());
-    var coordinator = new Coordinator(id, cluster.gossips() ? SimConfig.PROLONGING : cluster.mutant().config(), clock,
-        cluster.mutant().coordinating(ring),
+    var coordinator = new Coordinator(id, cluster.coordinatorConfig(), clock, cluster.mutant().coordinating(ring),
         cluster.mutant().ids(cluster.kernel().split()));
     coordinator.onSlots(disk.store()::isCatchingUp);
     cluster.mutant().gate(coordinator, disk.store()::needsProof, this::proof);
     coordinator.onPolicies(cluster.requirements());
     coordinator.onFormat(Format.CURRENT);
-    return new Loop(number, coordinator, clock);
+    return new SimLoop(this, number, coordinator, clock);
   }
 
   /** The process ends. If the power fails too, the disk loses some of the writes that were not synced. */
@@ -249,6 +266,7 @@ public final class SimNode {
     up = false;
     paused = false;
     backlog.clear();
+    loops.all().forEach(SimLoop::stop);
     disk.close();
     cluster.clients().onNodeDown(index);
     if (powerFails) {
@@ -273,19 +291,25 @@ public final class SimNode {
   }
 
   public void onRequest(long request, Request asked) {
-    whenAwake(() -> turn(loops.takeFor(asked),
+    whenAwake(() -> turn(loopFor(asked),
         coordinator -> coordinator.onRequest(request, cluster.mutant().asked(this, request, asked), moment())));
   }
 
   /** The requests of one command. */
   void onRequests(long[] requests, List<Request> asked) {
-    whenAwake(() -> turn(loops.takeFor(asked.getFirst()), coordinator -> {
+    whenAwake(() -> turn(loopFor(asked.getFirst()), coordinator -> {
       var wanted = new ArrayList<Request>();
       for (int i = 0; i < requests.length; i++) {
         wanted.add(cluster.mutant().asked(this, requests[i], asked.get(i)));
       }
       return coordinator.onRequests(requests, wanted, moment());
     }));
+  }
+
+  private SimLoop loopFor(Request request) {
+    var loop = loops.takeFor(request);
+    loop.quicken();
+    return loop;
   }
 
   /** A client sends the latest clock reading that it has seen. */
@@ -347,37 +371,71 @@ public final class SimNode {
           }
         }
         turn(loop, coordinator -> coordinator.onStored(own.tickets(), own.answers(), moment()));
+        loop.endTurn();
       }
       turn(() -> upkeep.onStored(tickets, answers, moment()));
     });
   }
 
   void onPeerUp(int peer) {
-    cluster.kernel().trace(() -> index + " peer up " + peer);
-    coordinators().forEach(coordinator -> coordinator.onPeerUp(cluster.node(peer).id));
-    if (cluster.moves()) {
-      topology.onPeerUp(peer);
-    }
-    turn(() -> upkeep.onPeerUp(cluster.node(peer).id, moment()));
+    loops.all().forEach(loop -> loop.onPeerUp(cluster.node(peer)));
   }
 
   void onPeerDown(int peer) {
-    cluster.kernel().trace(() -> index + " peer down " + peer);
-    perform(loops.first(), cluster.mutant().onPeerDown(this, peer));
-    if (cluster.moves()) {
-      topology.onPeerDown(peer);
-    }
-    turnAll(coordinator -> coordinator.onPeerDown(cluster.node(peer).id, moment()));
-    turn(() -> upkeep.onPeerDown(cluster.node(peer).id, moment()));
+    loops.all().forEach(loop -> loop.onPeerDown(peer));
   }
 
+  void onLinkUp(SimLoop loop, SimNode peer) {
+    loop.coordinator().onPeerUp(peer.id);
+    if (loop.number() == 0) {
+      cluster.kernel().trace(() -> index + " peer up " + peer.index);
+      if (cluster.moves()) {
+        topology.onPeerUp(peer.index);
+      }
+      turn(() -> upkeep.onPeerUp(peer.id, moment()));
+    }
+  }
+
+  void onLinkDown(SimLoop loop, SimNode peer) {
+    if (loop.number() > 0) {
+      turn(loop, coordinator -> coordinator.onPeerDown(peer.id, moment()));
+      return;
+    }
+    cluster.kernel().trace(() -> index + " peer down " + peer.index);
+    perform(loop, cluster.mutant().onPeerDown(this, peer.index));
+    if (cluster.moves()) {
+      topology.onPeerDown(peer.index);
+    }
+    turn(loop, coordinator -> coordinator.onPeerDown(peer.id, moment()));
+    turn(() -> upkeep.onPeerDown(peer.id, moment()));
+  }
+
+  /** The links of all event loops to the peer. */
+  Stream<SimLink> links(int peer) {
+    return up ? loops.all().stream().flatMap(loop -> loop.link(peer).stream()) : Stream.empty();
+  }
+
+  /** A part of a large answer has arrived. */
+  void onBytes(int peer, PeerMessage answer) {
+    if (isAwake()) {
+      loops.asker(SimNetwork.parts(answer).getFirst().id()).link(peer).filter(SimLink::passes)
+          .ifPresent(SimLink::onBytes);
+    }
+  }
+
+  void onTick(SimLoop loop) {
+    turn(loop, coordinator -> coordinator.onTick(moment()));
+    if (loop.number() == 0) {
+      backgroundTicks.onTick(moment().steadyMillis());
+    }
+  }
+
+  /** The timers of the threads beside the event loops. */
   public void tick() {
     if (isAwake()) {
       if (gossip != null) {
         gossip.onTick(machine());
       }
-      turnAll(coordinator -> coordinator.onTick(moment()));
-      turn(() -> upkeep.onTick(moment()));
       disk.ledger().performWaiting();
       if (cluster.moves()) {
         topology.onTick();
@@ -401,9 +459,20 @@ public final class SimNode {
       lease();
       disk.sweep();
       waiters.onSecond();
+      reportPlacement();
       if (cluster.moves()) {
         topology.ask(cluster.node((int) cluster.kernel().between(0, cluster.nodes().size() - 1)));
       }
+    }
+  }
+
+  /** Without {@link #gossip}, a node reports only that it is remote or saturated, and the end of that. */
+  private void reportPlacement() {
+    placement.onSecond();
+    var present = placement.applyTo(Fitness.FIT);
+    if (gossip == null && !(present.equals(Fitness.FIT) && reported.equals(Fitness.FIT))) {
+      reported = present;
+      SimGossip.spread(this, present);
     }
   }
 
@@ -432,7 +501,9 @@ public final class SimNode {
         cluster.gossips() ? SimConfig.PROLONGING.maxTimeoutMillis() : 0) + SimConfig.SKEW_MILLIS;
     var parts = new ArrayList<PeerMessage.Single>();
     for (var part : SimNetwork.parts(envelope.message())) {
-      parts.addAll(cluster.mutant().received(this, part));
+      if (passes(envelope.from(), part)) {
+        parts.addAll(cluster.mutant().received(this, part));
+      }
     }
     if (parts.isEmpty()) {
       return;
@@ -441,17 +512,35 @@ public final class SimNode {
     cluster.kernel().trace(() -> index + " <- " + envelope.from() + " " + message);
     loops.receivers(parts).forEach((number, own) -> turn(loops.all().get(number), coordinator -> {
       var effects = coordinator.onPeerMessage(envelope.from(), together(own), moment());
+      if (coordinator.open() > 0) {
+        loops.all().get(number).quicken();
+      }
       boolean isDoneLate = late && SimNetwork.isAsk(message)
           && effects.stream().anyMatch(Effect.Store.class::isInstance);
       cluster.violations().check(!isDoneLate, Invariant.LATE_IS_REFUSED, () -> "after " + age + " ms: " + message);
       return effects;
     }));
-    turn(() -> upkeep.onPeerMessage(message, moment()));
+    if (upkeep.open() > 0) {
+      turn(() -> upkeep.onPeerMessage(message, moment()));
+    }
     parts.forEach(part -> {
       if (part instanceof PeerMessage.OfTopology it) {
         topology.onMessage(it);
       }
     });
+  }
+
+  /** An answer comes by the link of the event loop that has asked. */
+  private boolean passes(int peer, PeerMessage.Single part) {
+    if (!SimNetwork.isAnswer(part)) {
+      return true;
+    }
+    var loop = loops.asker(part.id());
+    boolean passes = loop.passes(peer);
+    if (passes) {
+      loop.link(peer).ifPresent(SimLink::onBytes);
+    }
+    return passes;
   }
 
   private static PeerMessage together(List<PeerMessage.Single> parts) {
@@ -470,24 +559,27 @@ public final class SimNode {
 
   /** An event of the background tasks. */
   private void turn(Supplier<List<Effect>> event) {
-    turn(loops.first(), coordinator -> event.get());
+    perform(loops.first(), effectsOf(event));
   }
 
   private void turnAll(Function<Coordinator, List<Effect>> event) {
     loops.all().forEach(loop -> turn(loop, event));
   }
 
-  private void turn(Loop loop, Function<Coordinator, List<Effect>> event) {
-    List<Effect> effects = List.of();
-    try {
-      effects = event.apply(loop.coordinator());
-    } catch (RuntimeException thrown) {
-      onThrown(thrown);
-    }
+  void turn(SimLoop loop, Function<Coordinator, List<Effect>> event) {
+    var effects = effectsOf(() -> event.apply(loop.coordinator()));
+    cluster.costs().onEffects(id, effects);
     loops.onEffects(loop, effects);
     perform(loop, effects);
-    if (up && loop.coordinator().wantsRound()) {
-      turn(loop, coordinator -> coordinator.onRoundDue(moment()));
+    loop.afterEvent();
+  }
+
+  private List<Effect> effectsOf(Supplier<List<Effect>> event) {
+    try {
+      return event.get();
+    } catch (RuntimeException thrown) {
+      onThrown(thrown);
+      return List.of();
     }
   }
 
@@ -501,7 +593,7 @@ public final class SimNode {
     return thrown + " " + List.of(thrown.getStackTrace()).subList(0, Math.min(8, thrown.getStackTrace().length));
   }
 
-  private void perform(Loop loop, List<Effect> effects) {
+  private void perform(SimLoop loop, List<Effect> effects) {
     if (!effects.isEmpty()) {
       var single = SingleEffects.of(effects);
       single.forEach(effect -> stepOf(effect).ifPresent(cluster.oracle()::onSent));
@@ -529,7 +621,7 @@ public final class SimNode {
     perform(loops.first(), effect);
   }
 
-  private void perform(Loop loop, Effect effect) {
+  private void perform(SimLoop loop, Effect effect) {
     cluster.kernel().trace(() -> index + " "
         + (effect instanceof Effect.Execute it ? "Execute[requests=" + it.round().all().size() + "]" : effect));
     switch (effect) {
@@ -537,7 +629,7 @@ public final class SimNode {
         SimNetwork.parts(send.message()).forEach(part -> relay(loop, part));
       case Effect.Answer answer when answer.origin() < 0 ->
         deliver(loops.all().get((int) (-1 - answer.origin())), answer.origin(), answer.message());
-      case Effect.Send send -> cluster.network().send(this, send.to(), send.message());
+      case Effect.Send send -> send(loop, send.to(), send.message());
       case Effect.Answer answer ->
         cluster.network().send(this, cluster.node((int) answer.origin()).id(), answer.message());
       case Effect.Store store -> disk.onStore(store);
@@ -548,47 +640,60 @@ public final class SimNode {
     }
   }
 
+  /** A message of the background tasks. */
+  void send(NodeId to, PeerMessage message) {
+    send(loops.first(), to, message);
+  }
+
+  private void send(SimLoop loop, NodeId to, PeerMessage message) {
+    if (loop.passes(cluster.indexOf(to))) {
+      cluster.network().send(this, to, message);
+    }
+  }
+
   /** As in a real node, a message between two loops has a negative origin. */
-  private void relay(Loop from, PeerMessage.Single message) {
+  private void relay(SimLoop from, PeerMessage.Single message) {
     if (message instanceof PeerMessage.Forward forward && forward.request() instanceof Request.Execute request) {
       deliver(loops.all().get(request.anchor() % loops.all().size()), -1 - from.number(), message);
     }
   }
 
-  private void deliver(Loop to, long origin, PeerMessage message) {
-    onOtherThread(() -> turn(to, coordinator -> coordinator.onPeerMessage(origin, message, moment())));
+  private void deliver(SimLoop to, long origin, PeerMessage message) {
+    onOtherThread(() -> {
+      turn(to, coordinator -> coordinator.onPeerMessage(origin, message, moment()));
+      to.quicken();
+    });
   }
 
-  private void run(Loop loop, Round<?> round) {
+  private void run(SimLoop loop, Round<?> round) {
     disk.ledger().beforeRound();
     String fault = null;
     try {
       round.run(cluster.interpreter(), disk::performNow, key -> cluster.isKeyCold(),
-          () -> !round.lane().isAside() && cluster.kernel().happens(0.05));
+          () -> !round.lane().isAside() && !cluster.isExact() && cluster.kernel().happens(0.05));
       cluster.batches().onRound(round);
     } catch (RuntimeException thrown) {
       onThrown(thrown);
       fault = thrown.toString();
     }
     var result = Optional.ofNullable(fault);
-    onOtherThread(() -> turn(loop, coordinator -> coordinator.onRound(round, result, moment())));
+    onOtherThread(() -> {
+      turn(loop, coordinator -> coordinator.onRound(round, result, moment()));
+      loop.endTurn();
+    });
   }
 
   /** It happens a little later, unless the process has ended by then. */
   private void onOtherThread(Runnable what) {
     var process = process();
     var kernel = cluster.kernel();
-    kernel.after(kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1), () -> process.execute(what));
+    long millis = cluster.isExact() ? 0 : kernel.between(0, kernel.happens(0.02) ? LONGEST_ROUND_MILLIS : 1);
+    kernel.after(millis, () -> process.execute(what));
   }
 
   /** Runs events in the present process, and drops them once it has ended. */
   Executor process() {
-    var present = loops;
-    return event -> whenAwake(() -> {
-      if (present == loops) {
-        event.run();
-      }
-    });
+    return loops.first();
   }
 
   void whenAwake(Runnable event) {

@@ -185,6 +185,6 @@ public final class SimTopology {
     if (message instanceof TopologyMessage.Chosen it && it.topology().epoch() > receiver.lastSent.epoch()) {
       receiver.lastSent = it.topology();
     }
-    cluster.network().send(node, to, new PeerMessage.OfTopology(0, 0, node.id(), message));
+    node.send(to, new PeerMessage.OfTopology(0, 0, node.id(), message));
   }
 }

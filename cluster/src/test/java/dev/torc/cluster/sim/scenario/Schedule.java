@@ -106,12 +106,16 @@ class Schedule extends Mutant {
     cluster.oracle().leaveOut(Stream.of(keys).map(Schedule::key).toList());
     cluster.oracle().rest();
     cluster.useSlots(cluster.oracle().slots());
+    beforeStart();
     cluster.nodes().forEach(SimNode::start);
     cluster.links().look(1);
     Simulation.keepTime(cluster);
     pass(1_000);
     return this;
   }
+
+  /** The cluster exists, and no node runs yet. */
+  void beforeStart() {}
 
   @Override
   public List<Effect> effects(SimNode node, List<Effect> effects) {

@@ -1,4 +1,4 @@
-package dev.torc.verticles.loop;
+package dev.torc.cluster.time;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.torc.verticles.loop;
+package dev.torc.cluster.time;
 
 import java.util.function.BooleanSupplier;
 
@@ -6,20 +6,20 @@ import java.util.function.BooleanSupplier;
  * Selects the ticks of a {@link Pulse} that background work gets. Requests of clients quicken the pulse of the loop.
  * Background work follows it only while it has requests too.
  */
-final class BackgroundTicks {
+public final class BackgroundTicks {
   private final Runnable tick;
   private final BooleanSupplier isBusy;
   private long tickedMillis = Long.MIN_VALUE / 2;
   private long busyMillis = Long.MIN_VALUE / 2;
 
   /** @param isBusy whether background work has an open request, or is due */
-  BackgroundTicks(Runnable tick, BooleanSupplier isBusy) {
+  public BackgroundTicks(Runnable tick, BooleanSupplier isBusy) {
     this.tick = tick;
     this.isBusy = isBusy;
   }
 
   /** A request that a tick begins may be answered before the next one. So it is also looked for after the tick. */
-  void onTick(long nowMillis) {
+  public void onTick(long nowMillis) {
     noteWork(nowMillis);
     if (nowMillis - busyMillis <= Pulse.SLOW_MILLIS
         || nowMillis - tickedMillis >= Pulse.SLOW_MILLIS - Pulse.QUICK_MILLIS) {

@@ -1,6 +1,5 @@
-package dev.torc.verticles.loop;
+package dev.torc.cluster.time;
 
-import io.vertx.core.Vertx;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -15,7 +14,7 @@ public final class Pulse {
   static final int CALM_TICKS = 10;
 
   /** A timer of the loop. */
-  interface Timer {
+  public interface Timer {
     /** @return stops the timer */
     Runnable every(long millis, Runnable task);
   }
@@ -28,18 +27,11 @@ public final class Pulse {
   private int calm;
 
   /**
-   * Creates a pulse for the calling event loop, which does not run yet.
+   * The pulse begins with the first {@link #quicken}.
    *
    * @param isBusy whether an operation is open
    */
-  public static Pulse of(Vertx vertx, Runnable tick, BooleanSupplier isBusy) {
-    return new Pulse((millis, task) -> {
-      long timer = vertx.setPeriodic(millis, due -> task.run());
-      return () -> vertx.cancelTimer(timer);
-    }, tick, isBusy);
-  }
-
-  Pulse(Timer timer, Runnable tick, BooleanSupplier isBusy) {
+  public Pulse(Timer timer, Runnable tick, BooleanSupplier isBusy) {
     this.timer = timer;
     this.tick = tick;
     this.isBusy = isBusy;
