@@ -1,4 +1,4 @@
-// Draws a bar chart as SVG: a group of horizontal bars for each row, on one linear scale for each group.
+// Draws a bar chart as SVG: a group of horizontal bars for each row, on a linear scale.
 'use strict';
 
 const WIDTH = 760;
@@ -16,8 +16,8 @@ const text = (x, y, words, more = '') => `<text x="${x}" y="${y}"${more}>${escap
 const box = (x, y, width, height, fill) =>
   `<rect x="${x}" y="${y}" width="${width}" height="${height}" fill="${fill}"/>`;
 
-function group({ label, values }, top) {
-  const greatest = Math.max(1, ...values);
+function group({ label, values }, top, scaled) {
+  const greatest = Math.max(1, ...scaled);
   return [text(LEFT - 10, top + values.length * BAR / 2 + 4, label, ' text-anchor="end"'),
     ...values.flatMap((value, index) => {
       const [y, width] = [top + index * BAR, Math.round(LONGEST_BAR * value / greatest)];
@@ -26,8 +26,11 @@ function group({ label, values }, top) {
     })];
 }
 
-/** Each row has a `label`, and one of its `values` for each series. The background is white on a dark page too. */
-function barChart({ title, series, rows, note }) {
+/**
+ * Each row has a `label`, and one of its `values` for each series. Without `hasOneScale`, each row has its own scale.
+ * The background is white on a dark page too.
+ */
+function barChart({ title, series, rows, note, hasOneScale = false }) {
   const step = series.length * BAR + GAP;
   const height = TOP + rows.length * step + 24;
   return [
@@ -38,7 +41,8 @@ function barChart({ title, series, rows, note }) {
     text(MARGIN, 26, title, ' font-size="15" font-weight="bold"'),
     ...series.flatMap((name, index) =>
       [box(MARGIN, 38 + index * 18, 12, 12, COLOURS[index]), text(MARGIN + 18, 48 + index * 18, name)]),
-    ...rows.flatMap((row, index) => group(row, TOP + index * step)),
+    ...rows.flatMap((row, index) =>
+      group(row, TOP + index * step, (hasOneScale ? rows : [row]).flatMap(each => each.values))),
     text(MARGIN, height - 12, note, ' fill="#555"'),
     '</svg>\n',
   ].join('\n');

@@ -1,11 +1,9 @@
 // Three nodes of Torc beside a Redis that also has each write on two of three disks before its client continues.
 'use strict';
-const fs = require('node:fs');
-const os = require('node:os');
-const path = require('node:path');
 const { barChart } = require('./chart');
 const { fill, findClients, fullSpeed, withCpu, workload } = require('./load');
-const { CORES, Failure, output, sum } = require('./processes');
+const { MACHINE, PagePart } = require('./page');
+const { Failure, output, sum } = require('./processes');
 const { TORC, ask, startAll } = require('./servers');
 const { Table, inRounds } = require('./table');
 
@@ -15,8 +13,6 @@ const KEYS = 100_000;
 const BYTES = 100;
 const CONNECTIONS = 50;
 const CHART = 'performance.svg';
-/** The part of a page that a run replaces. */
-const RESULTS = /(?<=<!-- fair-peer: begin -->\n).*(?=<!-- fair-peer: end -->)/s;
 /** All but `get` are programs of workloads.js. */
 const LABELS = {
   get: 'GET',
@@ -39,20 +35,19 @@ async function measure(server, test, { requests, seconds }) {
 }
 
 /** Writes the chart beside the page, and the chart's link, the table and the machine into the page. */
-async function publish(table, options, redis) {
+async function publish(part, table, options, redis) {
   const both = (test, column) => SERVERS.map(server => table.figure({ test, server }, column));
   const errors = sum(options.tests.flatMap(test => both(test, 'errors')));
   if (errors > 0) {
     throw new Failure(`${errors} requests have failed, so ${options.page} is unchanged`);
   }
   const version = (await ask(redis.ports[0], 'INFO', 'server')).match(/redis_version:(\S+)/)[1];
-  const machine = `${CORES.length} cores of ${os.cpus()[0].model.trim()}`;
   const title = 'Operations a second, with each write on two of three disks';
-  fs.writeFileSync(path.join(path.dirname(options.page), CHART), barChart({
+  part.writeBeside(CHART, barChart({
     title,
     series: ['Torc: three nodes, engine.fsync = always', `Redis ${version}: two replicas, appendfsync always, WAITAOF`],
     rows: options.tests.map(test => ({ label: LABELS[test], values: both(test, 'ops/s') })),
-    note: `Each pair has its own scale. Clients and servers share ${machine}.`,
+    note: `Each pair has its own scale. Clients and servers share ${MACHINE}.`,
   }));
   const lines = [`![${title}](${CHART})`];
   const shown = new Table();
@@ -64,16 +59,13 @@ async function publish(table, options, redis) {
     });
   }
   shown.print(markdown => lines.push(markdown));
-  lines.push('', `Measured with ${await output([TORC, '--version'])} and Redis ${version}, on ${machine}.`,
-    `Each figure is the median of ${options.rounds} rounds, after ${options.warmUps} warm-up rounds.`, '');
-  fs.writeFileSync(options.page, fs.readFileSync(options.page, 'utf8').replace(RESULTS, () => lines.join('\n')));
+  lines.push('', `Measured with ${await output([TORC, '--version'])} and Redis ${version}, on ${MACHINE}.`,
+    `Each figure is the median of ${options.rounds} rounds, after ${options.warmUps} warm-up rounds.`);
+  part.write(lines);
 }
 
 async function fairPeer(options) {
-  if (options.page && !RESULTS.test(fs.readFileSync(options.page, 'utf8'))) {
-    throw new Failure(`--page = ${options.page} is not allowed; allowed: a page with the comments `
-      + '<!-- fair-peer: begin --> and <!-- fair-peer: end -->', 2);
-  }
+  const part = options.page && new PagePart(options.page, 'fair-peer');
   findClients();
   const servers = await startAll({ ...options, servers: SERVERS, given: new Set(['servers']) },
     { torc: ['--set', 'engine.fsync=always'] });
@@ -90,8 +82,8 @@ async function fairPeer(options) {
     }
   });
   table.compare('ops/s', 'redis3', () => ({ server: 'redis3' })).print();
-  if (options.page) {
-    await publish(table, options, servers[1]);
+  if (part) {
+    await publish(part, table, options, servers[1]);
   }
 }
 

@@ -3,24 +3,36 @@
 const { spawn } = require('node:child_process');
 const fs = require('node:fs');
 const path = require('node:path');
+const { farHostOf, hasMachine, hostOf } = require('./network');
 const { background, output, sleep, until, work } = require('./processes');
 const { TORC, ask } = require('./servers');
 
 const PEER_ABOVE = 10_000;
 
+/** The variables of a process with sick-node.c. */
+function preload(name, mark, syncMs = 0) {
+  fs.writeFileSync(work(`${name}.fault`), '-');
+  return [`LD_PRELOAD=${work('sick-node.so')}`, `SICK_FILE=${work(`${name}.fault`)}`, `SICK_MARK=${mark}`,
+    `SICK_SYNC_MICROS=${Math.round(1000 * syncMs)}`];
+}
+
 class Node {
-  constructor(index, ports, flags) {
+  /** If its port has a machine, the other nodes reach it through the network. */
+  constructor(index, ports, flags, syncMs = 0) {
     Object.assign(this, { name: `n${index + 1}`, mark: index + 1, port: ports[index], ports, flags });
     this.peerPort = this.port + PEER_ABOVE;
-    fs.writeFileSync(work(`${this.name}.fault`), '-');
+    this.variables = preload(this.name, this.mark, syncMs);
+    if (hasMachine(this.port)) {
+      this.flags = [...flags, '--set', `bind=${hostOf(this.port)}`, '--set', `peer.source=${hostOf(this.port)}`,
+        '--set', `announce.host=${farHostOf(this.port)}`];
+    }
   }
 
   /** A session of its own gives each node an equal share of the cores, also beside one that compiles. */
   start(script = TORC) {
-    this.process = background(this.name, ['setsid', 'env', 'TORC_SKIP_BUILD=1', 'TORC_MEMORY=2GiB',
-      `LD_PRELOAD=${work('sick-node.so')}`, `SICK_FILE=${work(`${this.name}.fault`)}`, `SICK_MARK=${this.mark}`,
+    this.process = background(this.name, ['setsid', 'env', 'TORC_SKIP_BUILD=1', 'TORC_MEMORY=2GiB', ...this.variables,
       script, 'server', '--name', this.name, '--port', this.port, '--data', work(this.name), '--expect',
-      this.ports.length, '--seeds', this.ports.map(port => `127.0.0.1:${port}`).join(), ...this.flags]);
+      this.ports.length, '--seeds', this.ports.map(port => `${farHostOf(port)}:${port}`).join(), ...this.flags]);
   }
 
   async stop(signal) {
@@ -70,7 +82,9 @@ const dropping = matches => async (node, seconds, others) => {
   await sleep(seconds);
   await output(['nft', 'delete table inet sick']);
 };
-const from = (node, others, protocol) => `meta mark ${node.mark} ${protocol} dport { ${others.map(it => it.peerPort)} }`;
+/** A packet loses its mark in the network. */
+const sender = node => hasMachine(node.port) ? `ip saddr ${farHostOf(node.port)}` : `meta mark ${node.mark}`;
+const from = (node, others, protocol) => `${sender(node)} ${protocol} dport { ${others.map(it => it.peerPort)} }`;
 const both = (node, others, protocol) =>
   [from(node, others, protocol), ...others.map(other => from(other, [node], protocol))];
 
@@ -108,4 +122,4 @@ async function enterNamespace(prepare) {
   await output(['gcc', '-O2', '-shared', '-fPIC', '-o', work('sick-node.so'), path.join(__dirname, 'sick-node.c')]);
 }
 
-module.exports = { FAULTS, Node, enterNamespace, settle };
+module.exports = { FAULTS, Node, enterNamespace, preload, settle };

@@ -3,6 +3,7 @@
 const fs = require('node:fs');
 const net = require('node:net');
 const path = require('node:path');
+const { hostOf } = require('./network');
 const { CHECKOUT, CORES, Failure, background, isInstalled, isOurs, nodePids, output, until, work } =
   require('./processes');
 
@@ -32,11 +33,14 @@ async function freePorts(options, count) {
 }
 
 /** The reply to a command; empty if the server does not answer. */
-const ask = (port, ...command) => output(['redis-cli', '-p', port, ...command]).catch(() => '');
+const ask = (port, ...command) => output(['redis-cli', '-h', hostOf(port), '-p', port, ...command]).catch(() => '');
+
+const get = (port, route) => fetch(`http://${hostOf(port)}:${port + HTTP_ABOVE}${route}`);
+const isHealthy = async port => (await get(port, '/health')).ok;
 
 /** The sum of all series of a metric of a node. */
 async function metric(port, name) {
-  const text = await (await fetch(`http://127.0.0.1:${port + HTTP_ABOVE}/metrics`)).text();
+  const text = await (await get(port, '/metrics')).text();
   return [...text.matchAll(new RegExp(`^${name}(?:{.*})? (\\S+)$`, 'gm'))].reduce((sum, line) => sum + +line[1], 0);
 }
 
@@ -200,5 +204,6 @@ class PinnedCluster {
 }
 
 module.exports = {
-  PATIENT, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, freePorts, metric, printHeading, start, startAll,
+  PATIENT, PROGRAMS, PinnedCluster, SERVERS, TLS_ABOVE, TORC, ask, freePorts, isHealthy, metric, printHeading, start,
+  startAll,
 };

@@ -1,5 +1,6 @@
 // The clients of the benchmark sick-node: BullMQ, sessions and plain requests, all at once. No client repeats a request.
 'use strict';
+const { hostOf } = require('./network');
 const { nowSeconds, sleep } = require('./processes');
 
 const CLIENTS = 8;
@@ -30,7 +31,8 @@ class SickLoad {
   constructor(ports, limit = 0) {
     this.take();
     this.gapSeconds = limit && 1 / limit;
-    this.address = client => ({ port: ports[client % ports.length], host: '127.0.0.1', maxRetriesPerRequest: null });
+    this.address = (client, port = ports[client % ports.length]) =>
+      ({ port, host: hostOf(port), maxRetriesPerRequest: null });
     this.ends = [this.queue(), ...Object.keys(STEPS)
       .flatMap(name => Array.from({ length: CLIENTS }, (_, client) => this.repeat(name, client)))];
   }

@@ -1,6 +1,7 @@
 // Preloaded into a node by the benchmark sick-node. The first byte of the file SICK_FILE names the present fault:
 // s and m slow syncs, h hung syncs, e failing syncs, f a full disk, a and b a clock that is an hour ahead or behind.
 // Each socket gets the mark SICK_MARK, by which nft knows the node's packets.
+// If SICK_SYNC_MICROS is above 0, each sync takes this time and leaves the real disk out.
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -16,11 +17,13 @@
 #define REAL(name) static typeof(name) *real; if (!real) real = dlsym(RTLD_NEXT, #name)
 
 static const volatile char *fault = "-";
+static int sync_micros;
 
 __attribute__((constructor)) static void map_fault(void) {
   int file = open(getenv("SICK_FILE"), O_RDONLY | O_CLOEXEC);
   fault = mmap(NULL, 1, PROT_READ, MAP_SHARED, file, 0);
   close(file);
+  sync_micros = atoi(getenv("SICK_SYNC_MICROS") ?: "0");
 }
 
 static int sync_fails(void) {
@@ -30,14 +33,20 @@ static int sync_fails(void) {
   return *fault == 'e' && (errno = EIO);
 }
 
+static int take_sync_time(void) {
+  struct timespec left = {0, 1000L * sync_micros};
+  while (nanosleep(&left, &left) != 0) continue;
+  return 0;
+}
+
 int fsync(int file) {
   REAL(fsync);
-  return sync_fails() ? -1 : real(file);
+  return sync_fails() ? -1 : sync_micros ? take_sync_time() : real(file);
 }
 
 int fdatasync(int file) {
   REAL(fdatasync);
-  return sync_fails() ? -1 : real(file);
+  return sync_fails() ? -1 : sync_micros ? take_sync_time() : real(file);
 }
 
 ssize_t write(int file, const void *bytes, size_t size) {

@@ -4,6 +4,7 @@ const fs = require('node:fs');
 const path = require('node:path');
 const { FAULTS, Node, enterNamespace, settle } = require('./faults');
 const { findClients } = require('./load');
+const { giveMachines, setRoundTrips, startNetwork } = require('./network');
 const { Failure, memoryMib, nowSeconds, sleep, sum } = require('./processes');
 const { TORC, freePorts, metric, printHeading } = require('./servers');
 const { SickLoad } = require('./sick-load');
@@ -42,6 +43,11 @@ async function start(options) {
     throw new Failure(`--former = ${options.former || '(none)'} is not allowed; allowed: a checkout of Torc`, 2);
   }
   const ports = await freePorts(options, Number(server.at(-1)));
+  if (options.roundTrip > 0) {
+    await startNetwork();
+    giveMachines(ports);
+    setRoundTrips(() => options.roundTrip);
+  }
   const nodes = ports.map((_, index) => new Node(index, ports, options.torcArgs.split(/\s+/).filter(Boolean)));
   nodes.forEach(node => node.start(server.startsWith('former') ? path.resolve(options.former, 'deploy/torc') : TORC));
   await settle(nodes);
@@ -88,7 +94,7 @@ module.exports = {
     tests: Object.keys(FAULTS),
     options: {
       servers: ['torc3'], former: '', tests: Object.keys(FAULTS), seconds: 20, 'after-seconds': 60, 'warm-ups': 9,
-      'executor-only': false, limit: 0,
+      'executor-only': false, limit: 0, 'round-trip': 0,
     },
     run,
   },
